@@ -876,6 +876,49 @@ tests:
           - { labels: '{instance="n1", alertstate="firing"}', value: 1 }
           - { labels: '{instance="n2", alertstate="firing"}', value: 1 }
 
+  - name: a link stays down, and another recovers
+    interval: 1m
+    input_series:
+      - series: 'registry_mirror_stale{job="registry", instance="n1", remote="west", namespace="default"}'
+        values: '0 1+0x9'
+      - series: 'registry_mirror_stale{job="registry", instance="n1", remote="west", namespace="shop"}'
+        values: '0 1+0x9'
+      - series: 'registry_mirror_stale{job="registry", instance="n2", remote="west", namespace="default"}'
+        values: '0 1+0x9'
+      - series: 'registry_mirror_stale{job="registry", instance="n1", remote="north", namespace="default"}'
+        values: '0 1 0+0x8'
+    promql_expr_test:
+      - expr: count by (remote, alertstate) (ALERTS{alertname="RegistryMirrorStale"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{remote="west", alertstate="firing"}', value: 1 }
+    alert_rule_test:
+      - alertname: RegistryMirrorStale
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: registry, remote: west }
+            exp_annotations:
+              summary: A mirror of the cluster west is stale or not synchronized on 2 nodes
+              description: Callers may get outdated instances of that cluster. "registryctl federation status" shows the cause.
+
+  - name: the mirrors grow to their limit
+    interval: 1m
+    input_series:
+      - series: 'registry_federation_limit_usage{job="registry", instance="n1"}'
+        values: '0.9+0x9 0.95+0x9 1+0x9'
+    promql_expr_test:
+      - expr: ALERTS{alertname="RegistryMirrorsNearlyFull"} or ALERTS{alertname="RegistryMirrorsFull"}
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (alertname, alertstate) (ALERTS{alertname=~"RegistryMirrors.*"})
+        eval_time: 17m
+        exp_samples:
+          - { labels: '{alertname="RegistryMirrorsNearlyFull", alertstate="firing"}', value: 1 }
+      - expr: count by (alertname, alertstate) (ALERTS{alertname=~"RegistryMirrors.*"})
+        eval_time: 23m
+        exp_samples:
+          - { labels: '{alertname="RegistryMirrorsFull", alertstate="firing"}', value: 1 }
+
   - name: an upgrade is not completed
     interval: 15s
     input_series:

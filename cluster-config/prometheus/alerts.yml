@@ -228,6 +228,31 @@ groups:
           summary: The key-value store is {{ $value | humanizePercentage }} full
           description: Writes beyond a limit are rejected. Delete keys, or raise kv.max-size or kv.max-keys on every node.
 
+      - alert: RegistryMirrorStale
+        # One alert for each link, however many nodes and namespaces are affected.
+        expr: count by (job, remote) (max by (job, remote, instance) (registry_mirror_stale) == 1)
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: A mirror of the cluster {{ $labels.remote }} is stale or not synchronized on {{ $value }} nodes
+          description: Callers may get outdated instances of that cluster. "registryctl federation status" shows the cause.
+
+      - alert: RegistryMirrorsNearlyFull
+        expr: max by (job) (registry_federation_limit_usage) > 0.9 < 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The mirrors use {{ $value | humanizePercentage }} of an instance limit
+          description: At the limit, a mirror stops following its remote. Raise the remote's limit or federation.max-instances.
+
+      - alert: RegistryMirrorsFull
+        expr: max by (job) (registry_federation_limit_usage) >= 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: A mirror has reached a limit
+          description: It cannot import more instances. "registryctl federation status" names the limit that stopped it.
+
       - alert: RegistryBackupOverdue
         expr: registry_backup_age_seconds > 2 * registry_backup_interval_seconds
         for: 15m

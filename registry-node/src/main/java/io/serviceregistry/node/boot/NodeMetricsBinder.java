@@ -62,6 +62,12 @@ final class NodeMetricsBinder {
         bindAccess(node.auth, node.admission, views);
         bindResponses(node.responses);
         metrics.beforeEachScrape(new MirrorMetrics(metrics, node.mirrors)::refresh);
+        metrics.gauge(
+                MetricDefinition.FEDERATION_LIMIT_USAGE,
+                () -> MirrorLimitUsage.of(
+                        node.mirrors.status(),
+                        views.current().federation().remotes(),
+                        node.config.federation().maxInstances()));
     }
 
     /** Binds the metrics that come from the node's status. The status is read once per scrape, so that their values are consistent. */

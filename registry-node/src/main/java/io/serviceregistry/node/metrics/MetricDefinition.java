@@ -123,6 +123,8 @@ public enum MetricDefinition {
     MIRROR_INSTANCES("registry.mirror.instances", Kind.GAUGE, "Instances in a mirror"),
     MIRROR_CONNECTED("registry.mirror.connected", Kind.GAUGE, "1 if a mirror follows a node of its remote"),
     MIRROR_SNAPSHOTS("registry.mirror.snapshots", Kind.COUNTER, "Complete snapshots that a mirror has received"),
+    FEDERATION_LIMIT_USAGE(
+            "registry.federation.limit.usage", Kind.GAUGE, "Highest used fraction of a limit on mirrored instances"),
 
     REQUESTS("registry.requests", Kind.COUNTER, "Completed requests, by protocol (door), operation and outcome"),
     REQUEST_TIME(
