@@ -40,6 +40,7 @@ final class InvalidRequestCases {
     /** Request fields that accept any value. */
     static final Set<String> UNCONSTRAINED = Set.of(
             "WatchRequest.resume.founding_id",
+            "WatchRequest.resume.resume_tag",
             "KeepAliveRequest.correlation_id",
             "DiscoverRequest.without_lease_state",
             "RegisterRequest.instance.checks.since_millis",
@@ -188,6 +189,11 @@ final class InvalidRequestCases {
             DiscoverRequest | limit | limit: 100001 | limit
             DiscoverRequest | limit | limit: 4294967295 | limit
             DiscoverRequest | page_token | page_token: 'payments' | page token
+            DiscoverRequest | cluster | cluster: 'west' | cluster
+            DiscoverRequest | min_healthy | min_healthy: 1 | min_healthy
+            ListServicesRequest | cluster | cluster: 'west' | cluster
+            WatchRequest | cluster | cluster: 'west' | cluster
+            WatchRequest | min_healthy | min_healthy: 1 | min_healthy
             WatchRequest | selector | selector: '!' | selector
             ListServicesRequest | namespace | namespace: 'a b' | namespace
             ListServicesRequest | page_size | page_size: 1001 | page_size
