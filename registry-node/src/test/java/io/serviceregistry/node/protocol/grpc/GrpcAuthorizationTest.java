@@ -76,6 +76,11 @@ class GrpcAuthorizationTest {
             new Row("PutKey", RequiredPermission.KV_WRITE, ApiRequestKind.WRITE_KEYS),
             new Row("DeleteKey", RequiredPermission.KV_WRITE, ApiRequestKind.WRITE_KEYS),
             new Row("Transact", RequiredPermission.KV_WRITE, ApiRequestKind.WRITE_KEYS),
+            new Row("DiscoverInCluster", RequiredPermission.DISCOVER, ApiRequestKind.READ),
+            new Row("ListServicesInCluster", RequiredPermission.DISCOVER, ApiRequestKind.READ),
+            new Row("WatchInCluster", RequiredPermission.DISCOVER, ApiRequestKind.WATCH),
+            new Row("DiscoverWithFailover", RequiredPermission.DISCOVER, ApiRequestKind.READ),
+            new Row("WatchWithFailover", RequiredPermission.DISCOVER, ApiRequestKind.WATCH),
             new Row("ListRemotes", RequiredPermission.DISCOVER, ApiRequestKind.READ),
             new Row("SetRemote", RequiredPermission.ADMIN, ApiRequestKind.CHANGE_REMOTES),
             new Row("RemoveRemote", RequiredPermission.ADMIN, ApiRequestKind.CHANGE_REMOTES),
@@ -191,6 +196,9 @@ class GrpcAuthorizationTest {
                 : Objects.requireNonNull(InvalidRequestCases.VALID.get(name), name);
         // a distinct id avoids deduplication
         TextFormat.merge(text.replace("client_id: 'c'", "client_id: '" + name + "'"), request);
+        if (method.getFullMethodName().endsWith("InCluster")) {
+            TextFormat.merge("cluster: 'west'", request);
+        }
         return method.parseRequest(request.build().toByteString().newInput());
     }
 }
