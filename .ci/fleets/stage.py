@@ -87,6 +87,7 @@ class Cluster:
     """Three nodes with the Eureka, Consul and DNS APIs enabled, and default settings otherwise."""
 
     HOSTS = {"n1": "10.0.0.1", "n2": "10.0.0.2", "n3": "10.0.0.3"}
+    ID = "fleets"
     HTTP_PORT = 7501
     EUREKA = ",".join(f"http://{host}:7501/eureka/" for host in HOSTS.values())
 
@@ -104,7 +105,7 @@ class Cluster:
             for member, host in self.HOSTS.items()
         ]
         config = {
-            "cluster": {"id": "fleets", "members": members},
+            "cluster": {"id": self.ID, "members": members},
             "node": {"id": node, "data-dir": str(Path(node).resolve())},
             "eureka": {"enabled": True},
             "consul": {"enabled": True},

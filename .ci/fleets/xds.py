@@ -30,7 +30,17 @@ DEADLINE_SECONDS = 14
 RULES = ["discover:shop-*"]
 
 
-class LoopbackCluster(Cluster):
+class BackendCluster(Cluster):
+    def register(self, service: str, name: str, port: str, host: str = HOST, **fields: object) -> None:
+        instance = {
+            "key": {"instance_id": name},
+            "endpoints": [{"uri": f"grpc://{host}:{port}"}],
+            "lease": {"no_ttl": True},
+        }
+        self.rest(service, "", "POST", {"instance": instance | fields})
+
+
+class LoopbackCluster(BackendCluster):
     HOSTS = {"n1": "127.0.0.1", "n2": "127.0.0.2", "n3": "127.0.0.3"}
     ADDRESSES = ",".join(f"{host}:7401" for host in HOSTS.values())
 
@@ -52,14 +62,6 @@ class LoopbackCluster(Cluster):
             *command, *(f"--allow={rule}" for rule in rules), "--address", self.ADDRESSES, "--token-file", "root.token"
         )
 
-    def register(self, service: str, name: str, port: str, host: str = HOST, **fields: object) -> None:
-        instance = {
-            "key": {"instance_id": name},
-            "endpoints": [{"uri": f"grpc://{host}:{port}"}],
-            "lease": {"no_ttl": True},
-        }
-        self.rest(service, "", "POST", {"instance": instance | fields})
-
     def set_status(self, service: str, status: str, *names: str) -> None:
         for name in names:
             self.rest(service, f"/{name}", "PATCH", {"status": status})
@@ -74,6 +76,16 @@ class LoopbackCluster(Cluster):
     def expect_no_nack(self) -> None:
         for node in self.running:
             expect(f"responses of {node} that a client rejected", self.metric(node, "registry_xds_nacks_total"), 0)
+
+
+class RemoteCluster(BackendCluster):
+    """The single node of another datacenter."""
+
+    ID = "west"
+    HOSTS = {"w1": "127.0.0.4"}
+
+    def __init__(self) -> None:
+        super().__init__({name: {"enabled": False} for name in ("consul", "dns", "eureka")})
 
 
 def registryctl(*arguments: str) -> str:
@@ -231,6 +243,30 @@ class Mesh:
         self.await_backends("shop-dead~near", C)
         say("~near preferred the clients' zone, and left it when it was drained or unreachable")
 
+    def failover(self, west: RemoteCluster) -> None:
+        name, east = "shop-far~failover", self.cluster
+        west.await_ready()
+        remote = {"name": "west", "addresses": [f"{west.HOSTS['w1']}:7401"], "namespaces": ["default"]}
+        root = {"Authorization": f"Bearer {Path('root.token').read_text().strip()}"}
+        call(f"http://{east.HOSTS['n1']}:{east.HTTP_PORT}/v1/remotes", "POST", {"remote": remote}, root)
+        east.register("shop-far", "a", A, zone="a")
+        west.register("shop-far", "b", B, zone="a")
+        west.register("shop-far", "c", C, zone="b")
+        self.await_backends("shop-far~cluster=west", B, C)
+        self.await_backends(name, A)
+        with self.no_call_fails("drains of the local cluster"):
+            for _ in range(2):  # the second time, the clients have used both priorities
+                self.change_under_load(name, lambda: east.set_status("shop-far", "draining", "a"), B, C)
+                self.change_under_load(name, lambda: east.set_status("shop-far", "up", "a"), A)
+        with self.no_call_fails("a change of the cluster that lists an address"):
+            self.change_under_load(name, lambda: east.register("shop-far", "b", B, zone="a"), A, B)
+            self.change_under_load(name, lambda: east.set_status("shop-far", "draining", "a", "b"), B, C)
+        east.register("shop-far", "dead", CLOSED_PORT, zone="a")
+        self.await_backends(f"{name}~near", B)
+        east.expect_no_nack()
+        west.kill("w1")
+        say("~failover left the local cluster when it was drained or unreachable, and returned to it")
+
     def permissions(self) -> None:
         self.cluster.register("secret", "a", A)
         self.each(lambda client: client.expect_rejected("secret"))
@@ -265,6 +301,7 @@ class Mesh:
 
 def trial() -> None:
     cluster = LoopbackCluster()
+    west = RemoteCluster()
     launch("backends", *java("grpc-xds", "XdsBackends"), *BACKENDS)
     cluster.await_ready()
     # The test changes instances anonymously. Every caller inherits this grant, so it must not include discover.
@@ -278,6 +315,7 @@ def trial() -> None:
     mesh.unknown_service()
     mesh.drain()
     mesh.zones()
+    mesh.failover(west)
     mesh.permissions()
     mesh.kill_nodes()
 

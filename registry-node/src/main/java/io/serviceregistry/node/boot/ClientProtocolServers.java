@@ -11,6 +11,7 @@ import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.metrics.MetricHistory;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.metrics.RequestMetrics;
+import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.ListenerSettings;
@@ -63,6 +64,7 @@ record ClientProtocolServers(
         ConsensusView consensus,
         ApiOperations operations,
         AdmissionControl admission,
+        MirrorSet mirrors,
         ResponseMemoryPool responses,
         NodeMetrics metrics,
         Clock clock,
@@ -81,7 +83,15 @@ record ClientProtocolServers(
                 PublicGrpcServices.of(operations, admission, cluster, consensus, threads.backups(), threads.rpc());
         List<BindableService> services = new ArrayList<>(api);
         if (config.xds().enabled()) {
-            services.add(XdsWiring.start(config.xds(), operations, admission, metrics, clock, threads.xds()));
+            services.add(XdsWiring.start(
+                    config.xds(),
+                    operations,
+                    admission,
+                    mirrors,
+                    config.cluster().id(),
+                    metrics,
+                    clock,
+                    threads.xds()));
         }
         starter.open(new GrpcServer(
                 ListenerSettings.forClients(config, tls, quotas),

@@ -100,6 +100,7 @@ public final class Node {
                 components.raft.consensus(),
                 operations,
                 components.admission,
+                components.mirrors,
                 components.responses,
                 bound,
                 components.clock,

@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.config.section.XdsConfig;
 import io.serviceregistry.node.metrics.MetricDefinition;
 import io.serviceregistry.node.metrics.NodeMetrics;
+import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.protocol.grpc.service.BidiStreamGrpcService;
 import io.serviceregistry.node.protocol.xds.XdsCounters;
 import io.serviceregistry.node.protocol.xds.XdsOmission;
@@ -22,11 +23,20 @@ final class XdsWiring {
             XdsConfig config,
             ApiOperations operations,
             AdmissionControl admission,
+            MirrorSet mirrors,
+            String clusterId,
             NodeMetrics metrics,
             Clock clock,
             ScheduledExecutorService thread) {
         XdsServer server = XdsServer.start(
-                config, operations, admission, Runtime.getRuntime().maxMemory(), clock, thread);
+                config,
+                operations,
+                admission,
+                mirrors,
+                clusterId,
+                Runtime.getRuntime().maxMemory(),
+                clock,
+                thread);
         XdsCounters counters = server.counters();
         metrics.gauge(MetricDefinition.XDS_STREAMS, counters::streams);
         metrics.gauge(MetricDefinition.XDS_PENDING, server::pendingResponses);

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Notifies listeners of changes to a topic: the instances of a service, the set of services in a namespace, or the permissions. A change is
@@ -23,8 +24,11 @@ final class XdsChangeNotifier implements ChangeSubscriber {
     /** The topic of all changes to permissions. */
     static final Object PERMISSIONS = new Object();
 
-    /** The topic of services that appear in a namespace or disappear from it. The topic of a service's instances is its {@link ServiceKey}. */
+    /** The topic of services that appear in a namespace or disappear from it. */
     record ServiceList(String namespace) {}
+
+    /** The topic of a service's instances in all clusters. The topic of those in the home of its namespace is the {@link ServiceKey}. */
+    record AnyCluster(ServiceKey service) {}
 
     /** Called on the xDS thread. It must not throw. */
     interface Listener {
@@ -76,6 +80,11 @@ final class XdsChangeNotifier implements ChangeSubscriber {
             permissionsRevision = view.permissionsRevision();
             changed(PERMISSIONS);
         }
+        onInstanceChanges(changes, view, true);
+    }
+
+    /** Reports changes of the local catalog or of a mirror. {@code isHome} is true if names without an option for clusters read it. */
+    void onInstanceChanges(List<ChangeSet> changes, CatalogView view, boolean isHome) {
         Map<ServiceKey, Integer> additions = new HashMap<>();
         for (ChangeSet set : changes) {
             for (InstanceChange change : set.changes()) {
@@ -83,6 +92,10 @@ final class XdsChangeNotifier implements ChangeSubscriber {
             }
         }
         additions.forEach((service, added) -> {
+            changed(new AnyCluster(service));
+            if (!isHome) {
+                return;
+            }
             changed(service);
             // Otherwise an instance existed throughout, so the service neither appeared nor disappeared.
             if (view.sizeOf(service) <= added) {
@@ -95,6 +108,27 @@ final class XdsChangeNotifier implements ChangeSubscriber {
     public void onReset(CatalogView view) {
         permissionsRevision = view.permissionsRevision();
         List.copyOf(topics.keySet()).forEach(this::changed);
+    }
+
+    /** Reports that all services in the mirror of a namespace may have changed. */
+    void onMirrorChange(String namespace, boolean isHome) {
+        changedIf(key -> key instanceof AnyCluster any
+                ? any.service().namespace().equals(namespace)
+                : isHome
+                        && key instanceof ServiceKey service
+                        && service.namespace().equals(namespace));
+        if (isHome) {
+            changed(new ServiceList(namespace));
+        }
+    }
+
+    /** Reports that any name may now be read from other clusters. */
+    void onLinksChange() {
+        changedIf(key -> !key.equals(PERMISSIONS));
+    }
+
+    private void changedIf(Predicate<Object> affected) {
+        topics.keySet().stream().filter(affected).toList().forEach(this::changed);
     }
 
     private void changed(Object key) {

@@ -95,14 +95,25 @@ final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNo
 
     @Override
     Optional<XdsResponse> nextResponse(AuthorizedReadView from) {
+        XdsEndpointSource home = stream.mirrors().home(topic.namespace(), from);
+        if (listsServices()
+                && entries.isEmpty()
+                && sentVersion == 0
+                && home instanceof XdsEndpointSource.NotSynchronized) {
+            // An empty list would make a client that has reconnected delete all its clusters.
+            pending = false;
+            return Optional.empty();
+        }
         XdsResponse response = new XdsResponse(type, 0);
         for (Entry entry : entries.values()) {
-            entry.findAllowed(from)
-                    .ifPresentOrElse(
-                            name -> response.add(stream.resources().config(type, entry.text), 0),
-                            () -> entry.addErrorTo(response));
+            if (entry.findAllowed(from).isPresent()) {
+                entry.clearError();
+                response.add(stream.resources().config(type, entry.text), 0);
+            } else {
+                entry.addErrorTo(response);
+            }
         }
-        List<String> services = listsServices() ? stream.wildcard().services(from) : List.of();
+        List<String> services = listsServices() ? stream.wildcard().services(home, from.permissions()) : List.of();
         if (type == XdsResourceType.ROUTES && wildcard) {
             response.add(XdsConfigEncoder.allRoutes(services), 0);
         } else {

@@ -30,6 +30,9 @@ import java.util.function.IntUnaryOperator;
  * <p>Only healthy instances are listed: if fewer than half of the listed ones were healthy, Envoy would balance over all of them, and so undo
  * a drain. gRPC ignores the weights of endpoints, and Envoy by default those of localities. So both are set, and the instances of a zone form
  * one locality for each weight.
+ *
+ * <p>gRPC identifies a priority by its localities. So the name of a locality depends only on its own group, and not on its priority or on
+ * whether it is stale: a client then keeps its connections when the priorities shift.
  */
 final class XdsEndpointEncoder {
     /** Maximum number of localities for the weights in one zone. gRPC runs a load balancer for each. */
@@ -38,14 +41,34 @@ final class XdsEndpointEncoder {
     /** Maximum size of the localities of an assignment. gRPC clients fail the whole stream on a message above 4 MiB. */
     static final int MAX_BYTES = 4_000_000;
 
-    /** Upper bounds on the encoded size of a locality without its zone and endpoints, and on the framing of an endpoint. */
+    /** Upper bounds on the encoded size of a locality without its region, zone, metadata and endpoints, and on the framing of an endpoint. */
     private static final int LOCALITY_BYTES = 64;
 
     private static final int FRAMING_BYTES = 2;
     private static final int CACHE_ENTRY_BYTES = 200;
     private static final int HEALTHY = 1;
 
-    /** The groups of instances in the order in which clients fail over. Those that are not empty get consecutive priorities. */
+    /** The {@code Metadata} of a locality from a stale mirror. */
+    private static final ByteString STALE = message()
+            .add(
+                    XdsField.METADATA_BY_FILTER,
+                    entry(
+                            "io.serviceregistry",
+                            message()
+                                    .add(
+                                            XdsField.STRUCT_FIELDS,
+                                            entry("stale", message().add(XdsField.VALUE_BOOL, 1)))))
+            .toByteString();
+
+    /**
+     * Instances of one cluster, sorted by id so that every node encodes the same bytes.
+     *
+     * @param region the name of the cluster, or empty to omit it
+     * @param stale true if the instances come from a stale mirror
+     */
+    record Group(String region, boolean stale, List<InstanceView> instances) {}
+
+    /** The parts of a group in the order in which clients fail over. Those that are not empty get consecutive priorities. */
     private enum Tier {
         NEAR,
         LIVE,
@@ -78,13 +101,27 @@ final class XdsEndpointEncoder {
         return XdsResource.of(XdsResourceType.ENDPOINTS, message().add(XdsField.ASSIGNMENT_CLUSTER, name));
     }
 
-    /** Returns the assignment for a client in the given zone. {@code instances} are sorted by id, so that every node encodes the same bytes. */
-    XdsResource encode(XdsResourceName name, String zone, List<InstanceView> instances) {
+    /** Returns the assignment for a client in the given zone. {@code groups} are in failover order. */
+    XdsResource encode(XdsResourceName name, String zone, List<Group> groups) {
         Map<XdsOmission, List<InstanceView>> omitted = new EnumMap<>(XdsOmission.class);
         BiConsumer<XdsOmission, InstanceView> omit = (reason, instance) ->
                 omitted.computeIfAbsent(reason, first -> new ArrayList<>()).add(instance);
-        List<Member> members = members(name, instances, omit);
-        XdsMessageWriter assignment = assignment(name, tiers(name, zone, members), scale(members), omit);
+        XdsMessageWriter assignment = message().add(XdsField.ASSIGNMENT_CLUSTER, name.text());
+        // Clusters may use the same private addresses, and clients reject a repeated one even if its priority differs.
+        Set<ByteString> seen = new HashSet<>();
+        int priority = 0;
+        for (Group group : groups) {
+            List<Member> members = members(name, group.instances(), seen, omit);
+            IntUnaryOperator scale = scale(members);
+            for (SortedMap<Locality, List<Member>> tier :
+                    tiers(name, zone, members).values()) {
+                int sizeBefore = assignment.size();
+                for (Map.Entry<Locality, List<Member>> locality : tier.entrySet()) {
+                    addLocality(assignment, group, locality.getKey(), locality.getValue(), priority, scale, omit);
+                }
+                priority += assignment.size() > sizeBefore ? 1 : 0;
+            }
+        }
         omitted.forEach((reason, all) -> counters.onOmission(
                 reason,
                 all.size(),
@@ -93,15 +130,17 @@ final class XdsEndpointEncoder {
         return XdsResource.of(XdsResourceType.ENDPOINTS, assignment);
     }
 
-    /** Returns the healthy instances that have an IP address. Of those with the same address, returns the first, and prefers a live one. */
+    /** Returns the healthy instances whose IP address is not in {@code seen}, and adds those addresses. A live instance is preferred. */
     private List<Member> members(
-            XdsResourceName name, List<InstanceView> instances, BiConsumer<XdsOmission, InstanceView> omit) {
+            XdsResourceName name,
+            List<InstanceView> instances,
+            Set<ByteString> seen,
+            BiConsumer<XdsOmission, InstanceView> omit) {
         List<InstanceView> healthy = instances.stream()
                 .filter(InstanceView::countsAsHealthy)
                 .sorted(Comparator.comparing(InstanceView::preserved))
                 .toList();
         List<Member> members = new ArrayList<>(healthy.size());
-        Set<ByteString> seen = new HashSet<>();
         for (InstanceView instance : healthy) {
             Optional<String> uri = findUri(instance.instance().spec().endpoints(), name.endpoint());
             Optional<ByteString> endpoint =
@@ -188,32 +227,20 @@ final class XdsEndpointEncoder {
         return weight -> Math.max(1, weight / divisor);
     }
 
-    private static XdsMessageWriter assignment(
-            XdsResourceName name,
-            Map<Tier, SortedMap<Locality, List<Member>>> tiers,
-            IntUnaryOperator scale,
-            BiConsumer<XdsOmission, InstanceView> omit) {
-        XdsMessageWriter assignment = message().add(XdsField.ASSIGNMENT_CLUSTER, name.text());
-        int priority = 0;
-        for (SortedMap<Locality, List<Member>> tier : tiers.values()) {
-            int sizeBefore = assignment.size();
-            for (Map.Entry<Locality, List<Member>> locality : tier.entrySet()) {
-                addLocality(assignment, locality.getKey(), locality.getValue(), priority, scale, omit);
-            }
-            priority += assignment.size() > sizeBefore ? 1 : 0;
-        }
-        return assignment;
-    }
-
     private static void addLocality(
             XdsMessageWriter assignment,
+            Group origin,
             Locality locality,
             List<Member> members,
             int priority,
             IntUnaryOperator scale,
             BiConsumer<XdsOmission, InstanceView> omit) {
-        int freeBytes =
-                MAX_BYTES - assignment.size() - LOCALITY_BYTES - locality.zone().length();
+        int freeBytes = MAX_BYTES
+                - assignment.size()
+                - LOCALITY_BYTES
+                - locality.zone().length()
+                - origin.region().length()
+                - (origin.stale() ? STALE.size() : 0);
         XdsMessageWriter group = message();
         int sum = 0;
         for (Member member : members) {
@@ -230,13 +257,24 @@ final class XdsEndpointEncoder {
             }
         }
         if (sum > 0) {
-            XdsMessageWriter encodedLocality = message()
+            XdsMessageWriter encodedLocality = message();
+            if (!origin.region().isEmpty()) {
+                encodedLocality.add(XdsField.LOCALITY_REGION, origin.region());
+            }
+            encodedLocality
                     .add(XdsField.LOCALITY_ZONE, locality.zone())
                     .add(XdsField.LOCALITY_SUB_ZONE, locality.subZone());
             group.add(XdsField.GROUP_LOCALITY, encodedLocality)
                     .add(XdsField.GROUP_WEIGHT, message().add(XdsField.UINT32_VALUE, sum))
                     .add(XdsField.GROUP_PRIORITY, priority);
+            if (origin.stale()) {
+                group.add(XdsField.GROUP_METADATA, STALE);
+            }
             assignment.add(XdsField.ASSIGNMENT_GROUPS, group);
         }
+    }
+
+    private static XdsMessageWriter entry(String key, XdsMessageWriter value) {
+        return message().add(XdsField.MAP_KEY, key).add(XdsField.MAP_VALUE, value);
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.xds;
 
+import com.google.rpc.Code;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -7,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A subscription to endpoint lists. A response has only the lists that have changed, and a client retains all others. */
@@ -25,6 +27,9 @@ final class XdsEndpointSubscription extends XdsSubscription {
     /** The sum of the hashes of the resources that the client has. */
     private long version;
 
+    /** The resource or the error for one name. {@code hash} is that of the resource that the client has afterwards. */
+    private record Update(long hash, int bytes, int instancesRead, Consumer<XdsResponse> addTo) {}
+
     private final class EndpointEntry extends Entry implements XdsChangeNotifier.Listener {
         /** The hash of the resource that the client has, or 0 if it has none. */
         long sentHash;
@@ -37,7 +42,7 @@ final class XdsEndpointSubscription extends XdsSubscription {
         }
 
         Object flow() {
-            return name == null ? type : name.service();
+            return name == null ? type : name.topic();
         }
 
         @Override
@@ -110,32 +115,73 @@ final class XdsEndpointSubscription extends XdsSubscription {
         long instances = 0;
         for (Iterator<EndpointEntry> all = pending.iterator(); all.hasNext() && instances < MAX_INSTANCES_PER_PUSH; ) {
             EndpointEntry entry = all.next();
-            Optional<XdsResourceName> allowed = entry.findAllowed(from);
-            instances += allowed.map(name -> from.view().sizeOf(name.service())).orElse(0);
-            Optional<XdsResource> resource = findResource(entry, allowed, from);
-            long hash = resource.map(XdsResource::hash).orElse(0L);
-            int bytes = resource.map(found -> found.bytes().size()).orElse(0);
-            if (!entry.requested && hash == entry.sentHash) {
+            Update update = entry.findAllowed(from)
+                    .map(name -> read(entry, name, from))
+                    .orElseGet(() -> withdraw(entry, entry::addErrorTo));
+            instances += update.instancesRead();
+            if (!entry.requested && update.hash() == entry.sentHash) {
                 all.remove();
-            } else if (response.size() > 0 && response.size() + bytes > MAX_RESPONSE_BYTES) {
+            } else if (response.size() > 0 && response.size() + update.bytes() > MAX_RESPONSE_BYTES) {
                 break;
             } else {
-                resource.ifPresentOrElse(
-                        found -> response.add(found, entry.sentHash), () -> entry.addErrorTo(response));
-                response.whenSent(() -> recordSent(entry, hash));
+                update.addTo().accept(response);
+                response.whenSent(() -> recordSent(entry, update.hash()));
             }
         }
         return response.size() == 0 ? Optional.empty() : Optional.of(response);
     }
 
-    /** Returns the resource to send. xDS cannot delete an endpoint list, so one that the caller may no longer discover is emptied. */
-    private Optional<XdsResource> findResource(
-            EndpointEntry entry, Optional<XdsResourceName> allowed, AuthorizedReadView from) {
-        if (allowed.isPresent()) {
-            return Optional.of(
-                    stream.resources().endpoints(allowed.get(), stream.client().zone(), from.view()));
+    private Update read(EndpointEntry entry, XdsResourceName name, AuthorizedReadView from) {
+        XdsEndpointSource source = stream.mirrors().sourceOf(name, from);
+        if (source instanceof XdsEndpointSource.NotMirrored missing) {
+            return withdraw(
+                    entry,
+                    response ->
+                            entry.addErrorTo(response, XdsOmission.NOT_MIRRORED, Code.NOT_FOUND, missing.message()));
         }
-        return entry.sentHash == 0 ? Optional.empty() : Optional.of(XdsEndpointEncoder.empty(entry.text));
+        if (source instanceof XdsEndpointSource.NotSynchronized waiting) {
+            return withhold(entry, waiting.message());
+        }
+        XdsEndpointSource.Readable readable = (XdsEndpointSource.Readable) source;
+        XdsResource resource =
+                stream.resources().endpoints(name, stream.client().zone(), readable);
+        // The client may have endpoints from another node. If it got them on this stream, they are known to be gone.
+        if (entry.sentHash == 0
+                && !readable.uncertainty().isEmpty()
+                && resource.hash() == XdsEndpointEncoder.empty(entry.text).hash()) {
+            return withhold(entry, readable.uncertainty());
+        }
+        entry.clearError();
+        return replace(
+                entry,
+                resource,
+                readable.views().stream()
+                        .mapToInt(each -> each.view().sizeOf(name.service()))
+                        .sum());
+    }
+
+    private static Update replace(EndpointEntry entry, XdsResource resource, int instancesRead) {
+        return new Update(
+                resource.hash(),
+                resource.bytes().size(),
+                instancesRead,
+                response -> response.add(resource, entry.sentHash));
+    }
+
+    /** Returns the update for a name that is not served. xDS cannot delete an endpoint list, so one that was sent is emptied. */
+    private static Update withdraw(EndpointEntry entry, Consumer<XdsResponse> addError) {
+        return entry.sentHash == 0
+                ? new Update(0, 0, 0, addError)
+                : replace(entry, XdsEndpointEncoder.empty(entry.text), 0);
+    }
+
+    /** Returns the update for a name whose endpoints are unknown, which leaves the client's list as it is. */
+    private static Update withhold(EndpointEntry entry, String reason) {
+        return new Update(
+                entry.sentHash,
+                0,
+                0,
+                response -> entry.addErrorTo(response, XdsOmission.NOT_SYNCHRONIZED, Code.UNAVAILABLE, reason));
     }
 
     private void recordSent(EndpointEntry entry, long hash) {

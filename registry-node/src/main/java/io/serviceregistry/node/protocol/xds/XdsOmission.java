@@ -6,6 +6,8 @@ import java.util.Locale;
 public enum XdsOmission {
     INVALID_NAME("the name is invalid"),
     DENIED_NAME("permission denied"),
+    NOT_MIRRORED("the cluster is unknown, or the namespace is not mirrored from it"),
+    NOT_SYNCHRONIZED("the mirror is not synchronized yet"),
     TOO_MANY_SERVICES("a wildcard lists at most " + XdsRequest.MAX_NAMES + " services"),
     NO_ENDPOINT("the endpoint is missing"),
     NO_IP_ADDRESS("the host is not an IP address; register one, or add an endpoint named ip"),

@@ -1,10 +1,14 @@
 package io.serviceregistry.node.protocol.xds;
 
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogOrigin;
+import io.serviceregistry.node.api.view.FailoverCandidates;
 import io.serviceregistry.node.core.catalog.InstanceView;
-import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.common.BoundedCache;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Encodes each resource once for all streams, and an endpoint list once per push interval. Confined to the xDS thread. */
 final class XdsResourceCache {
@@ -26,12 +30,20 @@ final class XdsResourceCache {
         }
     }
 
+    private record Version(long generation, List<CatalogOrigin> origins) {}
+
     private final BoundedCache<Key, XdsResource> resources;
     private final XdsEndpointEncoder endpoints;
     private final XdsChangeNotifier changes;
+    private final XdsMirrorReader mirrors;
     private final FairPushQueue pushes;
 
-    XdsResourceCache(long maxBytes, XdsChangeNotifier changes, FairPushQueue pushes, XdsCounters counters) {
+    XdsResourceCache(
+            long maxBytes,
+            XdsChangeNotifier changes,
+            XdsMirrorReader mirrors,
+            FairPushQueue pushes,
+            XdsCounters counters) {
         // The key repeats parts of the resource, which matters if that has a long name and little else.
         this.resources = new BoundedCache<>(
                 maxBytes,
@@ -40,6 +52,7 @@ final class XdsResourceCache {
                         + Math.min(1_000, 2 * resource.bytes().size()));
         this.endpoints = new XdsEndpointEncoder(maxBytes, counters);
         this.changes = changes;
+        this.mirrors = mirrors;
         this.pushes = pushes;
     }
 
@@ -49,18 +62,31 @@ final class XdsResourceCache {
     }
 
     /**
-     * Returns the endpoints of a name for a client in a zone. They are from the given view, or from an older one if the next notification of
-     * the service is pending. The caller must listen to the service.
+     * Returns the endpoints of a name for a client in a zone. They are from the given views, or from older ones of the same clusters if the
+     * next notification of the name's topic is pending. The caller must listen to that topic.
      */
-    XdsResource endpoints(XdsResourceName name, String clientZone, CatalogView view) {
+    XdsResource endpoints(XdsResourceName name, String clientZone, XdsEndpointSource.Readable source) {
         String zone = name.minInZone() == 0 ? "" : clientZone;
+        List<CatalogOrigin> origins =
+                source.views().stream().map(AuthorizedReadView::origin).toList();
         return resources.getVersion(
                 new Key(XdsResourceType.ENDPOINTS, name.text(), name.service().namespace(), zone),
-                changes.generation(name.service()),
-                () -> {
-                    List<InstanceView> instances = view.instancesOf(name.service());
-                    pushes.chargeReads(instances.size());
-                    return endpoints.encode(name, zone, instances);
-                });
+                new Version(changes.generation(name.topic()), origins),
+                () -> endpoints.encode(name, zone, groups(name, source.views())));
+    }
+
+    private List<XdsEndpointEncoder.Group> groups(XdsResourceName name, List<AuthorizedReadView> views) {
+        Map<CatalogOrigin, List<InstanceView>> instances = new HashMap<>();
+        for (AuthorizedReadView from : views) {
+            instances.put(from.origin(), from.view().instancesOf(name.service()));
+            pushes.chargeReads(from.view().sizeOf(name.service()));
+        }
+        return new FailoverCandidates(views)
+                .groups(from -> instances.getOrDefault(from.origin(), List.of())).stream()
+                        .map(group -> new XdsEndpointEncoder.Group(
+                                mirrors.regionOf(name, group.from().origin()),
+                                group.from().origin().stale(),
+                                group.healthy()))
+                        .toList();
     }
 }

@@ -15,14 +15,18 @@ import java.util.regex.Pattern;
  * @param text the name as the client wrote it, which responses must repeat
  * @param endpoint the name of the endpoint to list, or empty for the default one
  * @param minInZone the number of instances from which the client's zone is preferred, or 0 if it never is
+ * @param cluster the name of a remote cluster or the id of the local one, or empty for the home of the namespace
+ * @param failover true to list the instances of all clusters, in failover order
  */
-record XdsResourceName(String text, ServiceKey service, String endpoint, int minInZone) {
+record XdsResourceName(
+        String text, ServiceKey service, String endpoint, int minInZone, String cluster, boolean failover) {
     private static final String FIELD = "resource name";
-    private static final String SYNTAX = "SERVICE[~ns=NAMESPACE][~endpoint=NAME][~near[=MIN]], with each option once";
+    private static final String SYNTAX =
+            "SERVICE[~ns=NAMESPACE][~endpoint=NAME][~near[=MIN]][~cluster=NAME|~failover], with each option once";
     private static final Pattern MIN_IN_ZONE = Pattern.compile("[1-9][0-9]{0,4}");
 
     /** One more than the parts of a valid name, so that a name of many tildes is not split into as many strings. */
-    private static final int MAX_PARTS = 5;
+    private static final int MAX_PARTS = 6;
 
     /** Parses a name, or throws {@link FieldValidationException} if it is invalid. */
     static XdsResourceName parse(String text, String defaultNamespace) {
@@ -31,8 +35,14 @@ record XdsResourceName(String text, ServiceKey service, String endpoint, int min
         String namespace = defaultNamespace;
         String endpoint = "";
         int minInZone = 0;
+        String cluster = "";
+        boolean failover = false;
         Set<String> seen = new HashSet<>();
         for (int i = 1; i < parts.length; i++) {
+            if (parts[i].equals("failover") && !failover) {
+                failover = true;
+                continue;
+            }
             String[] option = (parts[i].equals("near") ? "near=1" : parts[i]).split("=", 2);
             if (option.length != 2 || !seen.add(option[0])) {
                 throw new FieldValidationException(FIELD, text, SYNTAX);
@@ -42,10 +52,24 @@ record XdsResourceName(String text, ServiceKey service, String endpoint, int min
                 case "endpoint" ->
                     endpoint = FieldValidator.name("endpoint", option[1], InstanceValidator.MAX_SHORT_NAME_BYTES);
                 case "near" -> minInZone = minInZone(option[1]);
+                case "cluster" -> cluster = FieldValidator.name("cluster", option[1], InstanceValidator.MAX_NAME_BYTES);
                 default -> throw new FieldValidationException(FIELD, text, SYNTAX);
             }
         }
-        return new XdsResourceName(text, new ServiceKey(namespace, service), endpoint, minInZone);
+        if (failover && !cluster.isEmpty()) {
+            throw new FieldValidationException(FIELD, text, SYNTAX);
+        }
+        return new XdsResourceName(text, new ServiceKey(namespace, service), endpoint, minInZone, cluster, failover);
+    }
+
+    /** Returns true if the name has one of the options {@code ~cluster} and {@code ~failover}. */
+    boolean selectsClusters() {
+        return failover || !cluster.isEmpty();
+    }
+
+    /** Returns the topic on which the {@link XdsChangeNotifier} reports changes of this name's endpoints. */
+    Object topic() {
+        return selectsClusters() ? new XdsChangeNotifier.AnyCluster(service) : service;
     }
 
     private static int minInZone(String value) {

@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.operation.AuthorizedStream;
 import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.config.section.XdsConfig;
+import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.protocol.common.BidiStreamMethod;
 import io.serviceregistry.node.time.Clock;
@@ -37,6 +38,8 @@ public final class XdsServer implements BidiStreamMethod {
     private static final int EXEMPT_BYTES = 2 << 10;
 
     final XdsChangeNotifier changes;
+    final XdsMirrorReader mirrors;
+    final XdsMirrorFollower follower;
     final FairPushQueue pushes;
     final XdsResourceCache resources;
     private final XdsConfig config;
@@ -50,20 +53,29 @@ public final class XdsServer implements BidiStreamMethod {
     private boolean stopping;
 
     private XdsServer(
-            XdsConfig config, WatchOperations watches, long heapBytes, Clock clock, ScheduledExecutorService thread) {
+            XdsConfig config,
+            ApiOperations operations,
+            MirrorSet mirrorSet,
+            String clusterId,
+            long heapBytes,
+            Clock clock,
+            ScheduledExecutorService thread) {
         this.config = config;
-        this.watches = watches;
+        this.watches = operations.watches();
         this.thread = thread;
         this.counters = new XdsCounters(clock);
         this.changes = new XdsChangeNotifier(config.pushInterval(), thread);
+        this.mirrors = new XdsMirrorReader(mirrorSet, clusterId);
+        this.follower = new XdsMirrorFollower(operations.federation(), mirrorSet, changes, this::execute);
         this.pushes = new FairPushQueue(config.maxBytesPerSecond(), clock, thread);
-        this.resources = new XdsResourceCache(heapBytes / CACHE_HEAP_DIVISOR, changes, pushes, counters);
+        this.resources = new XdsResourceCache(heapBytes / CACHE_HEAP_DIVISOR, changes, mirrors, pushes, counters);
         this.maxSubscriptionBytes = (int) Math.min(Integer.MAX_VALUE, heapBytes / SUBSCRIPTION_HEAP_DIVISOR);
     }
 
     /**
      * Starts a server, which closes its streams when {@code admission} stops.
      *
+     * @param clusterId the id of the local cluster
      * @param heapBytes the size of the heap, of which the server's memory limits are fractions
      * @param thread a single thread, on which the server runs until it is shut down
      */
@@ -71,12 +83,15 @@ public final class XdsServer implements BidiStreamMethod {
             XdsConfig config,
             ApiOperations operations,
             AdmissionControl admission,
+            MirrorSet mirrors,
+            String clusterId,
             long heapBytes,
             Clock clock,
             ScheduledExecutorService thread) {
-        XdsServer server = new XdsServer(config, operations.watches(), heapBytes, clock, thread);
+        XdsServer server = new XdsServer(config, operations, mirrors, clusterId, heapBytes, clock, thread);
         server.changes.addListener(XdsChangeNotifier.PERMISSIONS, () -> server.forEachStream(XdsStream::authorize));
         operations.discovery().catalog().subscribe(server.changes, thread);
+        server.follower.start();
         admission.whenStopping(() -> server.execute(server::stop));
         server.execute(server::tick);
         return server;

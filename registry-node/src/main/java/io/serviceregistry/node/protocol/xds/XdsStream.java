@@ -97,6 +97,7 @@ final class XdsStream {
      */
     AuthorizedReadView authorize() {
         AuthorizedReadView from = access.read();
+        server.follower.checkLinks(from.view());
         if (!from.permissions().equals(permissions)) {
             permissions = from.permissions();
             subscriptions.values().forEach(XdsSubscription::invalidate);
@@ -145,6 +146,10 @@ final class XdsStream {
 
     XdsChangeNotifier changes() {
         return server.changes;
+    }
+
+    XdsMirrorReader mirrors() {
+        return server.mirrors;
     }
 
     XdsResourceCache resources() {

@@ -97,7 +97,7 @@ abstract sealed class XdsSubscription implements FairPushQueue.Push
         final String text;
         final @Nullable XdsResourceName name;
         private final String syntaxError;
-        private boolean reported;
+        private @Nullable XdsOmission reported;
 
         Entry(String text) {
             XdsResourceName parsed = null;
@@ -114,25 +114,31 @@ abstract sealed class XdsSubscription implements FairPushQueue.Push
 
         /** Returns the name if it is valid and the caller may discover its service. */
         final Optional<XdsResourceName> findAllowed(AuthorizedReadView from) {
-            Optional<XdsResourceName> allowed =
-                    Optional.ofNullable(name).filter(valid -> from.permissions().canDiscover(valid.service()));
-            reported &= allowed.isEmpty();
-            return allowed;
+            return Optional.ofNullable(name).filter(valid -> from.permissions().canDiscover(valid.service()));
+        }
+
+        /** Records that the name is served, so that its next error is counted and logged. */
+        final void clearError() {
+            reported = null;
+        }
+
+        /** Adds the reason why this name is invalid or denied to a response. */
+        final void addErrorTo(XdsResponse response) {
+            if (name == null) {
+                addErrorTo(response, XdsOmission.INVALID_NAME, Code.INVALID_ARGUMENT, syntaxError);
+            } else {
+                addErrorTo(response, XdsOmission.DENIED_NAME, Code.PERMISSION_DENIED, stream.denial(name.service()));
+            }
         }
 
         /** Adds the reason why this name is not served to a response, and counts and logs it once. */
-        final void addErrorTo(XdsResponse response) {
-            String error = name == null ? syntaxError : stream.denial(name.service());
-            response.addError(text, name == null ? Code.INVALID_ARGUMENT : Code.PERMISSION_DENIED, error);
-            if (!reported) {
-                reported = true;
-                stream.counters()
-                        .onOmission(
-                                name == null ? XdsOmission.INVALID_NAME : XdsOmission.DENIED_NAME,
-                                1,
-                                MessageEscaper.quote(text) + " for client "
-                                        + stream.client().label(),
-                                error);
+        final void addErrorTo(XdsResponse response, XdsOmission reason, Code code, String error) {
+            response.addError(text, code, error);
+            if (reported != reason) {
+                reported = reason;
+                String subject = MessageEscaper.quote(text) + " for client "
+                        + stream.client().label();
+                stream.counters().onOmission(reason, 1, subject, error);
             }
         }
     }

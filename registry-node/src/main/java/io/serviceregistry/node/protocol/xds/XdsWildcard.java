@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.xds;
 
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -25,6 +26,18 @@ final class XdsWildcard {
         this.client = client;
         this.counters = counters;
         this.pushes = pushes;
+    }
+
+    /** Returns the services of the namespace's home. While its mirror is not synchronized, the listed services stay listed. */
+    List<String> services(XdsEndpointSource home, Permissions permissions) {
+        if (home instanceof XdsEndpointSource.Readable readable) {
+            return services(readable.views().get(0));
+        }
+        listed = listed.stream()
+                .filter(name -> home instanceof XdsEndpointSource.NotSynchronized
+                        && permissions.canDiscover(new ServiceKey(client.namespace(), name)))
+                .toList();
+        return listed;
     }
 
     /** Returns the names of the services that exist and that the caller may discover, in ascending order. */

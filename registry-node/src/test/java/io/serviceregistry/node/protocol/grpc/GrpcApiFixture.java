@@ -235,7 +235,8 @@ public final class GrpcApiFixture implements AutoCloseable {
                         mirrors,
                         clock));
         services = PublicGrpcServices.of(useCases, admission, CLUSTER, consensus, backupThreads, Runnable::run);
-        xds = XdsServer.start(XDS, useCases, admission, XDS_HEAP_BYTES, new SystemClock(), timer);
+        xds = XdsServer.start(
+                XDS, useCases, admission, mirrors, CLUSTER.id(), XDS_HEAP_BYTES, new SystemClock(), timer);
         allServices = Stream.concat(services.stream(), Stream.of(new BidiStreamGrpcService(xds)))
                 .toList();
         server = new GrpcServer(

@@ -79,6 +79,15 @@ final class EnvoyValidationRules {
                 ((List<?>) value).forEach(item -> check(field, item, (Message) argument));
                 yield true;
             }
+            case "keys" -> {
+                for (Object entry : (List<?>) value) {
+                    check(
+                            field,
+                            ((Message) entry).getField(field.getMessageType().findFieldByName("key")),
+                            (Message) argument);
+                }
+                yield true;
+            }
             default -> throw new AssertionError("rule " + rule + " of " + field.getFullName() + " is not implemented");
         };
     }

@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.RevisionAndTime;
+import io.serviceregistry.node.protocol.xds.XdsEndpointEncoder.Group;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.util.ArrayList;
@@ -100,6 +101,59 @@ class XdsEndpointEncoderTest {
     }
 
     @Test
+    void eachClusterHasPrioritiesOfItsOwnAndPrefersTheClientsZone() {
+        JsonNode assignment = encode(
+                "orders~failover~near",
+                List.of(
+                        group("east", live(host(1, "b", 1)), live(host(2, "own", 1))),
+                        group("west", live(host(3, "b", 1)), live(host(4, "own", 1))),
+                        group("east", expired(host(5, "own", 1), true))));
+
+        assertThat(assignment.findValuesAsText("region")).containsExactly("east", "east", "west", "west", "east");
+        assertThat(localities(assignment))
+                .containsExactly(
+                        "0 own/weight-1 1",
+                        "1 b/weight-1 1",
+                        "2 own/weight-1 1",
+                        "3 b/weight-1 1",
+                        "4 own/weight-1-preserved 1");
+    }
+
+    @Test
+    void aClusterWithoutAUsableAddressOfItsOwnLeavesNoGapInThePriorities() {
+        JsonNode assignment = encode(
+                "orders~failover",
+                List.of(
+                        group("south", live(at("http://orders.example"))),
+                        group("east", live(host(1, "a", 1))),
+                        group("west", live(host(1, "b", 1))),
+                        group("north", live(host(1, "c", 1)), live(host(2, "c", 1)))));
+
+        assertThat(addresses(assignment)).containsExactly("10.0.0.1:80", "10.0.0.2:80");
+        assertThat(localities(assignment)).containsExactly("0 a/weight-1 1", "1 c/weight-1 1");
+    }
+
+    @Test
+    void aLocalityKeepsItsNameWhenOtherClustersChangeOrItsMirrorBecomesStale() {
+        List<InstanceView> west = List.of(live(host(0, "a", 7)));
+        InstanceView[] manyWeights = IntStream.rangeClosed(1, 20)
+                .mapToObj(i -> live(host(i, "a", i)))
+                .toArray(InstanceView[]::new);
+
+        JsonNode fresh = encode("orders~failover", List.of(new Group("west", false, west)))
+                .at("/endpoints/0");
+        JsonNode all = encode("orders~failover", List.of(group("east", manyWeights), new Group("west", true, west)))
+                .get("endpoints");
+        JsonNode stale = all.get(all.size() - 1);
+
+        assertThat(stale.get("locality")).isEqualTo(fresh.get("locality"));
+        assertThat(stale.at("/metadata/filter_metadata/io.serviceregistry/stale")
+                        .asBoolean())
+                .isTrue();
+        assertThat(fresh.has("metadata")).isFalse();
+    }
+
+    @Test
     void manyWeightsShareFewLocalities() {
         JsonNode assignment = encode(
                 "orders",
@@ -127,14 +181,23 @@ class XdsEndpointEncoderTest {
                 .mapToObj(i -> live(host(i, zone + i, 1)))
                 .toList();
 
-        XdsResource resource = encoder.encode(XdsResourceName.parse("orders", "default"), "", instances);
+        XdsResource resource = encoder.encode(
+                XdsResourceName.parse("orders", "default"), "", List.of(new Group("", false, instances)));
 
         assertThat(resource.bytes().size()).isBetween(3_900_000, 4_001_000);
         assertThat(counters.omissions(XdsOmission.TOO_MANY_INSTANCES)).isPositive();
     }
 
     private JsonNode encode(String name, InstanceView... instances) {
-        XdsResource resource = encoder.encode(XdsResourceName.parse(name, "default"), "own", List.of(instances));
+        return encode(name, List.of(group("", instances)));
+    }
+
+    private static Group group(String region, InstanceView... instances) {
+        return new Group(region, false, List.of(instances));
+    }
+
+    private JsonNode encode(String name, List<Group> groups) {
+        XdsResource resource = encoder.encode(XdsResourceName.parse(name, "default"), "own", groups);
         return EnvoySchema.response(resource.bytes()).at("/resources/0");
     }
 

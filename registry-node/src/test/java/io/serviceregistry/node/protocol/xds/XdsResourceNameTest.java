@@ -12,13 +12,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class XdsResourceNameTest {
     @ParameterizedTest
     @CsvSource({
-        "orders, own, '', 0",
-        "orders~ns=prod~endpoint=admin~near, prod, admin, 1",
-        "orders~near=3~endpoint=admin, own, admin, 3"
+        "orders, own, '', 0, '', false",
+        "orders~ns=prod~endpoint=admin~near, prod, admin, 1, '', false",
+        "orders~near=3~endpoint=admin, own, admin, 3, '', false",
+        "orders~cluster=west~ns=prod~endpoint=admin~near, prod, admin, 1, west, false",
+        "orders~near~failover, own, '', 1, '', true"
     })
-    void optionsMayComeInAnyOrder(String text, String namespace, String endpoint, int minInZone) {
+    void optionsMayComeInAnyOrder(
+            String text, String namespace, String endpoint, int minInZone, String cluster, boolean failover) {
         assertThat(XdsResourceName.parse(text, "own"))
-                .isEqualTo(new XdsResourceName(text, new ServiceKey(namespace, "orders"), endpoint, minInZone));
+                .isEqualTo(new XdsResourceName(
+                        text, new ServiceKey(namespace, "orders"), endpoint, minInZone, cluster, failover));
     }
 
     @ParameterizedTest
@@ -36,6 +40,13 @@ class XdsResourceNameTest {
                 "orders~ns",
                 "orders~ns=a~ns=b",
                 "orders~near~near=2",
+                "orders~cluster",
+                "orders~cluster=",
+                "orders~cluster=a~cluster=b",
+                "orders~cluster=west~failover",
+                "orders~failover~failover",
+                "orders~failover=false",
+                "orders~ns=a~endpoint=b~near~cluster=c~x",
                 "orders~near=0",
                 "orders~near=99999999999",
                 "orders~ns=a~endpoint=b~near~ns=c"

@@ -1,0 +1,105 @@
+package io.serviceregistry.node.protocol.xds;
+
+import io.serviceregistry.node.api.cluster.ViewFreshness;
+import io.serviceregistry.node.api.error.ClusterNotMirroredException;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogOrigin;
+import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.mirror.MirrorSet;
+import io.serviceregistry.node.mirror.NamespaceMirror;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Selects the catalogs for a name: the local one, the mirror of one remote cluster, or all candidates for failover. A stream is admitted
+ * only once, so each read takes the stream's local view, which has the links and the caller's permissions. Thread-safe.
+ */
+final class XdsMirrorReader {
+    private final MirrorSet mirrors;
+    private final String localCluster;
+
+    XdsMirrorReader(MirrorSet mirrors, String localCluster) {
+        this.mirrors = mirrors;
+        this.localCluster = localCluster;
+    }
+
+    /** Returns the catalogs that have the endpoints of a name. */
+    XdsEndpointSource sourceOf(XdsResourceName name, AuthorizedReadView local) {
+        String namespace = name.service().namespace();
+        if (name.failover()) {
+            return failover(namespace, local);
+        }
+        if (name.cluster().isEmpty()) {
+            return home(namespace, local);
+        }
+        if (name.cluster().equals(localCluster)) {
+            return new XdsEndpointSource.Readable(List.of(local), "");
+        }
+        return local.view()
+                .federation()
+                .find(name.cluster())
+                .map(remote -> remote(remote, namespace, local))
+                .orElseGet(() -> notMirrored(ClusterNotMirroredException.unknownCluster(name.cluster())));
+    }
+
+    /** Returns the catalog of a namespace's home: the mirror of a remote cluster, or else the local catalog. */
+    XdsEndpointSource home(String namespace, AuthorizedReadView local) {
+        return local.view()
+                .federation()
+                .homeOf(namespace)
+                .map(home -> remote(home, namespace, local))
+                .orElseGet(() -> new XdsEndpointSource.Readable(List.of(local), ""));
+    }
+
+    /** Returns the region of a catalog's localities. That of the local catalog is empty unless the name has an option for clusters. */
+    String regionOf(XdsResourceName name, CatalogOrigin origin) {
+        return origin.isLocal() && name.selectsClusters() ? localCluster : origin.remoteName();
+    }
+
+    private XdsEndpointSource remote(RemoteCluster remote, String namespace, AuthorizedReadView local) {
+        return remote.namespaces().contains(namespace)
+                ? read(false, List.of(remote), namespace, local)
+                : notMirrored(ClusterNotMirroredException.unknownNamespace(remote.name(), namespace));
+    }
+
+    private XdsEndpointSource failover(String namespace, AuthorizedReadView local) {
+        List<RemoteCluster> remotes = local.view().federation().remotes().stream()
+                .filter(remote -> remote.namespaces().contains(namespace))
+                .toList();
+        boolean isHome = local.view().federation().homeOf(namespace).isEmpty();
+        return remotes.isEmpty() ? home(namespace, local) : read(isHome, remotes, namespace, local);
+    }
+
+    private XdsEndpointSource read(
+            boolean includeLocal, List<RemoteCluster> remotes, String namespace, AuthorizedReadView local) {
+        List<AuthorizedReadView> views = new ArrayList<>(includeLocal ? List.of(local) : List.of());
+        String uncertainty = "";
+        for (RemoteCluster remote : remotes) {
+            Optional<AuthorizedReadView> view = findView(remote.name(), namespace, local);
+            view.ifPresent(views::add);
+            if (view.isEmpty()) {
+                uncertainty = "the mirror of the namespace " + namespace + " from the cluster " + remote.name()
+                        + " is not synchronized yet; \"registryctl federation status\" shows the cause";
+            }
+        }
+        return views.isEmpty()
+                ? new XdsEndpointSource.NotSynchronized(uncertainty)
+                : new XdsEndpointSource.Readable(views, uncertainty);
+    }
+
+    private Optional<AuthorizedReadView> findView(String remote, String namespace, AuthorizedReadView local) {
+        return mirrors.find(remote, namespace)
+                .flatMap(NamespaceMirror::current)
+                .map(mirror -> new AuthorizedReadView(
+                        mirror.view(),
+                        OptionalLong.of(mirror.ageMillis().orElse(ViewFreshness.UNKNOWN_AGE_MILLIS)),
+                        local.permissions(),
+                        new CatalogOrigin(remote, mirror.clusterId(), mirror.stale())));
+    }
+
+    private static XdsEndpointSource notMirrored(ClusterNotMirroredException cause) {
+        return new XdsEndpointSource.NotMirrored(String.valueOf(cause.getMessage()));
+    }
+}
