@@ -2,6 +2,7 @@
 #
 #   docker compose up --build                                           three nodes: 127.0.0.1:7401, 7402, 7403
 #   docker compose --env-file cluster-config/docker/five.env up --build  five nodes, as a separate project
+#   docker compose --env-file cluster-config/docker/federation.env up --build   two linked datacenters, as a separate project
 #   docker compose --profile demo up --build                            plus example services
 #   docker compose --profile mesh up --build                            plus a gRPC client that uses xDS, and a periodic drain
 #   docker compose --profile agent up --build                           plus a plain nginx, registered and checked by an agent

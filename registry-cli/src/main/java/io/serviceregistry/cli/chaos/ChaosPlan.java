@@ -1,7 +1,9 @@
 package io.serviceregistry.cli.chaos;
 
 import io.serviceregistry.cli.compose.ContainerFault;
+import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters of a chaos run.
@@ -10,8 +12,14 @@ import java.util.List;
  * @param faults the number of faults to inject, 1 to 10,000
  * @param kinds the kinds of fault to choose from
  * @param leases the number of instances kept registered during the run, 1 to 10,000
+ * @param duration how long each fault lasts, or null for a random time
  */
-public record ChaosPlan(long seed, int faults, List<ContainerFault> kinds, int leases) {
+public record ChaosPlan(
+        long seed,
+        int faults,
+        List<ContainerFault> kinds,
+        int leases,
+        @Nullable Duration duration) {
     private static final int MAX = 10_000;
 
     public ChaosPlan {
@@ -21,6 +29,9 @@ public record ChaosPlan(long seed, int faults, List<ContainerFault> kinds, int l
         }
         if (leases < 1 || leases > MAX) {
             throw new IllegalArgumentException("leases: " + leases + " (expected: 1.." + MAX + ')');
+        }
+        if (duration != null && duration.toMillis() < 1) {
+            throw new IllegalArgumentException("duration: 0s (expected: at least 1ms)");
         }
         if (kinds.isEmpty()) {
             throw new IllegalArgumentException("kinds: none (expected: at least one)");

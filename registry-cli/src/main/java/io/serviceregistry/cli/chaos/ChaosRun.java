@@ -15,6 +15,8 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -42,6 +44,7 @@ public final class ChaosRun implements AutoCloseable {
     private final SplittableRandom random;
     private final ChaosRecorder recorder = new ChaosRecorder();
     private final ChaosWorkload load;
+    private final MirrorChecker mirrors;
     private final Map<ContainerFault, Long> injected = new EnumMap<>(ContainerFault.class);
     private final List<ContainerFault> undrawn = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
@@ -75,6 +78,7 @@ public final class ChaosRun implements AutoCloseable {
         Map<String, String> addresses = new LinkedHashMap<>();
         nodes.forEach((node, address) -> addresses.put(node.id(), address));
         this.load = new ChaosWorkload("chaos-" + plan.seed(), addresses, connect, recorder, clock, random.split());
+        this.mirrors = new MirrorChecker(load.clientsByNode(), recorder);
         this.startNanos = clock.monotonicNanos();
     }
 
@@ -128,12 +132,22 @@ public final class ChaosRun implements AutoCloseable {
         }
         String leader = clusterStatus.get().leader().orElse("");
         ComposeNode node = random.nextBoolean() ? nodeOf(leader) : nodes.get(random.nextInt(nodes.size()));
-        Duration duration = Duration.ofMillis(random.nextInt(MIN_FAULT_MILLIS, MAX_FAULT_MILLIS));
-        String target = node.id() + (node.id().equals(leader) ? " (leader)" : "");
+        Duration duration = Objects.requireNonNullElse(
+                plan.duration(), Duration.ofMillis(random.nextInt(MIN_FAULT_MILLIS, MAX_FAULT_MILLIS)));
+        boolean cutsLink = kind == ContainerFault.CUT;
+        if (cutsLink && !awaitMirrors("before fault " + number)) {
+            return;
+        }
+        String target = cutsLink
+                ? "between the datacenters"
+                : "of " + node.id() + (node.id().equals(leader) ? " (leader)" : "");
         double seconds = duration.toMillis() / 1e3;
-        logProgress("%d of %d: %s of %s for %.1f s".formatted(number, plan.faults(), kind, target, seconds));
+        logProgress("%d of %d: %s %s for %.1f s".formatted(number, plan.faults(), kind, target, seconds));
         activeFault.inject(() -> faults.inject(kind, node, random));
         clock.sleep(duration);
+        if (cutsLink) {
+            logProgress("  " + mirrors.readAll());
+        }
         activeFault.revert();
         injected.merge(kind, 1L, Long::sum);
         long endedNanos = clock.monotonicNanos();
@@ -144,6 +158,9 @@ public final class ChaosRun implements AutoCloseable {
         }
         if (kind.changesDisk() && !awaitRedundancy()) {
             recorder.addViolation("Availability: " + node.id() + " does not rejoin as a voter after its " + kind);
+            return;
+        }
+        if (cutsLink && !awaitMirrors("after the link was healed")) {
             return;
         }
         double recoverySeconds = (clock.monotonicNanos() - endedNanos) / 1e9;
@@ -163,6 +180,19 @@ public final class ChaosRun implements AutoCloseable {
     private boolean awaitRedundancy() {
         List<String> ids = nodes.stream().map(ComposeNode::id).toList();
         return await(() -> load.areReadyVoters(ids));
+    }
+
+    /** Waits until every mirror has been confirmed by its remote cluster, and records a violation if one is not. */
+    private boolean awaitMirrors(String when) {
+        long sinceNanos = clock.monotonicNanos();
+        Supplier<Optional<String>> lagging =
+                () -> mirrors.findOlderThan(Duration.ofNanos(clock.monotonicNanos() - sinceNanos));
+        if (await(() -> lagging.get().isEmpty())) {
+            return true;
+        }
+        recorder.addViolation("Availability: the mirrors are not current " + when + ": "
+                + lagging.get().orElse(""));
+        return false;
     }
 
     private ComposeNode nodeOf(String id) {

@@ -168,6 +168,11 @@ final class ChaosWorkload implements AutoCloseable {
         }
     }
 
+    /** Returns a client for each node that uses only that node, by node id. */
+    Map<String, RegistryClient> clientsByNode() {
+        return clientsByNode;
+    }
+
     /** Returns the number of auto-renewed instances. */
     int renewed() {
         return renewed.size();

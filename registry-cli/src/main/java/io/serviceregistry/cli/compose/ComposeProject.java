@@ -87,8 +87,8 @@ public final class ComposeProject {
                 .orElseThrow(() -> new ComposeException("the container of " + node.service() + " no longer exists"));
     }
 
-    public ContainerFaultInjector faults() {
-        return new ContainerFaultInjector(docker, new ExternalProgram(List.of("nsenter")));
+    public ContainerFaultInjector faults(DatacenterLink link) {
+        return new ContainerFaultInjector(docker, new ExternalProgram(List.of("nsenter")), link);
     }
 
     /**

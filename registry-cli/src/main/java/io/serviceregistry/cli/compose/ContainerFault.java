@@ -10,6 +10,8 @@ public enum ContainerFault {
     DISCONNECT("disconnection"),
     /** Drops a third of the incoming packets. Requires root on the Docker host, {@code nsenter} and {@code iptables}. */
     LOSS("packet loss"),
+    /** Drops all packets between the datacenters of the project, instead of affecting one node. Has the requirements of {@link #LOSS}. */
+    CUT("cut link"),
     /** Kills the node and appends a torn record to its log, as after a power failure. */
     TEAR("torn write"),
     /** Kills the node and flips one bit of its log. */

@@ -20,10 +20,12 @@ public final class ContainerFaultInjector {
     private final Map<ComposeNode, NodeVolume> volumes = new HashMap<>();
     private final ExternalProgram docker;
     private final ExternalProgram nsenter;
+    private final DatacenterLink link;
 
-    ContainerFaultInjector(ExternalProgram docker, ExternalProgram nsenter) {
+    ContainerFaultInjector(ExternalProgram docker, ExternalProgram nsenter, DatacenterLink link) {
         this.docker = docker;
         this.nsenter = nsenter;
+        this.link = link;
     }
 
     /** Returns the reason why a fault cannot be injected into these nodes, or empty if it can. Changes no file. */
@@ -32,8 +34,11 @@ public final class ContainerFaultInjector {
             return Optional.of(
                     "a cluster of fewer than " + MIN_NODES_TO_RECOVER + " nodes cannot restore a node's data");
         }
+        if (fault == ContainerFault.CUT && link.remote().isEmpty()) {
+            return Optional.of("the Compose project has only one cluster");
+        }
         try {
-            if (fault == ContainerFault.LOSS) {
+            if (fault == ContainerFault.LOSS || fault == ContainerFault.CUT) {
                 dropPackets(nodes.get(0)).run();
             }
             if (fault == ContainerFault.WIPE) {
@@ -70,6 +75,7 @@ public final class ContainerFaultInjector {
                         () -> docker.runChecked("unpause", node.container()));
             case DISCONNECT -> disconnect(node);
             case LOSS -> dropPackets(node);
+            case CUT -> cutLink();
             case TEAR -> killAndChange(node, volume -> volume.tearLog(random));
             case DAMAGE -> killAndChange(node, volume -> volume.damageLog(random));
             case WIPE -> killAndChange(node, NodeVolume::wipe);
@@ -137,6 +143,11 @@ public final class ContainerFaultInjector {
             docker.runChecked("wait", node.container());
             change.accept(volume);
         });
+    }
+
+    private Runnable cutLink() {
+        LinkCutter cutter = new LinkCutter(docker, nsenter);
+        return injectOrRevert(() -> cutter.cut(link), cutter::heal);
     }
 
     private Runnable dropPackets(ComposeNode node) {

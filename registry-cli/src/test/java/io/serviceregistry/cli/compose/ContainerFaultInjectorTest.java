@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ContainerFaultInjectorTest {
     private static final ComposeNode NODE = new ComposeNode("n2", "second", "c2");
     private static final List<ComposeNode> THREE = List.of(NODE, NODE, NODE);
+    private static final DatacenterLink ONE_CLUSTER = new DatacenterLink(THREE, List.of());
 
     private final Random random = new Random(1);
 
@@ -36,7 +37,7 @@ class ContainerFaultInjectorTest {
                   *Pid*) echo 4711 ;;
                 esac
                 """);
-        faults = new ContainerFaultInjector(docker, scripts.program("nsenter", "exit 0\n"));
+        faults = new ContainerFaultInjector(docker, scripts.program("nsenter", "exit 0\n"), ONE_CLUSTER);
     }
 
     @Test
@@ -47,8 +48,8 @@ class ContainerFaultInjectorTest {
                   *outer*) exit 1 ;;
                 esac
                 """);
-        assertThatThrownBy(() ->
-                        new ContainerFaultInjector(docker, docker).inject(ContainerFault.DISCONNECT, NODE, random))
+        assertThatThrownBy(() -> new ContainerFaultInjector(docker, docker, ONE_CLUSTER)
+                        .inject(ContainerFault.DISCONNECT, NODE, random))
                 .hasMessageContaining("network disconnect outer c2");
         assertThat(scripts.invocations("engine")).contains("network connect --alias second inner c2");
     }
@@ -85,11 +86,44 @@ class ContainerFaultInjectorTest {
     }
 
     @Test
+    void aCutDropsPacketsInBothDirectionsUntilItIsHealed() throws IOException {
+        twoDatacenters("exit 0\n").inject(ContainerFault.CUT, NODE, random).run();
+        assertThat(scripts.invocations("nsenter"))
+                .containsExactly(
+                        "-t 44 -n iptables -w -I INPUT -s 10.0.0.2 -j DROP",
+                        "-t 22 -n iptables -w -I INPUT -s 10.0.0.4 -j DROP",
+                        "-t 44 -n iptables -w -D INPUT -s 10.0.0.2 -j DROP",
+                        "-t 22 -n iptables -w -D INPUT -s 10.0.0.4 -j DROP");
+    }
+
+    @Test
+    void aFailedCutRemovesTheRulesThatItInserted() throws IOException {
+        ContainerFaultInjector failing = twoDatacenters("[ \"$2\" = 44 ]\n");
+        assertThatThrownBy(() -> failing.inject(ContainerFault.CUT, NODE, random))
+                .isInstanceOf(ComposeException.class);
+        assertThat(scripts.invocations("nsenter")).endsWith("-t 44 -n iptables -w -D INPUT -s 10.0.0.2 -j DROP");
+    }
+
+    @Test
+    void aCutNeedsASecondCluster() {
+        assertThat(faults.unsupportedReason(ContainerFault.CUT, THREE))
+                .contains("the Compose project has only one cluster");
+    }
+
+    private ContainerFaultInjector twoDatacenters(String nsenter) throws IOException {
+        return new ContainerFaultInjector(
+                scripts.program("docker", "case $* in *c2) echo '22 10.0.0.2 ' ;; *) echo '44 10.0.0.4 ' ;; esac\n"),
+                scripts.program("nsenter", nsenter),
+                new DatacenterLink(List.of(NODE), List.of(new ComposeNode("n4", "fourth", "c4"))));
+    }
+
+    @Test
     void reportsAnUnsupportedFaultInAdvance() throws IOException {
         assertThat(faults.unsupportedReason(ContainerFault.LOSS, List.of(NODE))).isEmpty();
         ContainerFaultInjector without = new ContainerFaultInjector(
                 scripts.program("docker", "echo 4711\n"),
-                scripts.program("nsenter", "echo 'not permitted' >&2\nexit 1\n"));
+                scripts.program("nsenter", "echo 'not permitted' >&2\nexit 1\n"),
+                ONE_CLUSTER);
         assertThat(without.unsupportedReason(ContainerFault.LOSS, List.of(NODE)))
                 .hasValueSatisfying(reason -> assertThat(reason).endsWith("exited with code 1: not permitted"));
     }
@@ -160,6 +194,6 @@ class ContainerFaultInjectorTest {
                   *log_*) exit 1 ;;
                 esac
                 """.formatted(volume, projectOfVolume, ownerOfData));
-        return new ContainerFaultInjector(docker, docker);
+        return new ContainerFaultInjector(docker, docker, ONE_CLUSTER);
     }
 }

@@ -124,6 +124,20 @@ class ComposeFileTest {
     }
 
     @Test
+    void theFederationOverlayMakesN4ASeparateCluster() {
+        Map<String, Object> services = section(read("cluster-config/docker/compose-federation.yml"), "services");
+        NodeConfig west = DeploymentFiles.config(DeploymentFiles.text("cluster-config/docker/west.yaml"), "n4");
+
+        assertThat(west.cluster().members())
+                .containsExactly(DeploymentFiles.config(DeploymentFiles.text("cluster-config/docker/five.yaml"), "n4")
+                        .self());
+        assertThat(section(services, "n4"))
+                .containsEntry("volumes", List.of("./cluster-config/docker/west.yaml:/etc/registry/node.yaml:ro"));
+        assertThat(section(section(services, "n4"), "environment"))
+                .containsEntry("REGISTRY_ADDRESSES", west.self().grpc().toString());
+    }
+
+    @Test
     void secretsAreExcludedFromGitAndImages() {
         assertThat(DeploymentFiles.text(".gitignore").lines()).contains(".secrets/");
         assertThat(DeploymentFiles.text(".dockerignore").lines()).contains(".secrets");

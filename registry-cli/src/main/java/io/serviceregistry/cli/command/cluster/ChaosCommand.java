@@ -9,11 +9,13 @@ import io.serviceregistry.cli.command.option.ComposeProjectOptions;
 import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.cli.compose.ComposeProject;
 import io.serviceregistry.cli.compose.ContainerFault;
+import io.serviceregistry.cli.compose.DatacenterLink;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.client.RegistryClient;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,10 +52,11 @@ public final class ChaosCommand extends CliCommand {
             split = ",",
             defaultValue = "kill,pause,disconnect,loss",
             description = {
-                "Comma-separated kinds of fault: kill, pause, disconnect, loss, tear, damage, wipe."
+                "Comma-separated kinds of fault: kill, pause, disconnect, loss, cut, tear, damage, wipe."
                         + " Default: ${DEFAULT-VALUE}.",
                 "loss drops a third of the incoming packets, and requires root, nsenter and iptables on"
                         + " the Docker host.",
+                "cut drops all packets between the datacenters of a project that has two, and has the same requirements.",
                 "tear, damage and wipe kill a node, then append a torn write to its log, flip a bit in"
                         + " its log, or delete its data.",
                 "Kinds that are unavailable or unsafe are skipped and reported."
@@ -66,6 +69,12 @@ public final class ChaosCommand extends CliCommand {
             description = "Number of leases to keep alive during the run. Default: ${DEFAULT-VALUE}.")
     private int leases;
 
+    @Option(
+            names = "--duration",
+            paramLabel = "DURATION",
+            description = "How long each fault lasts. Default: a random time between 0.5s and 6s.")
+    private @Nullable Duration duration;
+
     @Option(names = "--seed", description = "Random seed, for repeating a run. Default: a new seed, which is printed.")
     private @Nullable Long seed;
 
@@ -74,10 +83,14 @@ public final class ChaosCommand extends CliCommand {
 
     @Override
     protected void execute() throws InterruptedException {
-        ChaosPlan plan =
-                new ChaosPlan(seed == null ? new SplittableRandom().nextInt(SEED_BOUND) : seed, faults, kinds, leases);
+        ChaosPlan plan = new ChaosPlan(
+                seed == null ? new SplittableRandom().nextInt(SEED_BOUND) : seed, faults, kinds, leases, duration);
         ComposeProject compose = ComposeProject.find(project.composeArguments());
-        Map<ComposeNode, String> nodes = addresses(compose);
+        List<ComposeNode> all = ComposeProjectOptions.nodes(compose);
+        Map<ComposeNode, String> nodes = addresses(compose, all);
+        DatacenterLink link = new DatacenterLink(
+                List.copyOf(nodes.keySet()),
+                all.stream().filter(node -> !nodes.containsKey(node)).toList());
         Map<String, String> addresses = new LinkedHashMap<>();
         nodes.forEach((node, address) -> addresses.put(node.id(), address));
         session.terminal().notice("seed " + plan.seed());
@@ -85,7 +98,7 @@ public final class ChaosCommand extends CliCommand {
                 ChaosRun run = new ChaosRun(
                         plan,
                         nodes,
-                        compose.faults(),
+                        compose.faults(link),
                         cluster::compare,
                         this::connect,
                         session.clock(),
@@ -100,9 +113,8 @@ public final class ChaosCommand extends CliCommand {
         }
     }
 
-    /** Returns each node with its address as seen from this machine, which is the published gRPC port. */
-    private Map<ComposeNode, String> addresses(ComposeProject compose) {
-        List<ComposeNode> nodes = ComposeProjectOptions.nodes(compose);
+    /** Returns each member of the first node's cluster with its address as seen from this machine, which is the published gRPC port. */
+    private Map<ComposeNode, String> addresses(ComposeProject compose, List<ComposeNode> nodes) {
         ComposeClusterStatus status = ComposeClusterStatus.of(session, compose, nodes.get(0))
                 .orElseThrow(() -> new CliException(
                         CliExitCode.UNAVAILABLE,
@@ -141,7 +153,9 @@ public final class ChaosCommand extends CliCommand {
                     .map(kind -> kind.name().toLowerCase(Locale.ROOT))
                     .collect(Collectors.joining(","));
             String command = "chaos --seed " + plan.seed() + " --faults " + plan.faults() + " --kinds " + names
-                    + " --leases " + plan.leases();
+                    + " --leases " + plan.leases()
+                    + (duration == null ? "" : " --duration " + duration.toMillis() + "ms")
+                    + project.asArguments();
             session.terminal().print("To repeat this run: " + session.suggest(command));
         });
     }

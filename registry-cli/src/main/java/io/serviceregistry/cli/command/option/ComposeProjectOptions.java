@@ -4,6 +4,7 @@ import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.cli.compose.ComposeProject;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.text.ShellQuoting;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,19 @@ public class ComposeProjectOptions {
                     "the Compose project has no registry nodes: start them with 'docker compose up'");
         }
         return nodes;
+    }
+
+    /** Returns the given options as text for a command line of {@code registryctl}, each preceded by a space. */
+    public final String asArguments() {
+        StringBuilder text = new StringBuilder();
+        files.forEach(file -> text.append(" --compose-file ").append(ShellQuoting.quoteIfNeeded(file)));
+        if (environment != null) {
+            text.append(" --env-file ").append(ShellQuoting.quoteIfNeeded(environment));
+        }
+        if (project != null) {
+            text.append(" --project ").append(ShellQuoting.quoteIfNeeded(project));
+        }
+        return text.toString();
     }
 
     public final List<String> composeArguments() {

@@ -66,6 +66,11 @@ public final class OrderCommand implements Callable<Integer> {
             description = "Directory that caches the payment instances, for starting while the registry is down.")
     private @Nullable Path cache;
 
+    @Option(
+            names = "--failover",
+            description = "Use the payment instances of another datacenter while this one has no healthy instance.")
+    private boolean failover;
+
     @Mixin
     private RegistryConnectionOptions registry = new RegistryConnectionOptions();
 
@@ -80,7 +85,7 @@ public final class OrderCommand implements Callable<Integer> {
                 InstanceSpec.of(InstanceKey.of("order", id)), RegistrationOptions.DEFAULT.withListener(reporter));
 
         ManagedChannel channel = channel(client);
-        ServiceView payments = client.view(cached(ViewQuery.of("payment"))); // only for the status line
+        ServiceView payments = client.view(configure(ViewQuery.of("payment"))); // only for the status line
         OrderStats stats = new OrderStats();
         RegistryStatusLine report = new RegistryStatusLine(payments, Clock.systemUTC());
         OrderPlacer orders = new OrderPlacer(channel, attempts > 1, stats);
@@ -103,7 +108,7 @@ public final class OrderCommand implements Callable<Integer> {
      * round_robin service config, which replaces the channel's whole default config, including its retry policy.
      */
     private ManagedChannel channel(RegistryClient client) {
-        ResolverOptions options = ResolverOptions.DEFAULT.withPolicy("").withView(this::cached);
+        ResolverOptions options = ResolverOptions.DEFAULT.withPolicy("").withView(this::configure);
         NameResolverRegistry.getDefaultRegistry().register(RegistryNameResolverProvider.of(client, options));
         return NettyChannelBuilder.forTarget("registry:///payment")
                 .usePlaintext()
@@ -111,8 +116,9 @@ public final class OrderCommand implements Callable<Integer> {
                 .build();
     }
 
-    private ViewQuery cached(ViewQuery query) {
-        return cache == null ? query : query.withCache(cache);
+    private ViewQuery configure(ViewQuery query) {
+        ViewQuery cached = cache == null ? query : query.withCache(cache);
+        return failover ? cached.withFailover() : cached;
     }
 
     private void print(String what) {
