@@ -138,6 +138,32 @@ class FederationCommandsClusterTest {
         assertThat(folder.resolve("out")).content().contains("cli-all@north=10.0.3.1:80;");
     }
 
+    @Test
+    void commandsFollowANamespaceToItsHome() throws IOException {
+        run(0, NORTH, "federation connect west --home cli-home --remote-address " + clusters.address(WEST));
+
+        run(0, NORTH, "register jobs --id j1 -n cli-home --endpoint http://10.0.2.9:80 --ttl 5m");
+        assertThat(run(0, WEST, "discover jobs -n cli-home")).contains("j1");
+        for (String line : List.of(
+                "discover jobs",
+                "instance jobs j1",
+                "watch jobs --once",
+                "history jobs",
+                "renew jobs j1",
+                "drain jobs j1",
+                "override list")) {
+            assertThat(run(0, NORTH, line + " -n cli-home")).as(line).contains("j1");
+        }
+        run(0, NORTH, "undrain jobs j1 -n cli-home");
+        run(0, NORTH, "update jobs j1 --weight 5 -n cli-home");
+        assertThat(run(0, NORTH, "services -n cli-home")).contains("jobs");
+        run(0, NORTH, "locks -n cli-home");
+        Files.writeString(folder.resolve("in"), "{{#service cli-home/jobs}}{{id}}@{{cluster}}{{/service}}");
+        run(0, NORTH, "template ~/in:~/out --once");
+        assertThat(folder.resolve("out")).hasContent("j1@west");
+        run(0, NORTH, "deregister jobs j1 -n cli-home");
+    }
+
     private static String get(AgentProcess agent, String service) throws IOException {
         return agent.call("GET /v1/services/" + service + "&wait=1m", "Host: localhost", "");
     }
