@@ -1,12 +1,12 @@
 package io.serviceregistry.bench.robustness.harness;
 
+import io.serviceregistry.bench.cluster.NetworkNamespaces;
 import io.serviceregistry.bench.robustness.inject.ClockFaults;
 import io.serviceregistry.bench.robustness.inject.DiskFaults;
 import io.serviceregistry.bench.robustness.inject.FakeWallClocks;
 import io.serviceregistry.bench.robustness.inject.FaultInjectionEnvironment;
 import io.serviceregistry.bench.robustness.inject.FaultType;
 import io.serviceregistry.bench.robustness.inject.NetworkFaults;
-import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;
 import io.serviceregistry.bench.robustness.inject.PowerCuts;
 import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
 import io.serviceregistry.bench.robustness.inject.ProcessFaults;

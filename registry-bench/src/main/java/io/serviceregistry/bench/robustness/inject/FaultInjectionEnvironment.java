@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.inject;
 
+import io.serviceregistry.bench.cluster.NetworkNamespaces;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.SmallDisk;
 import io.serviceregistry.testkit.Unchecked;

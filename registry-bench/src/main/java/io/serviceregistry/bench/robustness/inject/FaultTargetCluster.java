@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.inject;
 
+import io.serviceregistry.bench.cluster.NetworkNamespaces;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.testkit.ServerProcess;
 import java.nio.file.Path;

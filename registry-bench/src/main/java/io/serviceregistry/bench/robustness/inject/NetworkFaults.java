@@ -1,5 +1,7 @@
 package io.serviceregistry.bench.robustness.inject;
 
+import io.serviceregistry.bench.cluster.DelayProxy;
+import io.serviceregistry.bench.cluster.NetworkNamespaces;
 import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
 import io.serviceregistry.testkit.Polling;
 import java.net.InetSocketAddress;

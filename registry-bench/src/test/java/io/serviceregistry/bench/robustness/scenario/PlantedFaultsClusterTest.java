@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.serviceregistry.bench.cluster.GuaranteeViolation;
+import io.serviceregistry.bench.cluster.NetworkNamespaces;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
-import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;
 import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
 import io.serviceregistry.node.boot.PlantedBugMain;
 import io.serviceregistry.node.testkit.InjectedBugReport;

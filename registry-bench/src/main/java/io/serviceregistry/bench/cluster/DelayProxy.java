@@ -1,4 +1,4 @@
-package io.serviceregistry.bench.robustness.inject;
+package io.serviceregistry.bench.cluster;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;

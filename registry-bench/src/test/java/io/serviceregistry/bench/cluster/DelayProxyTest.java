@@ -1,4 +1,4 @@
-package io.serviceregistry.bench.robustness.inject;
+package io.serviceregistry.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
