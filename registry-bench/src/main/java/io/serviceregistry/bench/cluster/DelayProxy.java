@@ -18,16 +18,19 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * A TCP proxy that simulates a high-latency link. It forwards data in order in both directions, and delays each chunk by a random time
- * between {@code delay} and 1.5 times {@code delay}. Connection setup is not delayed. Thread-safe.
+ * between {@code delay} and 1.5 times {@code delay}, or by a constant time. Connection setup is not delayed. A server sees connections from
+ * the host on which the proxy listens. Thread-safe.
  */
 public final class DelayProxy implements AutoCloseable {
     private static final int CONNECT_MILLIS = 3_000;
@@ -35,6 +38,8 @@ public final class DelayProxy implements AutoCloseable {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final long delayNanos;
+    private final long maxJitterNanos;
+    private final LongAdder receivedBytes = new LongAdder();
     private final SplittableRandom jitter; // confined to the event loop thread
 
     /**
@@ -43,11 +48,26 @@ public final class DelayProxy implements AutoCloseable {
      * @param delay the minimum one-way delay, at least 1 ms
      */
     public DelayProxy(Duration delay, long seed) {
+        this(delay, delay.dividedBy(2), seed);
+    }
+
+    private DelayProxy(Duration delay, Duration maxJitter, long seed) {
         if (delay.toMillis() < 1) {
             throw new IllegalArgumentException("delay: " + delay + " (expected: >= 1 ms)");
         }
         this.delayNanos = delay.toNanos();
+        this.maxJitterNanos = maxJitter.toNanos();
         this.jitter = new SplittableRandom(seed);
+    }
+
+    /** Returns a proxy without jitter, which does not listen on any address yet. */
+    static DelayProxy withConstantDelay(Duration delay) {
+        return new DelayProxy(delay, Duration.ZERO, 0);
+    }
+
+    /** Returns the number of bytes that the proxy has received so far, in both directions. */
+    long receivedBytes() {
+        return receivedBytes.sum();
     }
 
     /**
@@ -83,7 +103,8 @@ public final class DelayProxy implements AutoCloseable {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .option(ChannelOption.AUTO_READ, false)
                 .handler(new Delay(near));
-        ChannelFuture connecting = bootstrap.connect(server);
+        InetAddress source = ((InetSocketAddress) near.localAddress()).getAddress();
+        ChannelFuture connecting = bootstrap.connect(server, new InetSocketAddress(source, 0));
         Channel far = connecting.channel();
         channels.add(far);
         near.pipeline().addLast(new Delay(far));
@@ -116,6 +137,7 @@ public final class DelayProxy implements AutoCloseable {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
+            receivedBytes.add(((ByteBuf) message).readableBytes());
             later(context, () -> {
                 if (other.isActive()) {
                     other.writeAndFlush(message);
@@ -137,7 +159,7 @@ public final class DelayProxy implements AutoCloseable {
 
         private void later(ChannelHandlerContext context, Runnable forward) {
             long now = System.nanoTime();
-            long due = now + delayNanos + jitter.nextLong(1 + delayNanos / 2);
+            long due = now + delayNanos + jitter.nextLong(1 + maxJitterNanos);
             // Never overtake data that was received earlier.
             lastDueNanos += Math.max(0, due - lastDueNanos);
             pending.add(forward);

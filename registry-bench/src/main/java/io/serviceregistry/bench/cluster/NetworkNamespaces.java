@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * <pre>
  *  root namespace           hub namespace              a namespace per node
  *  clients  .254 ---veth--- bridge ---veth--- .1 n1
- *                                  ---veth--- .2 n2   ...
+ *  proxies  .253                   ---veth--- .2 n2   ...
  * </pre>
  *
  * <p>The bridge has its own namespace too, because in the root namespace the host's firewall would filter the bridged traffic. The names
@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  */
 public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     private static final int ROOT_HOST = 254;
+    private static final int PROXY_HOST = 253;
     private static final int ATTEMPTS = 20;
 
     private final String tag;
@@ -97,6 +98,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
         SystemCommand.run("ip -n " + hub + " link set br0 up");
         SystemCommand.run("ip link add " + tag + " type veth peer name root netns " + hub);
         SystemCommand.run("ip addr add " + subnet + ROOT_HOST + "/24 dev " + tag);
+        SystemCommand.run("ip addr add " + proxyHost() + "/24 dev " + tag);
         SystemCommand.run("ip link set " + tag + " up");
         SystemCommand.run("ip -n " + hub + " link set root master br0 up");
         for (int node = 1; node <= nodes; node++) {
@@ -166,9 +168,20 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
         return subnet + ROOT_HOST;
     }
 
-    /** Redirects new connections from one node to another to the same port on {@link #clientHost}. */
+    /** Returns a second IP address of the root namespace, which distinguishes the traffic of proxies from that of clients. */
+    public String proxyHost() {
+        return subnet + PROXY_HOST;
+    }
+
+    /** Drops all packets between a node and {@link #proxyHost}, in both directions. */
+    void blockProxies(String nodeId) {
+        iptables(nodeId, "-A INPUT -s " + proxyHost() + " -j DROP");
+        iptables(nodeId, "-A OUTPUT -d " + proxyHost() + " -j DROP");
+    }
+
+    /** Redirects new connections from one node to another to the same port on {@link #proxyHost}. */
     public void redirect(String from, String to) {
-        iptables(from, "-t nat -A OUTPUT -d " + host(to) + " -p tcp -j DNAT --to-destination " + clientHost());
+        iptables(from, "-t nat -A OUTPUT -d " + host(to) + " -p tcp -j DNAT --to-destination " + proxyHost());
     }
 
     /** Stops redirecting the new connections of a node. */

@@ -45,6 +45,10 @@ public final class RegistryCluster extends NodeProcesses {
         withSettings(id -> settings);
     }
 
+    public String id() {
+        return clusterId;
+    }
+
     public RegistryCluster withTls(Duration connectionAge) {
         ClusterCertificates files = new ClusterCertificates(directory().resolve("tls"));
         ids().forEach(id -> files.add(clusterId, id, member(id).host()));

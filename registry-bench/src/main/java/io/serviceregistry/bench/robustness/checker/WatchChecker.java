@@ -35,11 +35,18 @@ public final class WatchChecker {
 
     /** Returns a checker for the namespace, services and filter of a watch request. Selectors are not supported. */
     public static WatchChecker of(String name, WatchRequest request, ExpectedWatchEvents expectedEvents) {
+        return of(name, request, service -> true, expectedEvents);
+    }
+
+    /** Returns a checker for a watch that may only deliver the services that {@code visible} accepts. */
+    static WatchChecker of(
+            String name, WatchRequest request, Predicate<String> visible, ExpectedWatchEvents expectedEvents) {
         String namespace =
                 ModelInstanceKey.ofService(request.getNamespace(), "").namespace();
         Predicate<Instance> matches = instance -> {
             InstanceKey key = instance.getSpec().getKey();
             return key.getNamespace().equals(namespace)
+                    && visible.test(key.getService())
                     && (request.getServicesCount() == 0
                             || request.getServicesList().contains(key.getService()))
                     && RegistryModel.matches(request.getFilter(), instance);

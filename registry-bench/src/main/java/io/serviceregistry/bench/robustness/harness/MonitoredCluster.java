@@ -40,6 +40,11 @@ public class MonitoredCluster implements AutoCloseable {
         this(plan.newCluster(NodeEnvironment.LOOPBACK), FAST_POLL);
     }
 
+    /** Monitors a cluster that is configured but not started. */
+    public MonitoredCluster(RegistryCluster planned) {
+        this(planned, SLOW_POLL);
+    }
+
     MonitoredCluster(RegistryCluster planned, Duration pollInterval) {
         cluster = planned;
         this.pollInterval = pollInterval;

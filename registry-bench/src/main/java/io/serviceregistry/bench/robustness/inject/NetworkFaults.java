@@ -153,7 +153,7 @@ public final class NetworkFaults {
         target.markFaulty(node);
         for (String each : target.nodes()) {
             for (InetSocketAddress address : target.cluster().listenAddresses(each)) {
-                relay.listen(new InetSocketAddress(network.clientHost(), address.getPort()), address);
+                relay.listen(new InetSocketAddress(network.proxyHost(), address.getPort()), address);
             }
         }
         for (String other : others) {

@@ -39,7 +39,8 @@ import picocli.CommandLine.Spec;
             "2:usage error"
         })
 public final class FaultsCommand implements Callable<Integer> {
-    private static final String SECURE_SCENARIOS = "leader, outage, churn, power, partial-power, damage and storm";
+    private static final String SECURE_SCENARIOS =
+            "leader, outage, churn, power, partial-power, damage, storm and federation";
 
     enum ScenarioName {
         LEADER,
@@ -52,7 +53,8 @@ public final class FaultsCommand implements Callable<Integer> {
         STORM,
         KILLS,
         LAPSE,
-        MEMBERS;
+        MEMBERS,
+        FEDERATION;
 
         @Override
         public String toString() {
@@ -77,11 +79,16 @@ public final class FaultsCommand implements Callable<Integer> {
                 "kills: repeated leader kills; measures how long writes are unavailable.",
                 "lapse: a mass expiry of leases, without and with self-preservation.",
                 "members: membership changes, restarts, leadership transfers and a backup, without a failed request;",
-                "the backup is then restored to one and to five nodes."
+                "the backup is then restored to one and to five nodes.",
+                "federation: two clusters with 100 ms of round trip between them; partitions, kills on both sides,",
+                "failover of a caller, and the loss of the remote's data. Needs root, ip and iptables."
             })
     private ScenarioName scenario = ScenarioName.LEADER;
 
-    @Option(names = "--kills", description = "Leader kills. Default: 30, or 100 in the kills scenario.")
+    @Option(
+            names = "--kills",
+            description =
+                    "Leader kills. Default: 30, or 100 in the kills scenario. In federation, node kills in each cluster; default: 2.")
     private @Nullable Integer kills;
 
     @Option(names = "--pauses", description = "Leader pauses.")
@@ -117,7 +124,7 @@ public final class FaultsCommand implements Callable<Integer> {
     @Option(
             names = "--secure",
             description = "Use TLS and access control, while rotating certificates and revoking tokens. Scenarios: "
-                    + SECURE_SCENARIOS + '.')
+                    + SECURE_SCENARIOS + ". In federation, each cluster has its own CA, and nothing is rotated.")
     private boolean secure;
 
     @Option(
@@ -184,6 +191,7 @@ public final class FaultsCommand implements Callable<Integer> {
             case KILLS -> new LeaderFailoverScenario(plan, kills()).run();
             case LAPSE -> MassExpiryScenario.runBoth(plan, dying);
             case MEMBERS -> new MembershipScenario(plan, new MembershipScenario.Size(rate, leases, shortForm)).run();
+            case FEDERATION -> new FederationScenario(plan, kills()).run();
         };
     }
 
@@ -195,14 +203,21 @@ public final class FaultsCommand implements Callable<Integer> {
             case POWER, PARTIAL_POWER -> " --cuts " + cuts;
             case STORM, DAMAGE -> " --faults " + faults;
             case CHURN, WATCH -> " --seconds " + seconds;
-            case KILLS -> " --kills " + kills();
+            case KILLS, FEDERATION -> " --kills " + kills();
             case LAPSE -> " --dying " + dying;
             case MEMBERS -> " --rate %d --leases %d%s".formatted(rate, leases, shortForm ? " --short" : "");
         };
     }
 
     private int kills() {
-        return kills != null ? kills : scenario == ScenarioName.KILLS ? 100 : 30;
+        if (kills != null) {
+            return kills;
+        }
+        return switch (scenario) {
+            case KILLS -> 100;
+            case FEDERATION -> 2;
+            default -> 30;
+        };
     }
 
     private Duration duration() {

@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.workload;
 
 import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
@@ -29,6 +30,7 @@ public final class ResumingWatcher {
         void completed(String node, String reason);
     }
 
+    private final MethodDescriptor<WatchRequest, WatchResponse> method;
     private final WatchRequest query;
     private final Supplier<SingleNodeClient> anyNode;
     private final ScheduledExecutorService timer;
@@ -46,6 +48,18 @@ public final class ResumingWatcher {
             ScheduledExecutorService timer,
             RandomGenerator random,
             Listener listener) {
+        this(DiscoveryServiceGrpc.getWatchMethod(), query, anyNode, timer, random, listener);
+    }
+
+    /** Creates a watcher that calls the given watch method, without opening it. */
+    ResumingWatcher(
+            MethodDescriptor<WatchRequest, WatchResponse> method,
+            WatchRequest query,
+            Supplier<SingleNodeClient> anyNode,
+            ScheduledExecutorService timer,
+            RandomGenerator random,
+            Listener listener) {
+        this.method = method;
         this.query = query;
         this.resumePoint = query.getResume();
         this.anyNode = anyNode;
@@ -64,8 +78,7 @@ public final class ResumingWatcher {
         SingleNodeClient node = anyNode.get();
         current = new Stream(node.node());
         listener.onOpen(node.node(), request);
-        ClientCalls.asyncServerStreamingCall(
-                node.newCall(DiscoveryServiceGrpc.getWatchMethod(), CallOptions.DEFAULT), request, current);
+        ClientCalls.asyncServerStreamingCall(node.newCall(method, CallOptions.DEFAULT), request, current);
     }
 
     /** Sets the delay before each further response is requested, to simulate a slow consumer. */
@@ -75,8 +88,13 @@ public final class ResumingWatcher {
 
     public synchronized void stop() {
         stopped = true;
+        closeStream();
+    }
+
+    /** Cancels the current stream. Unless the watcher is stopped, it then resumes on any node. */
+    synchronized void closeStream() {
         if (current != null && current.call != null) {
-            current.call.cancel("the run is over", null);
+            current.call.cancel("closed by the workload", null);
         }
     }
 
