@@ -3,6 +3,7 @@ package io.serviceregistry.bench;
 import io.serviceregistry.bench.benchmark.compare.CompareCommand;
 import io.serviceregistry.bench.benchmark.compat.CompatBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.dns.DnsBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.federation.FederationBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.health.HealthCheckBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.load.LoadCommand;
 import io.serviceregistry.bench.benchmark.profile.ProfileCommand;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Command;
             XdsBenchmarkCommand.class,
             VisibilityCommand.class,
             KubernetesBenchmarkCommand.class,
+            FederationBenchmarkCommand.class,
             SizeBenchmarkCommand.class,
             HealthCheckBenchmarkCommand.class,
             SecurityBenchmarkCommand.class,
