@@ -21,7 +21,6 @@ final class InvalidRemoteCases {
             SetRemoteRequest | remote.server_name | remote { server_name: 'h' } | remote.server_name
             SetRemoteRequest | remote.server_name | remote { tls: true server_name: 'h:1' } | remote.server_name
             SetRemoteRequest | remote.token | remote { token: '@8193@' } | remote.token
-            SetRemoteRequest | remote.token | remote { token: '(hidden)' } | remote.token
             SetRemoteRequest | remote.namespaces | !remote.namespaces | remote.namespaces
             SetRemoteRequest | remote.namespaces | remote { namespaces: '' } | remote.namespaces[1]
             SetRemoteRequest | remote.namespaces | remote { *32(namespaces: 'n#')* } | remote.namespaces

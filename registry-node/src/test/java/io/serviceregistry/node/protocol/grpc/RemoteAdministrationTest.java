@@ -83,6 +83,18 @@ class RemoteAdministrationTest {
     }
 
     @Test
+    void theHiddenTokenIsRejectedForANewRemote() {
+        request.getRemoteBuilder().setToken("(hidden)");
+
+        for (boolean skipCheck : List.of(false, true)) {
+            request.setSkipCheck(skipCheck);
+            assertThat(error(() -> set("admin")).getMetadataMap()).containsEntry("field", "remote.token");
+        }
+        assertThat(checked).isEmpty();
+        assertThat(list("admin")).isEmpty();
+    }
+
+    @Test
     void aCallerWithoutAdminCausesNoCheck() {
         assertThat(error(() -> set("reader")).getReason()).isEqualTo("PERMISSION_DENIED");
         assertThat(checked).isEmpty();
