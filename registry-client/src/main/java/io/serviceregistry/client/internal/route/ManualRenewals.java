@@ -45,10 +45,16 @@ public final class ManualRenewals {
         }
     }
 
-    /** Renews leases of one namespace, whichever client they were granted to. */
+    /** Renews leases of one namespace, whichever client they were granted to. Only an unknown lease causes a search for the home. */
     public CompletableFuture<Renewals> renew(String namespace, List<Long> leaseIds) {
-        return router.discoverHome(namespace)
-                .thenCompose(known -> router.call(namespace, calls -> send(calls, leaseIds)));
+        boolean homeKnown = router.hasHome(namespace);
+        CompletableFuture<Renewals> sent = router.call(namespace, calls -> send(calls, leaseIds));
+        return sent.thenCompose(renewals -> homeKnown || !renewals.outcomes().containsValue(RenewalStatus.UNKNOWN)
+                ? sent
+                : router.discoverHome(namespace)
+                        .thenCompose(unused -> router.hasHome(namespace)
+                                ? router.call(namespace, calls -> send(calls, leaseIds))
+                                : sent));
     }
 
     /** Renews each lease in the home that granted it to this client, or else in the first cluster. */
