@@ -50,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  * unknown. All of them extend {@link RegistryException}. Calls on a closed client throw {@link IllegalStateException}.
  *
  * <p><b>Homes.</b> If the home of a namespace is another cluster, the client sends all calls for that namespace there, with the same TLS
- * settings and token unless the builder has others for that cluster. Calls without a namespace go to the configured cluster.
+ * settings and token unless the builder has others for that cluster. A client without TLS settings does not send its default token to a
+ * home that uses TLS. Calls without a namespace go to the configured cluster.
  *
  * <p><b>Threads.</b> This class is thread-safe. One client per process is enough, and all its registrations share its connections. Calls
  * block; {@link #async()} offers them with futures. If a waiting thread is interrupted, the method throws a {@link RegistryException} and

@@ -1,6 +1,8 @@
 package io.serviceregistry.client.federation;
 
 import static io.serviceregistry.client.testkit.LongAwait.await;
+import static io.serviceregistry.proto.v1.RenewalStatus.RENEWAL_STATUS_RENEWED;
+import static io.serviceregistry.proto.v1.RenewalStatus.RENEWAL_STATUS_UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,14 +12,18 @@ import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
+import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.TestResponses;
 import io.serviceregistry.client.testkit.TestServerTls;
@@ -27,6 +33,9 @@ import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RenewRequest;
+import io.serviceregistry.proto.v1.RenewResponse;
+import io.serviceregistry.proto.v1.Renewal;
 import io.serviceregistry.proto.v1.WatchRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +104,7 @@ class ScriptedFederationIntegrationTest {
     }
 
     @Test
-    void eachClusterGetsItsOwnRequestIdsAndToken() {
+    void eachClusterGetsItsOwnRequestIdsAndOnlyTheFirstSelectsTokens() {
         List<String> tokens = new CopyOnWriteArrayList<>();
         ScriptedNode north = node("north");
         redirect(east, "west", west);
@@ -107,15 +116,39 @@ class ScriptedFederationIntegrationTest {
             tokens.add("north " + TokenCaptureInterceptor.current());
             return north.defaultResponse(request);
         });
-        client(builder -> builder.token(() -> "general").clusterToken("west", () -> "special"))
+        client(builder -> builder.token(() -> "general")
+                        .clusterToken("west", () -> "special")
+                        .clusterToken("north", () -> "other"))
                 .register(SPEC);
-        assertThat(tokens).containsOnly("west Bearer special", "north Bearer general");
+        assertThat(tokens).containsOnly("west Bearer special", "north Bearer special");
         assertThat(Stream.of(east, west, north)
                         .map(node -> node.received(RegisterRequest.class)
                                 .get(0)
                                 .getRequestId()
                                 .getClientId()))
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void looksForTheHomeOfALeaseOnlyIfTheLeaseIsUnknown() {
+        east.script(request -> request instanceof RenewRequest renewal
+                ? renewed(renewal, 1)
+                : responseOf(east, request, "west", west.address()));
+        west.script(request ->
+                request instanceof RenewRequest renewal ? renewed(renewal, 2) : west.defaultResponse(request));
+        RegistryClient client = client(builder -> builder);
+        assertThat(client.renew("shop", List.of(1L)).outcomes()).containsEntry(1L, RenewalStatus.RENEWED);
+        assertThat(east.received(ListServicesRequest.class)).isEmpty();
+        assertThat(client.renew("shop", List.of(2L)).outcomes()).containsEntry(2L, RenewalStatus.RENEWED);
+    }
+
+    @Test
+    void resultsEqualValuesThatWereCreatedWithoutACluster() {
+        RegistryClient client = client(builder -> builder);
+        InstanceWatch watch = client.watch(WatchQuery.of("orders"));
+        await().until(() -> !watch.current().cluster().isEmpty());
+        WatchedInstances expected = WatchedInstances.copyOf(watch.current().revision(), Map.of());
+        assertThat(watch.current()).isEqualTo(expected).hasSameHashCodeAs(expected);
     }
 
     @Test
@@ -207,6 +240,15 @@ class ScriptedFederationIntegrationTest {
                         .header()
                         .nodeId())
                 .isEqualTo("secure");
+    }
+
+    private static RenewResponse renewed(RenewRequest request, long knownLeaseId) {
+        long leaseId = request.getLeaseIds(0);
+        return RenewResponse.newBuilder()
+                .addRenewals(Renewal.newBuilder()
+                        .setLeaseId(leaseId)
+                        .setStatus(leaseId == knownLeaseId ? RENEWAL_STATUS_RENEWED : RENEWAL_STATUS_UNKNOWN))
+                .build();
     }
 
     private static void redirect(ScriptedNode from, String name, ScriptedNode home) {

@@ -25,6 +25,8 @@ import io.serviceregistry.proto.v1.Member;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.RenewRequest;
+import io.serviceregistry.proto.v1.RenewResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
@@ -214,6 +216,11 @@ public final class ScriptedNode implements AutoCloseable {
 
         @Override
         public void deregister(DeregisterRequest request, StreamObserver<DeregisterResponse> responses) {
+            reply(request, responses, true);
+        }
+
+        @Override
+        public void renew(RenewRequest request, StreamObserver<RenewResponse> responses) {
             reply(request, responses, true);
         }
 

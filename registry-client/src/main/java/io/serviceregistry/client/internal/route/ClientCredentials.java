@@ -12,6 +12,21 @@ import org.jspecify.annotations.Nullable;
 /** The TLS settings and the token of a client, and their replacements for home clusters by name. Thread-safe. */
 public final class ClientCredentials {
 
+    /** The credentials of one connection. {@code tls} is null for plaintext, and {@code token} is null if none is sent. */
+    record Selection(
+            @Nullable ClientTlsContexts tls, @Nullable BearerToken token) {
+
+        /**
+         * Returns these credentials, or the JVM's roots and {@code fallbackToken} if they lack required TLS. The token of a plaintext
+         * connection is confined to loopback, and a redirect must not release it to any host that has a public certificate.
+         */
+        Selection withTlsIf(boolean required, @Nullable BearerToken fallbackToken) {
+            return required && tls == null
+                    ? new Selection(new ClientTlsContexts(ClientTls.trustingJvmRoots()), fallbackToken)
+                    : this;
+        }
+    }
+
     private final @Nullable ClientTlsContexts tls;
     private final @Nullable BearerToken token;
     private final Map<String, ClientTlsContexts> tlsByCluster = new HashMap<>();
@@ -46,15 +61,14 @@ public final class ClientCredentials {
                 .toList();
     }
 
-    /** Returns the TLS settings for a cluster, or null for plaintext. If TLS is required but not configured, the JVM's roots are trusted. */
-    @Nullable
-    ClientTlsContexts tlsFor(String cluster, boolean required) {
-        ClientTlsContexts configured = tlsByCluster.getOrDefault(cluster, tls);
-        return configured == null && required ? new ClientTlsContexts(ClientTls.trustingJvmRoots()) : configured;
+    /** Returns the credentials for the cluster that the client was configured with. */
+    Selection forFirstCluster() {
+        return new Selection(tls, token);
     }
 
-    @Nullable
-    BearerToken tokenFor(String cluster) {
-        return tokenByCluster.getOrDefault(cluster, token);
+    /** Returns the credentials for a home that the first cluster has named. */
+    Selection forHome(String cluster, boolean tlsRequired) {
+        return new Selection(tlsByCluster.getOrDefault(cluster, tls), tokenByCluster.getOrDefault(cluster, token))
+                .withTlsIf(tlsRequired, tokenByCluster.get(cluster));
     }
 }

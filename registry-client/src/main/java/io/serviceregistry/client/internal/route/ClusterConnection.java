@@ -7,7 +7,6 @@ import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.call.RegistryTimeTracker;
 import io.serviceregistry.client.internal.call.RequestIdAllocator;
-import io.serviceregistry.client.internal.channel.BearerToken;
 import io.serviceregistry.client.internal.channel.GrpcClusterMemberLister;
 import io.serviceregistry.client.internal.channel.GrpcRenewalStreams;
 import io.serviceregistry.client.internal.channel.GrpcWatchStreams;
@@ -51,7 +50,7 @@ public final class ClusterConnection implements AutoCloseable {
 
     private final ClientResources shared;
     private final String name;
-    private final @Nullable ClientTlsContexts tls;
+    private final ClientCredentials.Selection credentials;
     private final RequestIdAllocator requestIds =
             new RequestIdAllocator(UUID.randomUUID().toString());
     private final NodeChannelPool channels;
@@ -64,18 +63,14 @@ public final class ClusterConnection implements AutoCloseable {
     private @Nullable MemberDiscovery discovery; // guarded by this
 
     ClusterConnection(
-            ClientResources shared,
-            String name,
-            List<String> seeds,
-            @Nullable ClientTlsContexts tls,
-            @Nullable BearerToken token) {
+            ClientResources shared, String name, List<String> seeds, ClientCredentials.Selection credentials) {
         this.shared = shared;
         this.name = name;
         this.seeds = seeds;
-        this.tls = tls;
+        this.credentials = credentials;
         SerialScheduler scheduler = shared.scheduler();
         Executor callbacks = shared.notifier().completions();
-        channels = new NodeChannelPool(seeds, callbacks, tls, token);
+        channels = new NodeChannelPool(seeds, callbacks, credentials.tls(), credentials.token());
         selector = new NodeSelector(seeds, new Random());
         RegistryTimeTracker registryTime = new RegistryTimeTracker();
         caller = new CallExecutor(
@@ -161,8 +156,12 @@ public final class ClusterConnection implements AutoCloseable {
         caller.close();
     }
 
+    ClientCredentials.Selection credentials() {
+        return credentials;
+    }
+
     boolean usesTls() {
-        return tls != null;
+        return credentials.tls() != null;
     }
 
     boolean hasAnyOf(List<String> addresses) {
@@ -180,7 +179,7 @@ public final class ClusterConnection implements AutoCloseable {
     }
 
     void onTlsReloaded(ClientTlsContexts reloaded) {
-        if (reloaded.equals(tls)) {
+        if (reloaded.equals(credentials.tls())) {
             channels.certificateChanged();
         }
     }

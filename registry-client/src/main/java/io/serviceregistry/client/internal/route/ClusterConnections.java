@@ -34,8 +34,7 @@ public final class ClusterConnections implements AutoCloseable {
     public ClusterConnections(ClientResources shared, ClientCredentials credentials) {
         this.shared = shared;
         this.credentials = credentials;
-        this.first = new ClusterConnection(
-                shared, "", shared.config().addresses(), credentials.tlsFor("", false), credentials.tokenFor(""));
+        this.first = new ClusterConnection(shared, "", shared.config().addresses(), credentials.forFirstCluster());
     }
 
     /** Returns the connection to the cluster that the client was configured with. */
@@ -86,12 +85,11 @@ public final class ClusterConnections implements AutoCloseable {
                         redirect,
                         closed ? "the client was closed" : "the client already uses " + MAX_HOMES + " other clusters");
             }
-            home = new ClusterConnection(
-                    shared,
-                    key.name(),
-                    addresses,
-                    credentials.tlsFor(key.name(), key.tls()),
-                    credentials.tokenFor(key.name()));
+            // Any other cluster could obtain the token of a third one by choosing its name as an alias.
+            ClientCredentials.Selection selection = from.equals(first)
+                    ? credentials.forHome(key.name(), key.tls())
+                    : from.credentials().withTlsIf(key.tls(), null);
+            home = new ClusterConnection(shared, key.name(), addresses, selection);
             homes.put(key, home);
         }
         home.updateSeeds(addresses);
