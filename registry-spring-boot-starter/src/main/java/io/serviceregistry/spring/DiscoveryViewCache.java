@@ -3,6 +3,7 @@ package io.serviceregistry.spring;
 import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ServiceSummary;
 import io.serviceregistry.client.ServiceView;
@@ -14,14 +15,17 @@ import io.serviceregistry.client.balance.PanicRule;
 import io.serviceregistry.client.federation.MirrorStatus;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -69,22 +73,39 @@ final class DiscoveryViewCache {
 
     /**
      * Returns the names of all services in the namespace, or the last known names if the registry is unreachable. With failover, they
-     * include the services of remote clusters, so that a gateway keeps its route to a service without local instances.
+     * include the services of remote clusters, so that a gateway keeps its route to a service without local instances. If only some
+     * clusters can be read, their names are added to the last known ones.
      */
     List<String> names() {
-        try {
-            SortedSet<String> all = new TreeSet<>(namesIn(clusters.general().name()));
-            if (clusters.general().isFailover()) {
-                all.addAll(mirroredNames());
-            }
-            clusters.remoteServices().forEach(all::add);
-            names = List.copyOf(all);
-        } catch (UnavailableException e) {
-            if (names.isEmpty()) {
-                throw e;
-            }
+        List<RegistryException> failures = new ArrayList<>();
+        List<String> sources = new ArrayList<>(List.of(clusters.general().name()));
+        if (clusters.general().isFailover()) {
+            tryRead(this::mirroredClusters, failures).ifPresent(sources::addAll);
         }
+        List<List<String>> results = sources.stream()
+                .flatMap(cluster -> tryRead(() -> namesIn(cluster), failures).stream())
+                .toList();
+        if (results.isEmpty()) {
+            RegistryException failure = failures.get(0);
+            if (names.isEmpty() || !(failure instanceof UnavailableException)) {
+                throw failure;
+            }
+            return names;
+        }
+        SortedSet<String> all = new TreeSet<>(failures.isEmpty() ? List.of() : names);
+        results.forEach(all::addAll);
+        clusters.remoteServices().forEach(all::add);
+        names = List.copyOf(all);
         return names;
+    }
+
+    private static Optional<List<String>> tryRead(Supplier<List<String>> read, List<RegistryException> failures) {
+        try {
+            return Optional.of(read.get());
+        } catch (RegistryException e) {
+            failures.add(e);
+            return Optional.empty();
+        }
     }
 
     private List<String> namesIn(String cluster) {
@@ -93,13 +114,13 @@ final class DiscoveryViewCache {
         return client.allServices(query).map(ServiceSummary::service).toList();
     }
 
-    private List<String> mirroredNames() {
+    private List<String> mirroredClusters() {
         try {
             return client.listRemotes().remotes().stream()
                     .filter(remote -> remote.mirrors().stream()
                             .anyMatch(mirror -> mirror.namespace().equals(namespace)
                                     && mirror.state() != MirrorStatus.State.SYNCING))
-                    .flatMap(remote -> namesIn(remote.link().name()).stream())
+                    .map(remote -> remote.link().name())
                     .toList();
         } catch (FeatureLevelTooLowException e) {
             return List.of(); // a cluster of an earlier release has no remotes

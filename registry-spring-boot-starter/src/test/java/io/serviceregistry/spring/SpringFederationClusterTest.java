@@ -3,6 +3,7 @@ package io.serviceregistry.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
@@ -12,10 +13,13 @@ import io.serviceregistry.client.federation.RemoteLink;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -47,8 +51,8 @@ class SpringFederationClusterTest {
         east = RegistryClient.builder().addresses(eastNode.address()).build();
         west = RegistryClient.builder().addresses(westNode.address()).build();
         RemoteLink link = RemoteLink.of(WEST, List.of(westNode.address()))
-                .withNamespaces(List.of("shop"))
-                .withHomeNamespaces(List.of("spring"));
+                .withNamespaces(List.of("shop", "mirrored"))
+                .withHomeNamespaces(List.of("spring", "mirrored"));
         await().atMost(TIMEOUT)
                 .ignoreException(FeatureLevelTooLowException.class)
                 .untilAsserted(() -> east.setRemote(link, false));
@@ -112,6 +116,24 @@ class SpringFederationClusterTest {
                                         context.getBean(DiscoveryClient.class).getInstances("orders"))
                                 .extracting(ServiceInstance::getHost)
                                 .containsExactly("w-1")));
+    }
+
+    @Test
+    void listsTheMirroredServicesWhileTheHomeIsUnreachable() {
+        register(west, "mirrored", "orders", "w-1");
+        var source =
+                new MapConfigurationPropertySource(Map.of("r.namespace", "mirrored", "r.discovery.failover", true));
+        var properties = new Binder(source).bindOrCreate("r", ServiceRegistryProperties.class);
+        try (RegistryClient client = RegistryClient.builder()
+                .addresses(eastNode.address())
+                .clusterTls(WEST, ClientTls.trustingJvmRoots()) // the home accepts only plaintext
+                .callDeadline(Duration.ofSeconds(1))
+                .build()) {
+            var cache = new DiscoveryViewCache(client, properties, TIMEOUT);
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(cache.names()).containsExactly("orders"));
+        }
     }
 
     private static List<String> clusters(List<ServiceInstance> instances) {
