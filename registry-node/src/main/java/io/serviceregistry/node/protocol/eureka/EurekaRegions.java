@@ -13,7 +13,6 @@ import io.serviceregistry.node.protocol.common.PerClusterState;
 import io.serviceregistry.node.protocol.eureka.model.EurekaRegion;
 import io.serviceregistry.node.protocol.http.StalenessHeader;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,29 +57,33 @@ final class EurekaRegions {
     }
 
     /**
-     * Reads the local region and the remote regions in a comma-separated list. Like a Eureka server, ignores the case of their names, and
-     * skips unknown ones. A mirror that is not synchronized is skipped too, so that the client still gets the other regions.
+     * Reads the local region and the remote regions in a comma-separated list. Like a Eureka server, skips unknown
+     * ones. A mirror that is not synchronized is skipped too, so that the client still gets the other regions.
      */
     CompletableFuture<Views> read(ApiCaller caller, String regions) {
-        CompletableFuture<Views> result = read(caller, "", "").thenApply(local -> {
+        CompletableFuture<Views> result = readCluster(caller, "").thenApply(local -> {
             AuthorizedReadView from = local.view().from();
             return new Views(List.of(local), from.origin().isLocal() ? List.of() : List.of(status(from)));
         });
-        List<String> requested = List.of(regions.split(",", -1));
-        for (String remote : regions.isEmpty() ? List.<String>of() : federation.remotes(namespace)) {
-            Optional<String> region = requested.stream()
-                    .filter(name -> name.strip().equalsIgnoreCase(remote))
-                    .findFirst();
-            if (region.isPresent()) {
-                result = result.thenCompose(views -> addRemote(views, caller, remote, region.get()));
-            }
+        for (String remote : regions.isEmpty() ? List.<String>of() : select(federation.remotes(namespace), regions)) {
+            result = result.thenCompose(views -> addRemote(views, caller, remote));
         }
         return result;
     }
 
-    private CompletableFuture<Views> addRemote(Views before, ApiCaller caller, String remote, String region) {
+    /**
+     * Returns the remotes that a comma-separated list names. The client's text never becomes the name of a region, which is part of every
+     * instance and cache key. The case must match, because the Netflix client treats the instances of a region with another spelling as local.
+     */
+    static List<String> select(List<String> remotes, String regions) {
+        List<String> requested =
+                Stream.of(regions.split(",", -1)).map(String::strip).toList();
+        return remotes.stream().filter(requested::contains).toList();
+    }
+
+    private CompletableFuture<Views> addRemote(Views before, ApiCaller caller, String remote) {
         return CompletableFuture.completedFuture(remote)
-                .thenCompose(any -> read(caller, remote, region))
+                .thenCompose(any -> readCluster(caller, remote))
                 .thenApply(view -> new Views(
                         plus(before.views(), view),
                         plus(before.statuses(), status(view.view().from()))))
@@ -91,7 +94,7 @@ final class EurekaRegions {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private CompletableFuture<EurekaRegionView> read(ApiCaller caller, String name, String region) {
+    private CompletableFuture<EurekaRegionView> readCluster(ApiCaller caller, String name) {
         Cluster cluster = clusters.get(name);
         EurekaMirrorTracker tracker = cluster.tracker();
         long generation = tracker == null ? 0 : tracker.generation();
@@ -100,7 +103,7 @@ final class EurekaRegions {
                 .thenApply(view -> tracker == null
                         ? EurekaRegionView.local(view)
                         : new EurekaRegionView(
-                                new EurekaRegion(region, generation),
+                                new EurekaRegion(name, generation),
                                 view,
                                 tracker.sinceMillis(
                                         generation, view.from().state().timeMillis())));

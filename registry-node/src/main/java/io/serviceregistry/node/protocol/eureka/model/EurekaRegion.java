@@ -6,7 +6,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 /**
  * The cluster from which a Eureka list takes instances. Every cache key of the Eureka API includes it.
  *
- * @param name the name of a remote region as the client wrote it, or empty if the instances are listed as local ones
+ * @param name the name of the remote, or empty if the instances are listed as local ones
  * @param generation 0 for the local catalog. For a mirror, a number that is unique in this process and changes when the mirror is reset
  */
 public record EurekaRegion(String name, long generation) {
