@@ -35,6 +35,11 @@ public final class MirrorSet {
         this.clock = clock;
     }
 
+    /** Returns the age beyond which a mirror is stale. */
+    public Duration staleAfter() {
+        return staleAfter;
+    }
+
     /** Returns the mirror of a namespace of a remote, or empty if the remote does not exist or does not mirror the namespace. */
     public Optional<NamespaceMirror> find(String remoteName, String namespace) {
         return mirrors.stream()

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.api.federation;
 
 import io.serviceregistry.node.api.operation.WatchParameters.ResumePoint;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -17,6 +18,7 @@ import io.serviceregistry.node.watch.WatchSlotOwner;
 import io.serviceregistry.node.watch.WatchStartPoint;
 import io.serviceregistry.node.watch.WatchStartPoint.Resume;
 import io.serviceregistry.node.watch.WatchSubscription;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -44,6 +46,7 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
     private final FederatedWatchRequest request;
     private final FederatedWatchSink sink;
     private final Executor pool;
+    private final Duration staleAfter;
     private final Clock clock;
     private final long startNanos;
 
@@ -65,12 +68,14 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
             Optional<ResumePoint> resume,
             FederatedWatchSink sink,
             Executor pool,
+            Duration staleAfter,
             Clock clock) {
         this.request = request;
         this.resume = resume.orElse(null);
         this.watcherHasState = resume.isPresent();
         this.sink = sink;
         this.pool = pool;
+        this.staleAfter = staleAfter;
         this.clock = clock;
         this.startNanos = clock.monotonicNanos();
     }
@@ -152,7 +157,7 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
     private void follow(WatchTarget target) {
         cancelRelay();
         CatalogEpoch epoch = target.epoch();
-        Relay next = new Relay(epoch);
+        Relay next = new Relay(target);
         Optional<Resume> from = watcherHasState ? Optional.of(RESYNC) : Optional.empty();
         ResumePoint point = resume;
         if (point != null && canResume(target, point)) {
@@ -232,8 +237,12 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
         /** True if the subscription continues from the requested resume point, without a snapshot. */
         boolean resumed;
 
-        Relay(CatalogEpoch epoch) {
-            this.epoch = epoch;
+        /** The age of a state that is no newer than any later snapshot of this subscription. */
+        private RecordedAge recordedAge;
+
+        Relay(WatchTarget target) {
+            this.epoch = target.epoch();
+            this.recordedAge = RecordedAge.of(target.from(), clock);
         }
 
         boolean isCurrent() {
@@ -326,7 +335,13 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
                 resume = null;
             }
             deliveredRemote = epoch.remoteName();
-            sink.setSource(target.from(), epoch.tag(revision, request.visibility()));
+            if (!partial && revision >= target.revision()) {
+                recordedAge = RecordedAge.of(target.from(), clock);
+            }
+            AuthorizedReadView source = message instanceof Synced synced && !target.hasContentOf(synced.view())
+                    ? recordedAge.applyTo(target.from(), staleAfter, clock)
+                    : target.from();
+            sink.setSource(source, epoch.tag(revision, request.visibility()));
             return true;
         }
     }

@@ -16,6 +16,7 @@ import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.watch.WatchFilter;
 import io.serviceregistry.node.watch.WatchHandle;
 import io.serviceregistry.node.watch.WatchHub;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ final class FederatedWatchOperations {
     private final MirrorSources sources;
     private final FederatedWatchIndex index;
     private final HealthyCountCache counts;
+    private final Duration staleAfter;
     private final Clock clock;
 
     FederatedWatchOperations(
@@ -41,6 +43,7 @@ final class FederatedWatchOperations {
             MirrorSources sources,
             FederatedWatchIndex index,
             HealthyCountCache counts,
+            Duration staleAfter,
             Clock clock) {
         this.localEpoch = new CatalogEpoch("", clusterId, hub, reads.admission()::view, CatalogEpoch.NONE);
         this.reads = reads;
@@ -48,6 +51,7 @@ final class FederatedWatchOperations {
         this.sources = sources;
         this.index = index;
         this.counts = counts;
+        this.staleAfter = staleAfter;
         this.clock = clock;
     }
 
@@ -135,7 +139,7 @@ final class FederatedWatchOperations {
                 targets,
                 authorizer,
                 reads.admission()::view);
-        FederatedWatch watch = new FederatedWatch(request, query.resume(), sink, hub.pool(), clock);
+        FederatedWatch watch = new FederatedWatch(request, query.resume(), sink, hub.pool(), staleAfter, clock);
         Runnable releaseSlot = hub.acquireSlot(authorizer.caller(), watch);
         index.add(watch);
         hub.closeCause().ifPresent(watch::end);

@@ -59,7 +59,8 @@ public final class FederationOperations implements FederatedCatalog {
         FederatedWatchIndex index = new FederatedWatchIndex(local.catalog(), hub);
         MirrorSources sources = new MirrorSources(reads, hub, index);
         this.sources = sources;
-        this.watches = new FederatedWatchOperations(clusterId, reads, hub, sources, index, counts, clock);
+        this.watches = new FederatedWatchOperations(
+                clusterId, reads, hub, sources, index, counts, mirrors.staleAfter(), clock);
         hub.addTickListener(() -> sources.all().forEach(MirrorCatalogSource::tick));
         hub.addStateListener(() -> sources.all().forEach(MirrorCatalogSource::notifyListeners));
         // Added first, so that the listeners of onMirrorsChange see the new sources.

@@ -153,6 +153,31 @@ class FederatedWatchTest {
     }
 
     @Test
+    void aSnapshotThatIsReadSlowlyKeepsAgingUnlessItIsStillCurrent() {
+        FederatedWatcher current = FederatedWatcher.of("west");
+        watcher.open(node).read(1);
+        current.open(other).read(1);
+        node.settle();
+        other.settle();
+
+        clock.jump(Duration.ofMinutes(1));
+        node.follow("west", west.register("orders/w-2"));
+        for (FederatedNode each : List.of(node, other)) {
+            each.mirror("west").confirm(clock.monotonicNanos());
+        }
+        watcher.read(1);
+        current.read(1);
+        node.settle();
+        other.settle();
+
+        assertThat(watcher.ids()).containsExactly("w-1");
+        assertThat(watcher.source.ageMillis()).hasValue(60_000);
+        assertThat(watcher.source.origin().stale()).isTrue();
+        assertThat(current.ids()).containsExactly("w-1");
+        assertThat(current.source.ageMillis()).hasValue(0);
+    }
+
+    @Test
     void removingTheRemoteEndsItsWatchesAndMovesThoseWithFailover() {
         watcher.openAndSettle(node);
         FederatedWatcher failover = FederatedWatcher.withFailover(1).openAndSettle(node);
