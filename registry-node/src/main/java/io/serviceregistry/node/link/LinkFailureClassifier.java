@@ -33,6 +33,7 @@ record LinkFailureClassifier(RemoteCluster remote, String address, String namesp
     private static final Metadata.Key<byte[]> DETAILS =
             Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER);
     private static final int MAX_CAUSES = 16;
+    private static final String TOO_LARGE = "message exceeds maximum size";
     private static final String GRPC_PORT = "give the gRPC port of a registry node, not its HTTP, peer or Raft port";
 
     /** Returns the registry's reason for an error, or {@code UNSPECIFIED} if the error has no known one. */
@@ -56,7 +57,9 @@ record LinkFailureClassifier(RemoteCluster remote, String address, String namesp
     /** Returns true if gRPC has cancelled a call because a response was too large or could not be parsed. */
     static boolean isUnreadableResponse(Status status) {
         return has(status, InvalidProtocolBufferException.class)
-                || String.valueOf(status.getDescription()).contains("message exceeds maximum size");
+                || String.valueOf(status.getDescription()).contains(TOO_LARGE)
+                || causes(status)
+                        .anyMatch(cause -> String.valueOf(cause.getMessage()).contains(TOO_LARGE));
     }
 
     LinkFailure classify(Status status, Metadata trailers) {
@@ -166,8 +169,11 @@ record LinkFailureClassifier(RemoteCluster remote, String address, String namesp
     }
 
     private static boolean has(Status status, Class<? extends Throwable> type) {
+        return causes(status).anyMatch(type::isInstance);
+    }
+
+    private static Stream<Throwable> causes(Status status) {
         return Stream.iterate(status.getCause(), cause -> cause != null, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .anyMatch(type::isInstance);
+                .limit(MAX_CAUSES);
     }
 }

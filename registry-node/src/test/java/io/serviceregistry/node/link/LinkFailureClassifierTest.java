@@ -33,6 +33,15 @@ class LinkFailureClassifierTest {
         }
     }
 
+    @Test
+    void recognizesAMessageThatIsTooLargeOnceDecompressed() {
+        Status tooLarge = Status.RESOURCE_EXHAUSTED.withDescription("Decompressed gRPC message exceeds maximum size 1");
+
+        assertThat(classify(Status.CANCELLED.withCause(tooLarge.asRuntimeException()))
+                        .message())
+                .contains("too large");
+    }
+
     private LinkFailure classify(Status status) {
         return classifier.classify(status, new Metadata());
     }
