@@ -107,8 +107,13 @@ public final class NamespaceMirror {
         onChange.run();
     }
 
-    /** Replaces the content, and resets the feed. */
+    /**
+     * Replaces the content, and resets the feed. The new age applies only after the reset, because the subscribers of the feed serve the
+     * previous content until then.
+     */
     void replace(CatalogView view, String clusterId, long firstResumableRevision, OptionalLong confirmedAtNanos) {
+        OptionalLong duringReset =
+                published == null || confirmedAtNanos.isEmpty() ? confirmedAtNanos : confirmedAtNanos();
         published = new Published(
                 new MirrorView(
                         view,
@@ -117,8 +122,9 @@ public final class NamespaceMirror {
                         true,
                         view.image().revision(),
                         firstResumableRevision),
-                confirmedAtNanos);
+                duringReset);
         feed.reset();
+        confirmedAtNanos.ifPresent(this::confirm);
         onChange.run();
     }
 
