@@ -172,6 +172,7 @@ final class WatchSession {
             Objects.requireNonNull(stream).cancel.run();
             stream = from;
             candidate = null;
+            applier.onStreamReplaced();
         } else if (!from.equals(stream)) {
             return;
         }

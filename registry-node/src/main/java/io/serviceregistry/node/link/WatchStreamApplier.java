@@ -34,6 +34,9 @@ final class WatchStreamApplier {
     /** Maximum number of reads that wait for the mirror, as during a long snapshot. Ignoring further ones only overstates the age. */
     private static final int MAX_PENDING_READS = 64;
 
+    /** The lag, in revisions, from which a remote coalesces the changes of a watch. */
+    private static final int COALESCE_LAG = 1_000;
+
     private record Read(long startNanos, long revision) {}
 
     private final String namespace;
@@ -94,6 +97,11 @@ final class WatchStreamApplier {
                         .setFoundingId(at.bootstrapId())
                         .setRevision(at.revision()))
                 .build();
+    }
+
+    /** Records that a stream that was opened with {@link #resumeRequest} has replaced the current one. */
+    void onStreamReplaced() {
+        catchingUp = true;
     }
 
     /** Discards the incomplete data of the current stream. */
@@ -180,7 +188,7 @@ final class WatchStreamApplier {
         snapshotRequired = false;
         dataLost = false;
         following = true;
-        catchingUp = false;
+        catchingUp = true; // the remote has continued to change during the snapshot
         snapshots++;
     }
 
@@ -205,7 +213,7 @@ final class WatchStreamApplier {
         if (snapshot != null || from < position().revision() || to <= from) {
             throw MirrorImportException.invalid("the revisions of the changes are out of order");
         }
-        if (catchingUp) {
+        if (mayBeCoalesced(from)) {
             RemotePosition at = position();
             writer.skipTo(new RemotePosition(at.clusterId(), at.bootstrapId(), from, at.timeMillis()), true);
         }
@@ -238,10 +246,16 @@ final class WatchStreamApplier {
         }
         long revision = RemoteMessageDecoder.revision(bookmark.getRevision());
         writer.skipTo(
-                new RemotePosition(node.clusterId(), node.bootstrapId(), revision, node.timeMillis()), catchingUp);
+                new RemotePosition(node.clusterId(), node.bootstrapId(), revision, node.timeMillis()),
+                mayBeCoalesced(revision));
         following = true;
         catchingUp = false;
         confirmReads();
+    }
+
+    /** Returns true if the revisions that the stream skips to reach the given one may have had changes that cancel each other. */
+    private boolean mayBeCoalesced(long revision) {
+        return catchingUp || revision - position().revision() >= COALESCE_LAG;
     }
 
     private void confirmReads() {

@@ -13,6 +13,10 @@ import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeSubscriber;
+import io.serviceregistry.node.mirror.CoalescedRevisions;
 import io.serviceregistry.node.mirror.MirrorImportException;
 import io.serviceregistry.node.mirror.MirrorQuota;
 import io.serviceregistry.node.mirror.MirrorWriter;
@@ -24,6 +28,7 @@ import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -36,6 +41,7 @@ class WatchStreamApplierTest {
     @Test
     void theAgeCountsFromTheStartOfAReadOnceTheMirrorHasItsRevision() {
         local.load(position(1, 5), "token", List.of(instance("a")));
+        applier.apply(bookmark(position(1, 5)));
         local.clock.advance(Duration.ofSeconds(29));
         applier.onRead(local.clock.monotonicNanos(), 9);
         local.clock.advance(Duration.ofSeconds(2));
@@ -49,6 +55,34 @@ class WatchStreamApplierTest {
         assertThat(local.current().stale()).isFalse();
         assertThat(local.current().view().image().revision()).isEqualTo(9);
         assertThat(local.current().changedRevision()).isEqualTo(5);
+    }
+
+    @Test
+    void skippedRevisionsCountAsCoalescedAtTheStartOfAStreamAndAfterALongGap() {
+        local.load(position(1, 5), "token", List.of());
+        FeedRecorder feed = new FeedRecorder();
+
+        applier.apply(bookmark(position(1, 10)));
+        applier.apply(bookmark(position(1, 20)));
+        applier.onStreamReplaced();
+        applier.apply(bookmark(position(1, 30)));
+        applier.apply(bookmark(position(1, 1_030)));
+        applier.apply(joined(2_031, false, instance("a")));
+        applier.apply(joined(3_000, false, instance("b")));
+
+        assertThat(feed.coalesced).containsExactly("5-10", "20-30", "30-1030", "1030-2030");
+    }
+
+    @Test
+    void theAgeOfASnapshotAppliesOnlyAfterTheFeedWasReset() {
+        local.load(position(1, 5), "token", List.of(instance("a")));
+        FeedRecorder feed = new FeedRecorder();
+        local.clock.advance(Duration.ofMinutes(1));
+
+        local.load(position(1, 6), "other token", List.of());
+
+        assertThat(feed.agesAtReset).containsExactly(60_000L);
+        assertThat(local.current().ageMillis()).hasValue(0);
     }
 
     @Test
@@ -241,6 +275,28 @@ class WatchStreamApplierTest {
 
         assertThat(MirrorFixture.encoded(local.current().view()))
                 .isEqualTo(snapshot(List.of(instance(spec))).getSnapshot().getInstancesList());
+    }
+
+    private final class FeedRecorder implements ChangeSubscriber {
+        final List<String> coalesced = new ArrayList<>();
+        final List<Long> agesAtReset = new ArrayList<>();
+
+        FeedRecorder() {
+            local.mirror.feed().subscribe(this, Runnable::run);
+        }
+
+        @Override
+        public void onChanges(List<ChangeSet> sets, CatalogView view) {
+            for (ChangeSet set : sets) {
+                set.events(CoalescedRevisions.class)
+                        .forEach(range -> coalesced.add(range.fromRevision() + "-" + set.revision()));
+            }
+        }
+
+        @Override
+        public void onReset(CatalogView view) {
+            agesAtReset.add(local.current().ageMillis().orElseThrow());
+        }
     }
 
     private static List<InstanceView> instances(int count) {
