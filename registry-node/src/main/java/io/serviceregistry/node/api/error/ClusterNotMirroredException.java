@@ -26,7 +26,7 @@ public final class ClusterNotMirroredException extends RuntimeException {
     public static ClusterNotMirroredException unknownNamespace(String cluster, String namespace) {
         return new ClusterNotMirroredException(
                 "the namespace " + namespace + " is not mirrored from the cluster " + cluster
-                        + "; add it with \"registryctl federation connect\"",
+                        + "; run \"registryctl federation connect\" with all namespaces to mirror",
                 cluster,
                 namespace);
     }

@@ -52,7 +52,7 @@ public final class RemoteValidator {
         localNames.forEach((key, local) -> {
             if (local.equalsIgnoreCase(name)) {
                 throw new FieldValidationException(
-                        "remote.name", name, "another name than the " + key + " of this cluster");
+                        "remote.name", name, "a name that differs from the " + key + " of this cluster");
             }
         });
         List<String> addresses = addresses(remote.addresses());
