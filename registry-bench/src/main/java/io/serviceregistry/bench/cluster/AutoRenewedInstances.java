@@ -9,6 +9,7 @@ import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistrationCounters;
+import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistrationState.Registered;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.WatchListener;
@@ -97,11 +98,19 @@ public final class AutoRenewedInstances implements AutoCloseable {
             InstanceKey key = handle.spec().key();
             RegistrationCounters counters = handle.counters();
             Instance instance = stored.getOrDefault(key, Instance.getDefaultInstance());
-            long leaseId = handle.state() instanceof Registered registered ? registered.leaseId() : 0;
+            long leaseId = leaseId(handle.state());
             initialStates.put(
                     key,
                     new InitialState(leaseId, counters.recoveries(), counters.reRegistrations(), instance.getLapses()));
         }
+    }
+
+    /** Returns the acknowledged lease id, or 0 if there is none. On a slow machine, renewals can fail without an injected fault. */
+    private static long leaseId(RegistrationState state) {
+        if (state instanceof RegistrationState.Unreachable unreachable) {
+            return unreachable.leaseId();
+        }
+        return state instanceof Registered registered ? registered.leaseId() : 0;
     }
 
     /** Starts a watch on each service, which reports any expiry or removal of an instance as a violation. */
