@@ -20,11 +20,6 @@ public final class MirrorSet {
     /** In failover order, and then by namespace. */
     private volatile List<NamespaceMirror> mirrors = List.of();
 
-    /** Creates a set that is not connected to any remote, and whose {@link #check} accepts all settings. */
-    public MirrorSet(Duration staleAfter, Clock clock) {
-        this(staleAfter, clock, remote -> CompletableFuture.completedFuture(Optional.empty()));
-    }
-
     /** Creates a set without mirrors. {@code checker} implements {@link #check}. */
     public MirrorSet(
             Duration staleAfter,

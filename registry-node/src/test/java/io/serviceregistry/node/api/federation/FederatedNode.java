@@ -26,6 +26,7 @@ import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -59,7 +60,7 @@ final class FederatedNode {
         local.feed.subscribe(hub, Runnable::run).reset();
         ConsistentViewProvider reads = new ConsistentViewProvider(
                 barrier, views, () -> OptionalLong.of(localAgeMillis), new ManualScheduler(clock));
-        mirrors = new MirrorSet(STALE_AFTER, clock);
+        mirrors = new MirrorSet(STALE_AFTER, clock, remote -> CompletableFuture.completedFuture(Optional.empty()));
         federation = new FederationOperations(
                 local.id,
                 local.id,

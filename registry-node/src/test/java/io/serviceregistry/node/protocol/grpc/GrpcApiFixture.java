@@ -203,7 +203,8 @@ public final class GrpcApiFixture implements AutoCloseable {
         DiscoveryOperations discovery =
                 new DiscoveryOperations("local", new LocalCatalogSource(reads, admission, feed, hub));
         WatchOperations watches = new WatchOperations("local", reads, admission, hub);
-        MirrorSet mirrors = new MirrorSet(Duration.ofSeconds(30), clock);
+        MirrorSet mirrors = new MirrorSet(
+                Duration.ofSeconds(30), clock, remote -> CompletableFuture.completedFuture(Optional.empty()));
         useCases = new ApiOperations(
                 new RegistrationOperations(submissions, log, admission),
                 discovery,
