@@ -91,7 +91,7 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
     /** Starts following a target. {@code onClose} runs once, when the watch is closed or cancelled. */
     synchronized void start(WatchTarget target, Runnable onClose) {
         var unused = closed.thenRun(onClose);
-        if (relay == null) {
+        if (relay == null && !closed.isDone()) {
             follow(target);
         }
         recheck(); // the target may have changed before this watch was indexed
@@ -218,6 +218,7 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
     private void finish(RuntimeException cause) {
         if (closed.complete(null)) {
             cancelRelay();
+            relay = null; // the call of a stalled watcher stays alive, and must not retain old state
             try {
                 sink.end(cause);
             } catch (RuntimeException e) {

@@ -101,8 +101,9 @@ final class FederatedWatchOperations {
                 counts);
         RequiredPermission[] needs = CallerWatchAuthorizer.needs(filter);
         return reads.federated(caller, ApiRequestKind.WATCH, needs).thenApply(read -> {
-            CallerWatchAuthorizer authorizer = new CallerWatchAuthorizer(read.ticket(), read.local(), filter);
-            return start(authorizer, Optional.of(failover), () -> target(read.ticket(), failover), query, sink);
+            AdmittedRequest ticket = read.ticket(); // the watch must not retain the view of the read
+            CallerWatchAuthorizer authorizer = new CallerWatchAuthorizer(ticket, read.local(), filter);
+            return start(authorizer, Optional.of(failover), () -> target(ticket, failover), query, sink);
         });
     }
 

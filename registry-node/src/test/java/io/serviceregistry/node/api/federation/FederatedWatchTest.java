@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.federation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.error.ClusterNotMirroredException;
@@ -17,6 +18,8 @@ import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.watch.TooManyWatchesException;
 import io.serviceregistry.node.watch.WatchMessage.Resync;
+import io.serviceregistry.node.watch.WatchTooSlowException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -219,5 +222,43 @@ class FederatedWatchTest {
 
         assertThat(failover.openAndSettle(node).ids()).containsExactly("e-1");
         assertThat(failover.resyncs).containsExactly(Resync.Reason.FAILOVER);
+    }
+
+    @Test
+    void aWatchWithFailoverDoesNotRetainTheLocalStateThatItStartedFrom() {
+        east.register("orders/e-1");
+        FederatedWatcher failover = FederatedWatcher.withFailover(1).openAndSettle(node);
+        WeakReference<CatalogView> start = new WeakReference<>(failover.source.view());
+
+        east.register("orders/e-2");
+        node.settle();
+        other.settle();
+
+        assertCollected(start);
+        assertThat(failover.ids()).containsExactly("e-1", "e-2");
+    }
+
+    @Test
+    void aClosedWatchRetainsNoMirrorContentWhileItsCallStaysOpen() {
+        watcher.openAndSettle(node).read(0);
+        node.follow("west", west.register("orders/w-2"));
+        WeakReference<CatalogView> old = new WeakReference<>(west.view());
+        for (int i = 0; i < 100 && watcher.end == null; i++) {
+            node.sendBookmarks();
+        }
+
+        node.load("west", west.register("orders/w-3"));
+
+        assertCollected(old);
+        assertThat(watcher.end).isInstanceOf(WatchTooSlowException.class);
+    }
+
+    private void assertCollected(WeakReference<?> reference) {
+        east.views.clear();
+        west.views.clear();
+        await().untilAsserted(() -> {
+            System.gc();
+            assertThat(reference.get()).isNull();
+        });
     }
 }

@@ -109,6 +109,7 @@ final class GrpcWatchStream implements FederatedWatchSink {
     @Override
     public void end(RuntimeException cause) {
         reservation.cancelEstimate();
+        source = mapper.local(false); // releases the view, because the call of a stalled client stays alive
         caller.onError(UnaryResponder.error(cause, CallKind.READ));
     }
 }
