@@ -88,16 +88,18 @@ final class MirrorHistory implements ChangeSubscriber {
     /** Adopts a later revision of the same content, which the feed does not report. */
     void catchUp(MirrorView now) {
         if (now.view().image().revision() > epoch.view().image().revision()) {
-            advanceIfUnchanged(now);
+            advanceIfUnchanged();
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // other content may be a reset that has not been delivered yet
-    private synchronized void advanceIfUnchanged(MirrorView now) {
+    private synchronized void advanceIfUnchanged() {
+        MirrorView now = mirror.current().orElse(null); // read under the lock, so that it does not precede the epoch
         StateImage known = epoch.view().image();
-        if (now.changedRevision() <= known.revision()
+        if (now != null
+                && now.changedRevision() <= known.revision()
                 && now.view().image().services() == known.services()
-                && now.view().bootstrapId() == known.bootstrapId()) {
+                && (known.bootstrapId() == 0 || now.view().bootstrapId() == known.bootstrapId())) {
             append(List.of(noChange(now.view())), now.view());
         }
     }

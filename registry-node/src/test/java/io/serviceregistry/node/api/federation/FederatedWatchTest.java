@@ -10,6 +10,7 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.mirror.CoalescedRevisions;
@@ -139,6 +140,19 @@ class FederatedWatchTest {
         node.settle();
         assertThat(watcher.end).isInstanceOf(AuthorizationException.class);
         assertThat(watcher.openAndSettle(node).ids()).containsExactly("b-1");
+    }
+
+    @Test
+    void bookmarksAdvanceAfterAnUpgradeHasGivenTheRemoteABootstrapId() {
+        watcher.openAndSettle(node);
+        west.log.change(registry -> registry.apply(new FoundCluster(1_000)));
+        west.skipRevision();
+
+        node.follow("west", west);
+        node.sendBookmarks();
+
+        assertThat(watcher.source.view().bootstrapId()).isEqualTo(1_000);
+        assertThat(watcher.position.revision()).isEqualTo(west.revision());
     }
 
     @Test
