@@ -172,7 +172,6 @@ final class WatchSession {
             Objects.requireNonNull(stream).cancel.run();
             stream = from;
             candidate = null;
-            applier.onStreamReplaced();
         } else if (!from.equals(stream)) {
             return;
         }

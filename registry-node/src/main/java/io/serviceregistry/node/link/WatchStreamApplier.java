@@ -34,9 +34,6 @@ final class WatchStreamApplier {
     /** Maximum number of reads that wait for the mirror, as during a long snapshot. Ignoring further ones only overstates the age. */
     private static final int MAX_PENDING_READS = 64;
 
-    /** The lag, in revisions, from which a remote coalesces the changes of a watch. */
-    private static final int COALESCE_LAG = 1_000;
-
     private record Read(long startNanos, long revision) {}
 
     private final String namespace;
@@ -53,9 +50,6 @@ final class WatchStreamApplier {
     private MirrorWriter.@Nullable Batch batch;
     private WatchChanges batchStart = WatchChanges.getDefaultInstance();
     private boolean following;
-
-    /** True while the remote may coalesce changes. It sends no message for a batch whose changes cancel each other. */
-    private boolean catchingUp;
 
     WatchStreamApplier(String namespace, MirrorWriter writer) {
         this.namespace = namespace;
@@ -84,7 +78,6 @@ final class WatchStreamApplier {
             return request().build();
         }
         writer.checkLimits();
-        catchingUp = true;
         return resumeRequest();
     }
 
@@ -97,11 +90,6 @@ final class WatchStreamApplier {
                         .setFoundingId(at.bootstrapId())
                         .setRevision(at.revision()))
                 .build();
-    }
-
-    /** Records that a stream that was opened with {@link #resumeRequest} has replaced the current one. */
-    void onStreamReplaced() {
-        catchingUp = true;
     }
 
     /** Discards the incomplete data of the current stream. */
@@ -188,7 +176,6 @@ final class WatchStreamApplier {
         snapshotRequired = false;
         dataLost = false;
         following = true;
-        catchingUp = true; // the remote has continued to change during the snapshot
         snapshots++;
     }
 
@@ -202,7 +189,6 @@ final class WatchStreamApplier {
         if (batch == null) {
             open.finish();
             following = true;
-            catchingUp = part.getCoalesced();
             confirmReads();
         }
     }
@@ -213,10 +199,7 @@ final class WatchStreamApplier {
         if (snapshot != null || from < position().revision() || to <= from) {
             throw MirrorImportException.invalid("the revisions of the changes are out of order");
         }
-        if (mayBeCoalesced(from)) {
-            RemotePosition at = position();
-            writer.skipTo(new RemotePosition(at.clusterId(), at.bootstrapId(), from, at.timeMillis()), true);
-        }
+        writer.skipCoalesced(from);
         batchStart = first;
         return writer.startBatch(to, first.getCoalesced());
     }
@@ -241,21 +224,17 @@ final class WatchStreamApplier {
 
     private void applyBookmark(WatchBookmark bookmark) {
         RemotePosition node = RemoteMessageDecoder.position(bookmark.getHeader());
-        if (snapshot != null || batch != null || !position().isSameCluster(node)) {
+        long revision = RemoteMessageDecoder.revision(bookmark.getRevision());
+        // An earlier release omits the field, so any revision that it skips may have had changes.
+        long from =
+                bookmark.getFromRevision() == 0 ? revision : RemoteMessageDecoder.revision(bookmark.getFromRevision());
+        if (snapshot != null || batch != null || !position().isSameCluster(node) || from > revision) {
             throw MirrorImportException.invalid("a bookmark is out of order");
         }
-        long revision = RemoteMessageDecoder.revision(bookmark.getRevision());
-        writer.skipTo(
-                new RemotePosition(node.clusterId(), node.bootstrapId(), revision, node.timeMillis()),
-                mayBeCoalesced(revision));
+        writer.skipCoalesced(from);
+        writer.skipTo(new RemotePosition(node.clusterId(), node.bootstrapId(), revision, node.timeMillis()));
         following = true;
-        catchingUp = false;
         confirmReads();
-    }
-
-    /** Returns true if the revisions that the stream skips to reach the given one may have had changes that cancel each other. */
-    private boolean mayBeCoalesced(long revision) {
-        return catchingUp || revision - position().revision() >= COALESCE_LAG;
     }
 
     private void confirmReads() {

@@ -76,23 +76,29 @@ public final class MirrorWriter {
         quota.shrinkTo(content());
     }
 
-    /**
-     * Advances the revision without changing an instance.
-     *
-     * @param maybeCoalesced true if the skipped revisions may have had changes that cancel each other
-     */
-    public void skipTo(RemotePosition position, boolean maybeCoalesced) {
+    /** Advances the mirror over revisions that changed no instance. */
+    public void skipTo(RemotePosition position) {
         MirrorCheckpoint before = Objects.requireNonNull(current);
-        long from = before.position().revision();
+        RemotePosition from = before.position();
         advance(
-                position.at(
-                        Math.max(from, position.revision()), before.position().timeMillis()),
+                position.at(Math.max(from.revision(), position.revision()), from.timeMillis()),
                 before.content(),
                 before.retainedUntilNanos(),
-                maybeCoalesced && position.revision() > from
-                        ? List.of(new ChangeSet(
-                                position.revision(), position.timeMillis(), List.of(new CoalescedRevisions(from))))
-                        : List.of());
+                List.of());
+    }
+
+    /** Advances the mirror over revisions that may have had changes that cancel each other, unless it has the revision already. */
+    public void skipCoalesced(long toRevision) {
+        MirrorCheckpoint before = Objects.requireNonNull(current);
+        RemotePosition from = before.position();
+        if (toRevision > from.revision()) {
+            advance(
+                    from.at(toRevision, from.timeMillis()),
+                    before.content(),
+                    before.retainedUntilNanos(),
+                    List.of(new ChangeSet(
+                            toRevision, from.timeMillis(), List.of(new CoalescedRevisions(from.revision())))));
+        }
     }
 
     /** Records that the content includes every change that the remote had acknowledged at the given time. */

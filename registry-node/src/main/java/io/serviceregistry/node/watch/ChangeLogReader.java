@@ -27,7 +27,10 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
     /** Number of revisions read from the change log at a time when coalescing. */
     private static final int BLOCK_SIZE = 256;
 
-    /** The watch events that lead from one revision to {@code toRevision}. Has no events if no matching instance changed. */
+    /**
+     * The watch events that lead from one revision to {@code toRevision}. A batch without events is coalesced if its changes cancel each
+     * other, and not if no matching instance changed.
+     */
     record Batch(long toRevision, boolean coalesced, Iterator<WatchEvent> events) {}
 
     /** The net effect of several changes to one instance: its state before the first and after the last. */
@@ -115,7 +118,7 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
         List<WatchEvent> events = new ArrayList<>();
         nets.forEach((key, net) -> WatchEvent.of(filter, net.revision(), key, net.before(), net.after(), net.reason())
                 .ifPresent(events::add));
-        return new Batch(to, true, events.iterator());
+        return new Batch(to, !nets.isEmpty(), events.iterator());
     }
 
     /** Merges a change set into {@code nets}, and returns the estimated bytes of the newly added instances. */

@@ -23,8 +23,13 @@ public sealed interface WatchMessage {
     record Changes(long fromRevision, long toRevision, boolean coalesced, boolean continues, List<WatchEvent> events)
             implements WatchMessage {}
 
-    /** A progress notification: no matching instance has changed between the previous message and {@code revision}. */
-    record Bookmark(long revision) implements WatchMessage {}
+    /**
+     * A progress notification: the watcher has the matching instances of {@code revision}.
+     *
+     * @param fromRevision no matching instance changed after this revision. Like that of {@link Changes}, it is the watcher's revision
+     *     unless coalesced changes have since cancelled each other
+     */
+    record Bookmark(long fromRevision, long revision) implements WatchMessage {}
 
     /** Announces a snapshot that replaces the watcher's state, because that state cannot be updated incrementally. */
     record Resync(Reason reason) implements WatchMessage {

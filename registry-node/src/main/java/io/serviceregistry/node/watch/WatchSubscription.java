@@ -66,6 +66,10 @@ public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
 
     // This field and the following ones are confined to the current run.
     private long position;
+
+    /** The start of the next message's revisions. No matching instance changed after it, up to {@link #position}. */
+    private long unchangedSince;
+
     private @Nullable WatchSnapshotCursor snapshot;
     private @Nullable WatchEventBatchCursor changes;
 
@@ -104,6 +108,7 @@ public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
         this.counts = counts;
         this.onClose = onClose;
         this.position = position;
+        this.unchangedSince = position;
         this.snapshot = snapshot == null ? null : new WatchSnapshotCursor(snapshot, filter, limits.get());
     }
 
@@ -294,6 +299,7 @@ public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
         changes = null;
         snapshot = new WatchSnapshotCursor(next.view(), filter, limits.get());
         position = next.view().image().revision();
+        unchangedSince = position;
         counts.countResync(next.reason());
         send(new Resync(next.reason()));
     }
@@ -322,10 +328,12 @@ public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
         if (step.toRevision() < log.last()) {
             pending.mark(step.toRevision() + 1);
         }
-        long before = position;
         position = step.toRevision();
         if (step.events().hasNext()) {
-            changes = new WatchEventBatchCursor(before, step, limits.get());
+            changes = new WatchEventBatchCursor(unchangedSince, step, limits.get());
+        }
+        if (changes != null || step.coalesced()) {
+            unchangedSince = position;
         }
         return true;
     }
@@ -341,7 +349,8 @@ public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
             return true;
         }
         position = Math.max(position, revision);
-        send(new Bookmark(position));
+        send(new Bookmark(unchangedSince, position));
+        unchangedSince = position;
         return true;
     }
 

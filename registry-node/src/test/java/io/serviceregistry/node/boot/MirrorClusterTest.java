@@ -7,6 +7,7 @@ import static io.serviceregistry.node.boot.SharedFederation.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Context;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.MirrorError;
@@ -15,6 +16,7 @@ import io.serviceregistry.proto.v1.MirrorStatus;
 import io.serviceregistry.proto.v1.Remote;
 import io.serviceregistry.proto.v1.RemoveRemoteRequest;
 import io.serviceregistry.proto.v1.SetRemoteRequest;
+import io.serviceregistry.proto.v1.WatchRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -80,6 +82,24 @@ class MirrorClusterTest {
             clusters.register(NORTH, "unmirrored", "busy", "b1", "http://10.0.0.1:" + changes.incrementAndGet());
             assertThat(clusters.mirrors(NORTH)).allMatch(mirror -> mirror.getState() == MirrorState.MIRROR_STATE_FRESH);
         });
+    }
+
+    @Test
+    void aRemoteReportsThatTheRevisionsOfOtherNamespacesChangedNothing() {
+        var seen = clusters.register(NORTH, "unmirrored", "other", "o1", "http://10.0.0.1:80")
+                .getHeader();
+        clusters.register(NORTH, "unmirrored", "other", "o2", "http://10.0.0.1:80");
+        WatchRequest.Builder request = WatchRequest.newBuilder().setNamespace("shop");
+        request.getResumeBuilder().setClusterId(NORTH).setRevision(seen.getRevision());
+
+        try (Context.CancellableContext call = Context.current().withCancellation()) {
+            call.run(() -> assertThat(clusters.discovery(NORTH)
+                            .watch(request.build())
+                            .next()
+                            .getBookmark()
+                            .getFromRevision())
+                    .isEqualTo(seen.getRevision()));
+        }
     }
 
     @Test

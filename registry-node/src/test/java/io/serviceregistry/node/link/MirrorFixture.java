@@ -105,10 +105,17 @@ final class MirrorFixture {
                 .build();
     }
 
+    /** Returns a bookmark as an earlier release sends it. */
     static WatchResponse bookmark(RemotePosition position) {
+        return bookmark(0, position);
+    }
+
+    static WatchResponse bookmark(long fromRevision, RemotePosition position) {
         return WatchResponse.newBuilder()
-                .setBookmark(
-                        WatchBookmark.newBuilder().setHeader(header(position)).setRevision(position.revision()))
+                .setBookmark(WatchBookmark.newBuilder()
+                        .setHeader(header(position))
+                        .setFromRevision(fromRevision)
+                        .setRevision(position.revision()))
                 .build();
     }
 

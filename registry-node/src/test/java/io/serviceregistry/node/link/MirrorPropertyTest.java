@@ -45,6 +45,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Connects a mirror to a real state machine and watch hub, with random changes, delays and disconnects. */
@@ -60,7 +61,7 @@ class MirrorPropertyTest {
                 FIXED_SEEDS,
                 seed -> new Run(seed, seed <= FIXED_SEEDS ? seen : new HashMap<>()).run());
         if (System.getProperty("seed") == null) {
-            assertThat(seen).containsKeys("coalesced", "continues", "resync", "held", "wide override");
+            assertThat(seen).containsKeys("coalesced", "continues", "resync", "held", "wide override", "cancelled");
         }
     }
 
@@ -81,7 +82,12 @@ class MirrorPropertyTest {
         /** The instances according to the mirror's feed. */
         private final SortedMap<InstanceKey, InstanceView> fed = new TreeMap<>();
 
+        /** The revisions from which the feed would let a watch resume, with the instances that it assumes for each. */
+        private final Map<Long, List<Instance>> resumable = new TreeMap<>();
+
         private WatchSubscription watch;
+        private boolean earlierRelease;
+        private long fedRevision;
         private long mirrorRevision;
 
         Run(long seed, Map<String, Integer> seen) {
@@ -95,17 +101,31 @@ class MirrorPropertyTest {
             local.mirror.feed().subscribe(this, Runnable::run);
             connect();
             for (int step = 0; step < STEPS; step++) {
-                switch (random.nextInt(12)) {
+                switch (random.nextInt(13)) {
                     case 0 -> connect();
                     case 1 -> hub.tick();
                     case 2, 3, 4 -> deliver(random.nextInt(12));
                     case 5 -> random.ints(random.nextInt(40)).forEach(unused -> changeRemote());
+                    case 6 -> addAndRemoveWhileTheMirrorIsSlow();
                     default -> changeRemote();
                 }
             }
             connect();
             deliver(Integer.MAX_VALUE);
             assertThat(encoded(local.current().view())).isEqualTo(encoded(remoteView()));
+        }
+
+        private void addAndRemoveWhileTheMirrorIsSlow() {
+            deliver(Integer.MAX_VALUE);
+            for (int i = 0; i < 5; i++) {
+                apply(Fixtures.register("a/brief"));
+                apply(Fixtures.deregister("a/brief", 0));
+            }
+            deliver(Integer.MAX_VALUE);
+            for (int i = random.nextInt(10); i > 0; i--) {
+                hub.tick();
+                runTasks();
+            }
         }
 
         private void changeRemote() {
@@ -171,6 +191,7 @@ class MirrorPropertyTest {
             }
             runTasks();
             wire.clear();
+            earlierRelease = random.nextInt(3) == 0;
             WatchRequest request = local.applier.start(position(1, remote.revision()), "token");
             Optional<WatchStartPoint.Resume> resume = Optional.of(request)
                     .filter(WatchRequest::hasResume)
@@ -202,6 +223,10 @@ class MirrorPropertyTest {
             assertThat(instances).isEqualTo(encoded(expected));
             assertThat(List.copyOf(fed.values()))
                     .isEqualTo(mirror.instances(NAMESPACE).toList());
+            advanceFeedTo(revision);
+            resumable.forEach((at, assumed) ->
+                    assertThat(assumed).as("a watch that resumes from %d", at).isEqualTo(encoded(history.get(at))));
+            resumable.clear();
             assertThat(mirror.size()).isEqualTo(instances.size());
             mirror.image().services().forEach((name, service) -> {
                 var original = expected.findService(name).orElseThrow();
@@ -217,14 +242,21 @@ class MirrorPropertyTest {
         @Override
         public void onChanges(List<ChangeSet> sets, CatalogView view) {
             for (ChangeSet set : sets) {
+                List<CoalescedRevisions> ranges = set.events(CoalescedRevisions.class);
+                advanceFeedTo(
+                        ranges.isEmpty() ? set.revision() - 1 : ranges.get(0).fromRevision());
+                if (set.changes().isEmpty() && !earlierRelease && fedRevision > 0) {
+                    assertThat(LongStream.range(fedRevision, set.revision()))
+                            .as("a range without changes causes no needless snapshots")
+                            .anyMatch(at -> !encoded(history.get(at)).equals(fedInstances()));
+                    count("cancelled", true);
+                }
+                fedRevision = set.revision();
                 for (InstanceChange change : set.changes()) {
                     assertThat(change.before()).isEqualTo(fed.get(change.key()));
                     fed.compute(change.key(), (key, before) -> change.after());
                 }
-                assertThat(fed.values().stream()
-                                .map(InstanceProtoMapper::withoutLease)
-                                .toList())
-                        .isEqualTo(encoded(history.get(set.revision())));
+                assertThat(fedInstances()).isEqualTo(encoded(history.get(set.revision())));
                 count(
                         "coalesced",
                         !set.changes().isEmpty()
@@ -238,7 +270,18 @@ class MirrorPropertyTest {
                     .as("only a snapshot resets the feed")
                     .isFalse();
             fed.clear();
+            fedRevision = view.image().revision();
             view.instances(NAMESPACE).forEach(each -> fed.put(each.instance().key(), each));
+        }
+
+        private void advanceFeedTo(long revision) {
+            while (fedRevision < revision) {
+                resumable.put(++fedRevision, fedInstances());
+            }
+        }
+
+        private List<Instance> fedInstances() {
+            return fed.values().stream().map(InstanceProtoMapper::withoutLease).toList();
         }
 
         @Override
@@ -253,7 +296,8 @@ class MirrorPropertyTest {
             } else if (message instanceof WatchMessage.Synced synced) {
                 wire.add(MirrorFixture.synced(position(1, synced.view().image().revision())));
             } else if (message instanceof WatchMessage.Bookmark bookmark) {
-                wire.add(MirrorFixture.bookmark(position(1, bookmark.revision())));
+                wire.add(MirrorFixture.bookmark(
+                        earlierRelease ? 0 : bookmark.fromRevision(), position(1, bookmark.revision())));
             } else if (message instanceof WatchMessage.Changes changes) {
                 count("continues", changes.continues());
                 wire.add(MirrorFixture.changes(changes));

@@ -45,11 +45,11 @@ class WatchStreamApplierTest {
         local.clock.advance(Duration.ofSeconds(29));
         applier.onRead(local.clock.monotonicNanos(), 9);
         local.clock.advance(Duration.ofSeconds(2));
-        applier.apply(bookmark(position(1, 8)));
+        applier.apply(bookmark(5, position(1, 8)));
         assertThat(local.current().ageMillis()).hasValue(31_000);
         assertThat(local.current().stale()).isTrue();
 
-        applier.apply(bookmark(position(1, 9)));
+        applier.apply(bookmark(8, position(1, 9)));
 
         assertThat(local.current().ageMillis()).hasValue(2_000);
         assertThat(local.current().stale()).isFalse();
@@ -58,19 +58,17 @@ class WatchStreamApplierTest {
     }
 
     @Test
-    void skippedRevisionsCountAsCoalescedAtTheStartOfAStreamAndAfterALongGap() {
+    void skippedRevisionsCountAsCoalescedUnlessTheRemoteReportsThemAsUnchanged() {
         local.load(position(1, 5), "token", List.of());
         FeedRecorder feed = new FeedRecorder();
 
-        applier.apply(bookmark(position(1, 10)));
-        applier.apply(bookmark(position(1, 20)));
-        applier.onStreamReplaced();
-        applier.apply(bookmark(position(1, 30)));
-        applier.apply(bookmark(position(1, 1_030)));
-        applier.apply(joined(2_031, false, instance("a")));
-        applier.apply(joined(3_000, false, instance("b")));
+        applier.apply(bookmark(5, position(1, 5_000)));
+        applier.apply(bookmark(5_010, position(1, 5_020)));
+        applier.apply(bookmark(position(1, 5_030)));
+        applier.apply(joined(5_031, false, instance("a")));
+        applier.apply(joined(5_041, false, instance("b")));
 
-        assertThat(feed.coalesced).containsExactly("5-10", "20-30", "30-1030", "1030-2030");
+        assertThat(feed.coalesced).containsExactly("5000-5010", "5020-5030", "5031-5040");
     }
 
     @Test
@@ -218,6 +216,7 @@ class WatchStreamApplierTest {
                 List.of(synced(position(1, 6))),
                 List.of(joined(5, false, instance("b"))),
                 List.of(bookmark(position(2, 6))),
+                List.of(bookmark(7, position(1, 6))),
                 List.of(resync(), bookmark(position(1, 6))),
                 List.of(resync(), joined(6, false, instance("b"))),
                 List.of(resync(), snapshot(instances(1)), snapshot(instances(1))),
@@ -246,7 +245,7 @@ class WatchStreamApplierTest {
                 it -> it.getSpecBuilder().addEndpointsBuilder().setUri(text),
                 it -> it.getSpecBuilder().addChecksBuilder().setName(text).setStatusValue(1),
                 it -> it.getSpecBuilder().setWeight(-1),
-                it -> it.getOverrideBuilder().setStatusValue(99),
+                it -> it.getOverrideBuilder().setStatus(EffectiveStatus.EFFECTIVE_STATUS_UP),
                 it -> it.setModifiedRevision(-1),
                 it -> it.setStatus(EffectiveStatus.EFFECTIVE_STATUS_DOWN),
                 Instance.Builder::clearSpec);

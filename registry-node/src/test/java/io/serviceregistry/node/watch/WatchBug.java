@@ -77,7 +77,7 @@ enum WatchBug {
                         silent = true;
                     } else if (silent && message instanceof Synced synced) {
                         silent = false;
-                        super.send(new Bookmark(synced.view().image().revision()));
+                        super.send(new Bookmark(0, synced.view().image().revision()));
                     } else if (!silent || !(message instanceof Snapshot)) {
                         super.send(message);
                     }

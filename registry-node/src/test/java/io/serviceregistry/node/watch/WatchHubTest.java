@@ -59,7 +59,8 @@ class WatchHubTest {
         tick(4 * SubscriptionIndex.BOOKMARK_GROUPS);
         assertThat(sink.sent.subList(2, sink.sent.size()))
                 .hasSize(4)
-                .containsOnly(new Bookmark(view().image().revision()));
+                .containsOnly(
+                        new Bookmark(view().image().revision(), view().image().revision()));
     }
 
     @Test

@@ -23,7 +23,7 @@ final class CatalogEpoch {
     /** The value of {@link #ambiguousThrough} if no revision is ambiguous. */
     static final long NONE = -1;
 
-    /** A mirror coalesces only while it catches up. Older ranges are merged, which only causes needless resyncs. */
+    /** Older ranges are merged, which only causes needless resyncs. They are rare, unless the remote runs an earlier release. */
     private static final int MAX_COALESCED_RANGES = 64;
 
     private final String remoteName;

@@ -83,6 +83,8 @@ record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache e
         } else if (content instanceof WatchMessage.Bookmark bookmark) {
             response.setBookmark(WatchBookmark.newBuilder()
                     .setHeader(source.bookmarkHeader().get())
+                    // A mirror's change log lacks the changes that its remote has coalesced.
+                    .setFromRevision(source.remoteName().isEmpty() ? bookmark.fromRevision() : 0)
                     .setRevision(bookmark.revision())
                     .setReconnectSpreadMillis(watches.reconnectSpreadMillis()));
         } else if (content instanceof WatchMessage.Resync resync) {
