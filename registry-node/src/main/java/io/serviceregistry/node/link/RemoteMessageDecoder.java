@@ -21,7 +21,11 @@ import io.serviceregistry.node.mirror.RemotePosition;
 import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
 import io.serviceregistry.node.protocol.grpc.service.InstanceProtoMapper;
 import io.serviceregistry.node.protocol.grpc.service.InstanceSpecProtoMapper;
+import io.serviceregistry.proto.v1.Check;
+import io.serviceregistry.proto.v1.CheckStatus;
 import io.serviceregistry.proto.v1.EffectiveStatus;
+import io.serviceregistry.proto.v1.ProbeKind;
+import io.serviceregistry.proto.v1.ReportedStatus;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.HashMap;
 import java.util.List;
@@ -63,7 +67,8 @@ final class RemoteMessageDecoder {
         return REASONS.getOrDefault(reason, ChangeReason.UPDATED);
     }
 
-    static InstanceView instance(String namespace, io.serviceregistry.proto.v1.Instance message) {
+    static InstanceView instance(String namespace, io.serviceregistry.proto.v1.Instance received) {
+        io.serviceregistry.proto.v1.Instance message = withKnownValues(received);
         return validated(() -> {
             InstanceSpec spec = spec(message.getSpec());
             inNamespace(namespace, spec.key());
@@ -87,6 +92,37 @@ final class RemoteMessageDecoder {
             }
             return view;
         });
+    }
+
+    /**
+     * Replaces the enum values that a later release has added, so that one instance does not stop the mirror. An unknown status becomes the
+     * worst one. A probe of an unknown kind is omitted, which is safe because only the remote runs it.
+     */
+    private static io.serviceregistry.proto.v1.Instance withKnownValues(io.serviceregistry.proto.v1.Instance received) {
+        io.serviceregistry.proto.v1.Instance.Builder known = received.toBuilder();
+        boolean down = received.getStatus() == EffectiveStatus.UNRECOGNIZED
+                || received.getSpec().getStatus() == ReportedStatus.UNRECOGNIZED;
+        if (down) {
+            known.getSpecBuilder().setStatus(ReportedStatus.REPORTED_STATUS_DOWN);
+        }
+        if (received.getOverride().getStatus() == EffectiveStatus.UNRECOGNIZED) {
+            known.getOverrideBuilder().setStatus(EffectiveStatus.EFFECTIVE_STATUS_DOWN);
+            down = true;
+        }
+        for (int i = 0; i < received.getSpec().getChecksCount(); i++) {
+            Check check = received.getSpec().getChecks(i);
+            if (check.getStatus() == CheckStatus.UNRECOGNIZED) {
+                known.getSpecBuilder().getChecksBuilder(i).setStatus(CheckStatus.CHECK_STATUS_CRITICAL);
+                down = true;
+            }
+            if (check.getProbe().getKind() == ProbeKind.UNRECOGNIZED) {
+                known.getSpecBuilder().getChecksBuilder(i).clearProbe();
+            }
+        }
+        if (down && received.getStatus() != EffectiveStatus.EFFECTIVE_STATUS_LAPSED) {
+            known.setStatus(EffectiveStatus.EFFECTIVE_STATUS_DOWN);
+        }
+        return known.build();
     }
 
     private static InstanceSpec spec(io.serviceregistry.proto.v1.InstanceSpec message) {
@@ -142,7 +178,7 @@ final class RemoteMessageDecoder {
             case EFFECTIVE_STATUS_DRAINING -> DeclaredInstanceStatus.DRAINING;
             case EFFECTIVE_STATUS_OUT_OF_SERVICE -> DeclaredInstanceStatus.OUT_OF_SERVICE;
             case EFFECTIVE_STATUS_DOWN -> DeclaredInstanceStatus.DOWN;
-            default -> throw MirrorImportException.invalid("an override has an unknown status");
+            default -> throw MirrorImportException.invalid("an override has an invalid status");
         };
         return new StatusOverride(
                 InstanceValidator.scope(scope),
