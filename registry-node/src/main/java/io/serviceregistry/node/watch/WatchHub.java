@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -51,6 +52,11 @@ public final class WatchHub implements ChangeSubscriber {
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> tickListeners = new CopyOnWriteArrayList<>();
+
+    /** The highest lag that the hubs of mirrors, which share this object, have found since the last tick of the local hub. */
+    private final AtomicLong mirrorLag;
+
+    private final boolean ofMirror;
     private volatile long maxLag;
     private long authorizedRevision;
     private volatile @Nullable RuntimeException closeCause;
@@ -69,6 +75,8 @@ public final class WatchHub implements ChangeSubscriber {
         this.open = new FairSlotPool<>(
                 limits.maxWatches(), displaced -> displaced.end(new TooManyWatchesException(limits.maxWatches())));
         this.counts = new WatchCounters();
+        this.mirrorLag = new AtomicLong();
+        this.ofMirror = false;
     }
 
     private WatchHub(WatchHub local, Supplier<CatalogView> current, IntSupplier mirrors) {
@@ -80,6 +88,8 @@ public final class WatchHub implements ChangeSubscriber {
         this.pool = local.pool;
         this.open = local.open;
         this.counts = local.counts;
+        this.mirrorLag = local.mirrorLag;
+        this.ofMirror = true;
     }
 
     /**
@@ -196,7 +206,11 @@ public final class WatchHub implements ChangeSubscriber {
                 each.tick(first);
                 each.reauthorize();
             }
-            maxLag = worst;
+            if (ofMirror) {
+                mirrorLag.accumulateAndGet(worst, Math::max);
+            } else {
+                maxLag = Math.max(worst, mirrorLag.getAndSet(0));
+            }
             subscriptions.nextBookmarkGroup().forEach(each -> each.bookmark(last));
         });
         tickListeners.forEach(Runnable::run);
@@ -327,7 +341,7 @@ public final class WatchHub implements ChangeSubscriber {
         return open.size();
     }
 
-    /** Returns the lag of the slowest watcher at the last tick, in revisions. */
+    /** Returns the lag of the slowest watcher at the last tick, in revisions. The watchers of mirrors count one tick later. */
     public long maxLag() {
         return maxLag;
     }

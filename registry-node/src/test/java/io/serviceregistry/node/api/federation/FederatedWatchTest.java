@@ -156,6 +156,18 @@ class FederatedWatchTest {
     }
 
     @Test
+    void theLagOfTheNodeIncludesTheWatchesOfMirrors() {
+        watcher.openAndSettle(node).read(0);
+        node.follow("west", west.register("orders/w-2", "orders/w-3"));
+        node.sendBookmarks();
+        assertThat(node.hub.maxLag()).isEqualTo(2);
+
+        watcher.read(Integer.MAX_VALUE);
+        node.sendBookmarks();
+        assertThat(node.hub.maxLag()).isZero();
+    }
+
+    @Test
     void bookmarksReportTheAgeOfTheMirror() {
         watcher.openAndSettle(node);
 
