@@ -5,6 +5,7 @@ import static io.serviceregistry.node.testkit.AuthFixtures.bearerInterceptor;
 import static io.serviceregistry.node.testkit.AuthFixtures.hash;
 import static io.serviceregistry.node.testkit.AuthFixtures.token;
 import static io.serviceregistry.node.testkit.AuthFixtures.wrongToken;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,7 @@ import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.NodeTlsFiles;
 import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
+import io.serviceregistry.proto.v1.AccessMode;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -35,10 +37,12 @@ import io.serviceregistry.proto.v1.Remote;
 import io.serviceregistry.proto.v1.RemoveRemoteRequest;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
 import io.serviceregistry.proto.v1.Rule;
+import io.serviceregistry.proto.v1.SetAccessModeRequest;
 import io.serviceregistry.proto.v1.SetGrantRequest;
 import io.serviceregistry.proto.v1.SetRemoteRequest;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.Verb;
+import io.serviceregistry.proto.v1.WatchRequest;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +85,9 @@ class SecuredMirrorClusterTest {
         local = new InProcessCluster(
                 1,
                 directory.resolve("local"),
-                SETTINGS + localFiles.section(NodeTlsMode.ACCEPT),
+                SETTINGS
+                        + localFiles.section(NodeTlsMode.ACCEPT)
+                        + "auth: {operators: %s/operators}\n".formatted(directory),
                 "importer",
                 Optional.empty());
         remote = new InProcessCluster(
@@ -131,6 +137,44 @@ class SecuredMirrorClusterTest {
 
         awaitMirror(mirror -> mirror.getInstances() == 1);
         assertThat(discover("billing").getInstancesList()).isEmpty();
+    }
+
+    @Test
+    void localGrantsLimitTheReadsAndWatchesOfAMirror() {
+        var access = AccessServiceGrpc.newBlockingStub(withToken(local, "root"));
+        var mode = SetAccessModeRequest.newBuilder();
+        var app = FederationServiceGrpc.newBlockingStub(withToken(local, "app")).withDeadlineAfter(60, SECONDS);
+        grant(access, "token:app", "orders");
+        access.setAccessMode(mode.setMode(AccessMode.ACCESS_MODE_CLOSED).build());
+        try {
+            assertThat(app.discoverInCluster(request("orders")).getTotal()).isOne();
+            assertThatThrownBy(() -> app.discoverInCluster(request("billing")))
+                    .hasMessageContaining("PERMISSION_DENIED");
+            assertThatThrownBy(() -> discover("orders")).hasMessageContaining("UNAUTHENTICATED");
+            var watch = app.watchInCluster(
+                    WatchRequest.newBuilder().setCluster("west").build());
+            assertThat(watch.next().getSnapshot().getInstancesList())
+                    .extracting(it -> it.getSpec().getKey().getService())
+                    .containsExactly("orders");
+
+            grant(access, "token:app", "billing");
+            assertThatThrownBy(() -> watch.forEachRemaining(message -> {})).hasMessageContaining("PERMISSION_CHANGED");
+        } finally {
+            access.setAccessMode(mode.setMode(AccessMode.ACCESS_MODE_OPEN).build());
+        }
+    }
+
+    @Test
+    void aFileThatCannotBeWrittenHarmsNeitherTheMirrorNorTheNode() throws Exception {
+        Path files = directory.resolve("local/n1/mirrors");
+        String name = patiently().ignoreExceptions().until(() -> files.toFile().list()[0], it -> !it.endsWith(".tmp"));
+        Path obstacle = Files.createDirectory(files.resolve(name + ".tmp"));
+
+        grant("token:link", "orders");
+
+        patiently().until(() -> Files.notExists(obstacle)); // the failed write deletes its temporary file
+        awaitMirror(mirror -> mirror.getInstances() == 1 && mirror.getState() == MirrorState.MIRROR_STATE_FRESH);
+        assertThat(local.status(NODE).getReady()).isTrue();
     }
 
     @Test
@@ -274,11 +318,14 @@ class SecuredMirrorClusterTest {
     }
 
     private DiscoverResponse discover(String service) {
-        return federation()
-                .discoverInCluster(DiscoverRequest.newBuilder()
-                        .setCluster("west")
-                        .setService(service)
-                        .build());
+        return federation().discoverInCluster(request(service));
+    }
+
+    private static DiscoverRequest request(String service) {
+        return DiscoverRequest.newBuilder()
+                .setCluster("west")
+                .setService(service)
+                .build();
     }
 
     private void awaitMirror(Predicate<MirrorStatus> expected) {
@@ -313,13 +360,14 @@ class SecuredMirrorClusterTest {
     }
 
     private void grant(String who, String... services) {
+        grant(AccessServiceGrpc.newBlockingStub(asOperator()), who, services);
+    }
+
+    private static void grant(AccessServiceGrpc.AccessServiceBlockingStub access, String who, String... services) {
         SetGrantRequest.Builder grant = SetGrantRequest.newBuilder().setWho(who);
         if (who.startsWith("token:")) {
             String name = who.substring("token:".length());
-            boolean exists = AccessServiceGrpc.newBlockingStub(asOperator())
-                    .listGrants(ListGrantsRequest.getDefaultInstance())
-                    .getGrantsList()
-                    .stream()
+            boolean exists = access.listGrants(ListGrantsRequest.getDefaultInstance()).getGrantsList().stream()
                     .anyMatch(each -> each.getWho().equals(who));
             grant.setTokenHash(exists ? "" : hash(name));
         }
@@ -329,7 +377,7 @@ class SecuredMirrorClusterTest {
                     .setNamespace("default")
                     .setService(service));
         }
-        AccessServiceGrpc.newBlockingStub(asOperator()).setGrant(grant.build());
+        access.setGrant(grant.build());
     }
 
     private void awaitRemote() throws Exception {
@@ -341,6 +389,10 @@ class SecuredMirrorClusterTest {
     }
 
     private Channel asOperator() {
-        return ClientInterceptors.intercept(remote.channel(NODE), bearerInterceptor(token("root")));
+        return withToken(remote, "root");
+    }
+
+    private static Channel withToken(InProcessCluster cluster, String name) {
+        return ClientInterceptors.intercept(cluster.channel(NODE), bearerInterceptor(token(name)));
     }
 }

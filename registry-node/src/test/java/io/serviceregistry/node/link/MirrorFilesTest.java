@@ -88,8 +88,12 @@ class MirrorFilesTest {
                         .isInstanceOfAny(IOException.class, MirrorImportException.class);
             }
         }
-        Files.write(file(), Arrays.copyOf(intact, intact.length - 1));
-        assertThat(new NodeRun().local.mirror.current()).isEmpty();
+        byte[] garbage = intact.clone();
+        Arrays.fill(garbage, 2 * Long.BYTES, garbage.length, (byte) -1);
+        for (byte[] damaged : List.of(Arrays.copyOf(intact, intact.length - 1), new byte[0], garbage)) {
+            Files.write(file(), damaged);
+            assertThat(new NodeRun().local.mirror.current()).isEmpty();
+        }
     }
 
     @Test
