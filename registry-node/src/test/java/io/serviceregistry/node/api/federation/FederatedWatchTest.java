@@ -11,6 +11,7 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.mirror.CoalescedRevisions;
@@ -142,6 +143,31 @@ class FederatedWatchTest {
         node.settle();
         assertThat(watcher.end).isInstanceOf(AuthorizationException.class);
         assertThat(watcher.openAndSettle(node).ids()).containsExactly("b-1");
+    }
+
+    @Test
+    void bookmarksAdvanceAfterAnUpgradeHasGivenTheRemoteABootstrapId() {
+        watcher.openAndSettle(node);
+        west.log.change(registry -> registry.apply(new FoundCluster(1_000)));
+        west.skipRevision();
+
+        node.follow("west", west);
+        node.sendBookmarks();
+
+        assertThat(watcher.source.view().bootstrapId()).isEqualTo(1_000);
+        assertThat(watcher.position.revision()).isEqualTo(west.revision());
+    }
+
+    @Test
+    void theLagOfTheNodeIncludesTheWatchesOfMirrors() {
+        watcher.openAndSettle(node).read(0);
+        node.follow("west", west.register("orders/w-2", "orders/w-3"));
+        node.sendBookmarks();
+        assertThat(node.hub.maxLag()).isEqualTo(2);
+
+        watcher.read(Integer.MAX_VALUE);
+        node.sendBookmarks();
+        assertThat(node.hub.maxLag()).isZero();
     }
 
     @Test
