@@ -272,7 +272,12 @@ public final class AsyncRegistryClient {
 
     /** Removes a remote cluster and its mirrors. */
     public CompletableFuture<AnswerHeader> removeRemote(String name) {
-        return calls().removeRemote(RemoveRemoteRequest.newBuilder().setName(name))
+        return removeRemote(name, true);
+    }
+
+    /** Removes a remote cluster and its mirrors; see {@link RegistryClient#removeRemote(String, boolean)}. */
+    public CompletableFuture<AnswerHeader> removeRemote(String name, boolean check) {
+        return calls().removeRemote(RemoveRemoteRequest.newBuilder().setName(name).setSkipCheck(!check))
                 .thenApply(response -> header(response.getHeader()));
     }
 

@@ -463,7 +463,8 @@ public final class RegistryClient implements AutoCloseable {
     /**
      * Adds or replaces a remote cluster, on all nodes.
      *
-     * @param check whether a node first reads from the remote, and changes nothing if that fails
+     * @param check whether a node first reads from the remote, and verifies that the old home has given up each namespace that the change
+     *     takes away from it. The node changes nothing if that fails
      * @throws RegistryException with {@link ErrorReason#REMOTE_CHECK_FAILED} or {@link ErrorReason#NAMESPACE_IN_USE}
      * @throws LimitExceededException if the maximum number of remote clusters has been reached
      * @throws FeatureLevelTooLowException if a cluster member is too old to support federation
@@ -472,13 +473,19 @@ public final class RegistryClient implements AutoCloseable {
         return join(async.setRemote(link, check), true);
     }
 
+    /** Removes a remote cluster and its mirrors, with the check of {@link #removeRemote(String, boolean)}. */
+    public AnswerHeader removeRemote(String name) {
+        return removeRemote(name, true);
+    }
+
     /**
      * Removes a remote cluster and its mirrors, on all nodes.
      *
-     * @throws RegistryException with {@link ErrorReason#UNKNOWN_CLUSTER} if no remote has this name
+     * @param check whether a node first verifies that the remote has given up its home namespaces. Pass false if it is permanently lost
+     * @throws RegistryException with {@link ErrorReason#UNKNOWN_CLUSTER} or {@link ErrorReason#REMOTE_CHECK_FAILED}
      */
-    public AnswerHeader removeRemote(String name) {
-        return join(async.removeRemote(name), true);
+    public AnswerHeader removeRemote(String name, boolean check) {
+        return join(async.removeRemote(name, check), true);
     }
 
     /**

@@ -164,6 +164,35 @@ class FederationCommandsClusterTest {
         run(0, NORTH, "deregister jobs j1 -n cli-home");
     }
 
+    @Test
+    void aHomeMovesOnlyAfterTheOldHomeHasGivenItUp() {
+        String home = " -n cli-move --home cli-move --remote-address ";
+        String stillHome = "still the home of the namespace cli-move";
+        run(0, NORTH, "federation connect west" + home + clusters.address(WEST));
+
+        assertThat(run(1, NORTH, "federation disconnect west")).contains(stillHome, "--no-check");
+        assertThat(run(1, NORTH, "federation connect west --no-homes")).contains(stillHome);
+        assertThat(run(1, NORTH, "federation connect west" + home + clusters.address(EAST)))
+                .contains(stillHome);
+        // The proxy is another address of the same cluster.
+        run(0, NORTH, "federation connect west" + home + clusters.remote(WEST).getAddresses(0));
+
+        run(0, WEST, "federation connect north --home cli-move --remote-address " + clusters.address(NORTH));
+        run(0, NORTH, "federation disconnect west");
+        run(0, WEST, "services -n cli-move");
+    }
+
+    @Test
+    void aLostHomeIsRemovedOnlyWithoutTheCheck() {
+        String unused = "127.0.0.1:" + FreePorts.find(1).get(0);
+        run(0, WEST, "federation connect south --home cli-lost --no-check --remote-address " + unused);
+
+        assertThat(run(1, WEST, "federation disconnect south")).contains("refused the connection", "--no-check");
+
+        run(0, WEST, "federation disconnect south --no-check");
+        run(0, WEST, "services -n cli-lost");
+    }
+
     private static String get(AgentProcess agent, String service) throws IOException {
         return agent.call("GET /v1/services/" + service + "&wait=1m", "Host: localhost", "");
     }

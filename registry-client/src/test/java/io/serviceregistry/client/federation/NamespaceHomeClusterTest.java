@@ -170,9 +170,9 @@ class NamespaceHomeClusterTest {
         watches.forEach(
                 watch -> assertThat(watch.awaitSynced(TIMEOUT).cluster()).isEqualTo(WEST));
 
-        client.removeRemote("home-" + WEST);
+        client.removeRemote("home-" + WEST, false);
         setHome("moved", NORTH);
-        client.removeRemote("old-home");
+        client.removeRemote("old-home", false);
         client.setRemote(homeLink("alias", NORTH, "repointed"), false);
         await().untilAsserted(() -> {
             assertThat(watches).extracting(watch -> watch.current().cluster()).containsExactly(NORTH, EAST, NORTH);

@@ -11,6 +11,8 @@ import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.link.LinkContext;
 import io.serviceregistry.node.link.MirrorFiles;
 import io.serviceregistry.node.link.RemoteLinks;
+import io.serviceregistry.node.mirror.HomeMove;
+import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.mirror.MirrorQuota;
 import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.tls.NodeTls;
@@ -18,6 +20,7 @@ import io.serviceregistry.node.time.Clock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -65,6 +68,10 @@ final class MirrorWiring implements ChangeSubscriber {
 
     MirrorSet mirrors() {
         return mirrors;
+    }
+
+    CompletableFuture<Optional<LinkFailure>> checkMove(HomeMove move) {
+        return links().checkMove(move);
     }
 
     @Override

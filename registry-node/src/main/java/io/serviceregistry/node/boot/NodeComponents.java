@@ -281,7 +281,7 @@ final class NodeComponents {
                         config.cluster().configuredId(),
                         config.consul().datacenter(),
                         mirrors::status,
-                        new RemoteLinkChecker(mirrors::check, threads.timer()),
+                        new RemoteLinkChecker(mirrors::check, federation::checkMove, threads.timer()),
                         reads,
                         submissions,
                         admission),

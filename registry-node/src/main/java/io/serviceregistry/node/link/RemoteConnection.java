@@ -20,6 +20,7 @@ import io.serviceregistry.node.net.listener.GrpcTransport;
 import io.serviceregistry.node.net.listener.ReloadingSslContext;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.ListServicesResponse;
 import io.serviceregistry.proto.v1.ReadOptions;
@@ -111,6 +112,15 @@ final class RemoteConnection {
 
     /** Reads the remote's position with a linearizable read that needs the same permission as a watch. Calls one of the consumers. */
     void read(String namespace, Consumer<RemotePosition> onPosition, Consumer<LinkFailure> onFailure) {
+        read(namespace, onPosition, onFailure, onFailure);
+    }
+
+    /** Like the other {@code read}, but calls {@code onWrongCluster} if the remote is not the home of the namespace. */
+    void read(
+            String namespace,
+            Consumer<RemotePosition> onPosition,
+            Consumer<LinkFailure> onWrongCluster,
+            Consumer<LinkFailure> onFailure) {
         ListServicesRequest request = ListServicesRequest.newBuilder()
                 .setNamespace(namespace)
                 .setPageSize(1)
@@ -122,7 +132,8 @@ final class RemoteConnection {
                 CallOptions.DEFAULT.withDeadlineAfter(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
         start(call, request, message -> response[0] = message, (status, trailers) -> {
             if (!status.isOk()) {
-                onFailure.accept(describe(namespace, status, trailers));
+                boolean wrongCluster = LinkFailureClassifier.reasonOf(trailers) == ErrorReason.ERROR_REASON_WRONG_CLUSTER;
+                (wrongCluster ? onWrongCluster : onFailure).accept(describe(namespace, status, trailers));
                 return;
             }
             RemotePosition position;

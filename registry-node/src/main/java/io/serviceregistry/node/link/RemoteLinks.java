@@ -2,6 +2,7 @@ package io.serviceregistry.node.link;
 
 import io.netty.channel.EventLoopGroup;
 import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.mirror.HomeMove;
 import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.mirror.MirrorQuota;
 import io.serviceregistry.node.mirror.NamespaceMirror;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,18 +56,12 @@ public final class RemoteLinks {
 
     /** See {@code MirrorSet.check}. */
     public CompletableFuture<Optional<LinkFailure>> check(RemoteCluster remote) {
-        CompletableFuture<Optional<LinkFailure>> result = new CompletableFuture<>();
-        context.execute(() -> {
-            if (!closed) {
-                new LinkCheck(remote, result).start(context, loop());
-            }
-        });
-        return result.completeOnTimeout(
-                Optional.of(new LinkFailure(
-                        LinkFailure.Kind.UNREACHABLE,
-                        "the check did not finish, because this node is busy or stopping")),
-                2 * RemoteConnection.READ_TIMEOUT.toMillis(),
-                TimeUnit.MILLISECONDS);
+        return run(check -> check.checkSettings(remote));
+    }
+
+    /** Like {@link #check}, but returns the reason why the old home may still accept a namespace that moves. */
+    public CompletableFuture<Optional<LinkFailure>> checkMove(HomeMove move) {
+        return run(check -> check.checkMove(move));
     }
 
     /** Stops all imports. The future completes once the mirrors are saved. */
@@ -81,6 +77,22 @@ public final class RemoteLinks {
             }
         });
         return saved;
+    }
+
+    private CompletableFuture<Optional<LinkFailure>> run(
+            Function<LinkCheck, CompletableFuture<Optional<LinkFailure>>> test) {
+        CompletableFuture<Optional<LinkFailure>> result = new CompletableFuture<>();
+        context.execute(() -> {
+            if (!closed) {
+                var unused = test.apply(new LinkCheck(context, loop())).thenAccept(result::complete);
+            }
+        });
+        return result.completeOnTimeout(
+                Optional.of(new LinkFailure(
+                        LinkFailure.Kind.UNREACHABLE,
+                        "the check did not finish, because this node is busy or stopping")),
+                2 * RemoteConnection.READ_TIMEOUT.toMillis(),
+                TimeUnit.MILLISECONDS);
     }
 
     private void updateLinks(List<RemoteCluster> remotes) {

@@ -89,7 +89,7 @@ class RemoteLinksClusterTest {
 
     @AfterEach
     void removeTheLink() throws Exception {
-        http.send("DELETE", "n1", "/v1/remotes/west", "");
+        http.send("DELETE", "n1", "/v1/remotes/west?skip_check=true", "");
     }
 
     @AfterAll

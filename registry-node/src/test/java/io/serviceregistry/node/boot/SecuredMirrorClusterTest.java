@@ -162,6 +162,22 @@ class SecuredMirrorClusterTest {
     }
 
     @Test
+    void aTokenWithoutPermissionForANamespaceCanVerifyThatItsHomeGaveItUp() {
+        set(link().addHomeNamespaces("moving"));
+        assertRejected(link(), "still the home of the namespace moving");
+
+        FederationServiceGrpc.newBlockingStub(asOperator())
+                .setRemote(SetRemoteRequest.newBuilder()
+                        .setRemote(Remote.newBuilder()
+                                .setName("importer")
+                                .addAddresses("127.0.0.1:" + local.port(NODE, PortType.GRPC))
+                                .addHomeNamespaces("moving"))
+                        .build());
+
+        set(link());
+    }
+
+    @Test
     void aWrongCaOrTokenIsRejectedWithItsCause() {
         assertRejected(link().setCaPem(localCa.root().getCertificatePEM()), "not signed by the CA of the link");
         // The node itself trusts the CA of the remote, which must not count for a link.

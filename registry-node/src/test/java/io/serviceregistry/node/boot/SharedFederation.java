@@ -204,6 +204,7 @@ public final class SharedFederation implements Shared.Restorable, AutoCloseable 
                     federation(cluster)
                             .removeRemote(RemoveRemoteRequest.newBuilder()
                                     .setName(status.getRemote().getName())
+                                    .setSkipCheck(true)
                                     .build());
                 }
             }

@@ -326,7 +326,7 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     public CompletableFuture<RemoveRemoteResponse> removeRemote(RemoveRemoteRequest.Builder request) {
         return writeWithId(
-                getRemoveRemoteMethod(), id -> request.setRequestId(id).build(), RemoveRemoteResponse::getHeader);
+                getRemoveRemoteMethod(), id -> request.setRequestId(id).build(), RemoveRemoteResponse::getHeader, limits(deadline));
     }
 
     @Override

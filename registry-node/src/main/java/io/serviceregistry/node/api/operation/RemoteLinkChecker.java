@@ -1,6 +1,7 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.mirror.HomeMove;
 import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.replication.NotProposedException;
 import java.time.Duration;
@@ -18,23 +19,37 @@ public final class RemoteLinkChecker {
     static final int MAX_CHECKS = 8;
 
     private final Function<RemoteCluster, CompletableFuture<Optional<LinkFailure>>> check;
+    private final Function<HomeMove, CompletableFuture<Optional<LinkFailure>>> checkMove;
     private final ScheduledExecutorService timer;
     private final Semaphore permits = new Semaphore(MAX_CHECKS);
 
-    /** Creates a checker. {@code check} reads from a remote, and returns the reason if that fails. */
+    /** Creates a checker. {@code check} reads from a remote, and {@code checkMove} from an old home. Both return the reason if they fail. */
     public RemoteLinkChecker(
-            Function<RemoteCluster, CompletableFuture<Optional<LinkFailure>>> check, ScheduledExecutorService timer) {
+            Function<RemoteCluster, CompletableFuture<Optional<LinkFailure>>> check,
+            Function<HomeMove, CompletableFuture<Optional<LinkFailure>>> checkMove,
+            ScheduledExecutorService timer) {
         this.check = check;
+        this.checkMove = checkMove;
         this.timer = timer;
     }
 
     /** Returns the reason why this node cannot read from a remote within the timeout, or empty if it can. */
     CompletableFuture<Optional<LinkFailure>> check(RemoteCluster remote, Duration timeout) {
+        return run(check, remote, timeout);
+    }
+
+    /** Returns the reason why the old home may still accept a namespace that moves, or empty if it has given up all of them. */
+    CompletableFuture<Optional<LinkFailure>> checkMove(HomeMove move, Duration timeout) {
+        return run(checkMove, move, timeout);
+    }
+
+    private <T> CompletableFuture<Optional<LinkFailure>> run(
+            Function<T, CompletableFuture<Optional<LinkFailure>>> test, T subject, Duration timeout) {
         if (!permits.tryAcquire()) {
             return CompletableFuture.failedFuture(new NotProposedException(NotProposedException.Reason.OVERLOADED));
         }
-        CompletableFuture<Optional<LinkFailure>> result = CompletableFuture.completedFuture(remote)
-                .thenCompose(check)
+        CompletableFuture<Optional<LinkFailure>> result = CompletableFuture.completedFuture(subject)
+                .thenCompose(test)
                 .whenComplete((failure, error) -> permits.release())
                 .copy(); // completing the copy on timeout does not skip the release
         LinkFailure tooSlow = new LinkFailure(

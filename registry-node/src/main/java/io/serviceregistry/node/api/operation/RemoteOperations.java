@@ -18,17 +18,20 @@ import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.federation.RemoveRemote;
 import io.serviceregistry.node.core.federation.SetRemote;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.mirror.HomeMove;
 import io.serviceregistry.node.mirror.MirrorReport;
 import io.serviceregistry.node.replication.WritePriority;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -48,6 +51,11 @@ public final class RemoteOperations {
      * @param withDetails false if the caller may not see the CA, the server name and error messages
      */
     public record Listing(AuthorizedReadView from, List<Link> links, boolean withAddresses, boolean withDetails) {}
+
+    /** Checks a change against the current links, and returns the error if it must not be proposed. */
+    private interface Precheck {
+        CompletableFuture<Optional<RemoteCheckFailedException>> run(FederationImage state, Duration timeout);
+    }
 
     private final Map<String, String> localNames;
     private final Supplier<List<MirrorReport>> mirrorStatus;
@@ -71,21 +79,18 @@ public final class RemoteOperations {
         this.submissions = submissions;
     }
 
-    /** Adds or replaces a remote. Unless {@code skipCheck} is set, fails with {@link RemoteCheckFailedException} if this node cannot read from it. */
+    /**
+     * Adds or replaces a remote. Unless {@code skipCheck} is set, fails with {@link RemoteCheckFailedException} if this node cannot read from
+     * it, or if the change is a {@link HomeMove} that the old home has not made yet.
+     */
     public CompletableFuture<CommandPosition> set(
             ApiCaller caller, @Nullable RequestId request, RemoteCluster remote, boolean skipCheck) {
         SetRemote command = RemoteValidator.command(remote, localNames);
-        // The check and the write share the timeout, so that the caller learns the cause of a failure before its
-        // deadline.
-        Duration checkTimeout =
-                skipCheck ? Duration.ZERO : caller.timeout().multipliedBy(3).dividedBy(4);
         return submit(
-                new ApiCaller(caller.address(), caller.timeout().minus(checkTimeout), caller.credentials()),
+                caller,
                 request,
                 command,
-                skipCheck
-                        ? reads.admission()::authorizeInAdvance
-                        : ticket -> check(ticket, request, command, checkTimeout),
+                skipCheck ? null : (state, timeout) -> checkSet(command, state, timeout),
                 rejected -> switch (rejected.reason()) {
                     case INVALID_FIELD -> tokenRequired();
                     case NAMESPACE_IN_USE -> namespaceInUse(command.remote(), (int) rejected.detail());
@@ -93,13 +98,14 @@ public final class RemoteOperations {
                 });
     }
 
-    /** Removes a remote, and with it its mirrors on all nodes. */
-    public CompletableFuture<CommandPosition> remove(ApiCaller caller, @Nullable RequestId request, String name) {
+    /** Removes a remote, and with it its mirrors on all nodes. Its homes are checked as in {@link #set}. */
+    public CompletableFuture<CommandPosition> remove(
+            ApiCaller caller, @Nullable RequestId request, String name, boolean skipCheck) {
         return submit(
                 caller,
                 request,
                 new RemoveRemote(RemoteValidator.name("name", name)),
-                reads.admission()::authorizeInAdvance,
+                skipCheck ? null : (state, timeout) -> checkMove(state.find(name), null, timeout),
                 rejected -> rejected.reason() == RejectionReason.UNKNOWN_CLUSTER
                         ? ClusterNotMirroredException.unknownCluster(name)
                         : rejected);
@@ -149,12 +155,34 @@ public final class RemoteOperations {
                         .toList());
     }
 
+    private CompletableFuture<Optional<RemoteCheckFailedException>> checkSet(
+            SetRemote command, FederationImage state, Duration timeout) {
+        RemoteCluster remote = command.resolve(state).orElseThrow(RemoteOperations::tokenRequired);
+        // The error of the move takes precedence, because it explains the risk of skipping the checks.
+        return checkMove(state.find(remote.name()), remote, timeout)
+                .thenCombine(
+                        checker.check(remote, timeout),
+                        (unsafe, failure) -> unsafe.or(
+                                () -> failure.map(cause -> RemoteCheckFailedException.unreadable(remote.name(), cause))));
+    }
+
+    private CompletableFuture<Optional<RemoteCheckFailedException>> checkMove(
+            Optional<RemoteCluster> stored, @Nullable RemoteCluster replacement, Duration timeout) {
+        HomeMove move = stored.flatMap(old -> HomeMove.of(old, replacement)).orElse(null);
+        if (move == null) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return checker.checkMove(move, timeout)
+                .thenApply(failure -> failure.map(
+                        cause -> RemoteCheckFailedException.unsafeMove(move.oldHome().name(), cause)));
+    }
+
     /**
-     * Authorizes a request, and then reads from the remote. The view is linearizable, so that it has the current token, and the outcome of
-     * any earlier attempt. Such a retry is not checked again: a failure would report an applied change as not applied.
+     * Authorizes a request, and then runs its check. The view is linearizable, so that it has the current settings, and the outcome of any
+     * earlier attempt. Such a retry is not checked again: a failure would report an applied change as not applied.
      */
-    private CompletableFuture<?> check(
-            AdmittedRequest ticket, @Nullable RequestId request, SetRemote command, Duration timeout) {
+    private CompletableFuture<?> authorizeAndCheck(
+            AdmittedRequest ticket, @Nullable RequestId request, Precheck check, Duration timeout) {
         return reads.admission()
                 .confirmedView(ticket, ticket.caller().timeout())
                 .thenCompose(view -> {
@@ -162,13 +190,11 @@ public final class RemoteOperations {
                     if (ApiCommandSubmitter.isCompleted(request, view)) {
                         return CompletableFuture.completedFuture(null);
                     }
-                    RemoteCluster remote =
-                            command.resolve(view.federation()).orElseThrow(RemoteOperations::tokenRequired);
-                    return checker.check(remote, timeout).thenAccept(failure -> {
+                    return check.run(view.federation(), timeout).thenAccept(failure -> {
                         if (failure.isPresent()
                                 && !ApiCommandSubmitter.isCompleted(
                                         request, reads.admission().view())) {
-                            throw new RemoteCheckFailedException(remote.name(), failure.get());
+                            throw failure.get();
                         }
                     });
                 });
@@ -178,10 +204,22 @@ public final class RemoteOperations {
             ApiCaller caller,
             @Nullable RequestId request,
             Command command,
-            Function<AdmittedRequest, CompletableFuture<?>> precheck,
+            @Nullable Precheck check,
             Function<CommandRejectedException, RuntimeException> explain) {
+        // The check and the write share the timeout, so that the caller learns the cause of a failure before its
+        // deadline.
+        Duration checkTimeout =
+                check == null ? Duration.ZERO : caller.timeout().multipliedBy(3).dividedBy(4);
         return submissions
-                .submit(caller, ApiRequestKind.CHANGE_REMOTES, WritePriority.LEAVE, request, command, precheck)
+                .submit(
+                        new ApiCaller(caller.address(), caller.timeout().minus(checkTimeout), caller.credentials()),
+                        ApiRequestKind.CHANGE_REMOTES,
+                        WritePriority.LEAVE,
+                        request,
+                        command,
+                        ticket -> check == null
+                                ? reads.admission().authorizeInAdvance(ticket)
+                                : authorizeAndCheck(ticket, request, check, checkTimeout))
                 .thenApply(CommandResult::position)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         failure.getCause() instanceof CommandRejectedException rejected

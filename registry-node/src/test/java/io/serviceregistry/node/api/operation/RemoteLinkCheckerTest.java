@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class RemoteLinkCheckerTest {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final CompletableFuture<Optional<LinkFailure>> pending = new CompletableFuture<>();
-    private final RemoteLinkChecker checker = new RemoteLinkChecker(remote -> pending, timer);
+    private final RemoteLinkChecker checker = new RemoteLinkChecker(remote -> pending, move -> pending, timer);
 
     @AfterEach
     void stopTheTimer() {

@@ -222,7 +222,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                         "local",
                         "dc1",
                         () -> mirrorReports,
-                        new RemoteLinkChecker(remote -> linkCheck.apply(remote), timer),
+                        new RemoteLinkChecker(it -> linkCheck.apply(it), it -> linkCheck.apply(it.oldHome()), timer),
                         reads,
                         submissions,
                         admission),

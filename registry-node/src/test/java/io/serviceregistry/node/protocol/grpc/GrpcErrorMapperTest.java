@@ -221,7 +221,7 @@ class GrpcErrorMapperTest {
                 ClusterNotMirroredException.unknownNamespace("west", "shop"),
                 new WrongClusterException("shop", RemoteSamples.WEST, true),
                 new NamespaceInUseException("shop", Optional.empty()),
-                new RemoteCheckFailedException("west", new LinkFailure(LinkFailure.Kind.TLS, "another CA")),
+                RemoteCheckFailedException.unreadable("west", new LinkFailure(LinkFailure.Kind.TLS, "another CA")),
                 new IllegalStateException("a bug")));
         for (RejectionReason rejection : RejectionReason.values()) {
             failures.add(new CommandRejectedException(POSITION, rejection, 1));

@@ -54,7 +54,8 @@ final class FederationGrpcService extends FederationServiceGrpc.FederationServic
                 caller -> remotes.remove(
                         caller,
                         GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
-                        request.getName()),
+                        request.getName(),
+                        request.getSkipCheck()),
                 position -> RemoveRemoteResponse.newBuilder()
                         .setHeader(headers.of(position))
                         .build());
