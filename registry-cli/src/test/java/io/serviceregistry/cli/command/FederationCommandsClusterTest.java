@@ -61,6 +61,11 @@ class FederationCommandsClusterTest {
         assertThat(run(0, WEST, "federation status -o json"))
                 .contains("\"priority\":7", "\"namespaces\":[\"shop\"]", "\"max_instances\":5000", "\"node\":\"n1\"");
 
+        assertThat(run(0, WEST, "federation connect east -n shop,a,b --home c --no-check"))
+                .doesNotContainIgnoringCase("no longer");
+        assertThat(run(0, WEST, "federation connect east -n a --no-homes --no-check"))
+                .contains("No longer mirrored from east: b, shop.", "east is no longer the home of: c.");
+
         run(0, WEST, "federation disconnect east");
         run(3, WEST, "federation disconnect east");
         run(3, WEST, "discover cli-link -n shop --cluster east");

@@ -88,6 +88,10 @@ public final class FederationConnectCommand extends CliCommand {
 
         store(link, existing.map(RemoteLink::token).filter(link.token()::equals).isPresent());
 
+        LinkWarnings.ifDropped(session, "No longer mirrored from " + remote, base.namespaces(), link.namespaces());
+        LinkWarnings.ifDropped(
+                session, remote + " is no longer the home of", base.homeNamespaces(), link.homeNamespaces());
+
         boolean synced = !noCheck && awaitMirrors(remote);
         session.print(
                 WriteResultJson.empty()

@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.command.federation;
 
 import io.serviceregistry.cli.command.common.CliInvocationContext;
+import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.text.GrpcAddress;
 import java.util.List;
 
@@ -23,6 +24,15 @@ final class LinkWarnings {
             session.terminal()
                     .notice("Warning: the link does not use TLS, so anyone on the network between the clusters can"
                             + " read its token.");
+        }
+    }
+
+    /** Names the namespaces that a new list omits, because users may expect an option to add to the list. */
+    static void ifDropped(CliInvocationContext session, String effect, List<String> before, List<String> after) {
+        List<String> dropped =
+                before.stream().filter(namespace -> !after.contains(namespace)).toList();
+        if (!dropped.isEmpty()) {
+            session.terminal().notice(TerminalEscaper.escape(effect + ": " + String.join(", ", dropped) + '.'));
         }
     }
 
