@@ -278,7 +278,7 @@ final class NodeComponents {
                 new LockOperations(roster.id(), submissions, blockingReads),
                 new KeyValueOperations(roster.id(), config.kv().enabled(), submissions, blockingReads),
                 new RemoteOperations(
-                        config.cluster().configuredId(),
+                        roster,
                         config.consul().datacenter(),
                         mirrors::status,
                         new RemoteLinkChecker(mirrors::check, federation::checkMove, threads.timer()),

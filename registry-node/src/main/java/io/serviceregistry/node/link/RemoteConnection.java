@@ -144,9 +144,7 @@ final class RemoteConnection {
                 return;
             }
             if (context.isLocalCluster(position)) {
-                onFailure.accept(new LinkFailure(
-                        LinkFailure.Kind.PROTOCOL,
-                        address + " belongs to this cluster itself; give the addresses of another cluster"));
+                onFailure.accept(LinkFailure.ownAddress(address));
             } else {
                 onPosition.accept(position);
             }

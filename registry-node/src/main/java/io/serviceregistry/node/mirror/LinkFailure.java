@@ -16,4 +16,10 @@ public record LinkFailure(Kind kind, String message) {
         REMOTE_UNAVAILABLE,
         PROTOCOL
     }
+
+    /** Returns the failure of a link that has an address of the local cluster. */
+    public static LinkFailure ownAddress(String address) {
+        return new LinkFailure(
+                Kind.PROTOCOL, address + " belongs to this cluster itself; give the addresses of another cluster");
+    }
 }

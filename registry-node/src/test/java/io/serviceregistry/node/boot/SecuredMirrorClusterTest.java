@@ -178,6 +178,17 @@ class SecuredMirrorClusterTest {
     }
 
     @Test
+    void aLinkToTheOwnClusterIsReportedAlthoughItsTokenIsRejected() {
+        SetRemoteRequest request = SetRemoteRequest.newBuilder()
+                .setRemote(link().setAddresses(0, "127.0.0.1:" + remote.port(NODE, PortType.GRPC))
+                        .setToken(wrongToken("link")))
+                .build();
+
+        assertThatThrownBy(() -> FederationServiceGrpc.newBlockingStub(asOperator()).setRemote(request))
+                .hasMessageContaining("this cluster itself");
+    }
+
+    @Test
     void aWrongCaOrTokenIsRejectedWithItsCause() {
         assertRejected(link().setCaPem(localCa.root().getCertificatePEM()), "not signed by the CA of the link");
         // The node itself trusts the CA of the remote, which must not count for a link.

@@ -11,6 +11,8 @@ import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.RemoteValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.command.Command;
@@ -26,6 +28,7 @@ import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.mirror.HomeMove;
+import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.mirror.MirrorReport;
 import io.serviceregistry.node.replication.WritePriority;
 import java.time.Duration;
@@ -57,22 +60,24 @@ public final class RemoteOperations {
         CompletableFuture<Optional<RemoteCheckFailedException>> run(FederationImage state, Duration timeout);
     }
 
+    private final ClusterTopology cluster;
     private final Map<String, String> localNames;
     private final Supplier<List<MirrorReport>> mirrorStatus;
     private final RemoteLinkChecker checker;
     private final AuthorizedCatalogReader reads;
     private final ApiCommandSubmitter submissions;
 
-    /** Creates the operations. No remote may have the local {@code clusterId} or {@code datacenter} as its name. */
+    /** Creates the operations. No remote may have the local cluster id or {@code datacenter} as its name. */
     public RemoteOperations(
-            String clusterId,
+            ClusterTopology cluster,
             String datacenter,
             Supplier<List<MirrorReport>> mirrorStatus,
             RemoteLinkChecker checker,
             ConsistentViewProvider consistency,
             ApiCommandSubmitter submissions,
             AdmissionControl admission) {
-        this.localNames = new TreeMap<>(Map.of("cluster.id", clusterId, "consul.datacenter", datacenter));
+        this.cluster = cluster;
+        this.localNames = new TreeMap<>(Map.of("cluster.id", cluster.configuredId(), "consul.datacenter", datacenter));
         this.mirrorStatus = mirrorStatus;
         this.checker = checker;
         this.reads = new AuthorizedCatalogReader(consistency, admission);
@@ -163,7 +168,16 @@ public final class RemoteOperations {
                 .thenCombine(
                         checker.check(remote, timeout),
                         (unsafe, failure) -> unsafe.or(
-                                () -> failure.map(cause -> RemoteCheckFailedException.unreadable(remote.name(), cause))));
+                                () -> failure.map(cause -> RemoteCheckFailedException.unreadable(remote.name(), findOwnAddress(remote).orElse(cause)))));
+    }
+
+    /** Returns the failure for an address of a local member. The check cannot recognize a member that rejects its token or CA. */
+    private Optional<LinkFailure> findOwnAddress(RemoteCluster remote) {
+        return cluster.members().stream()
+                .map(member -> member.addresses().text(PortType.GRPC))
+                .filter(own -> remote.addresses().stream().anyMatch(own::equalsIgnoreCase))
+                .findFirst()
+                .map(LinkFailure::ownAddress);
     }
 
     private CompletableFuture<Optional<RemoteCheckFailedException>> checkMove(

@@ -219,7 +219,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new LockOperations("local", submissions, blockingReads),
                 new KeyValueOperations("local", kvEnabled, submissions, blockingReads),
                 new RemoteOperations(
-                        "local",
+                        CLUSTER,
                         "dc1",
                         () -> mirrorReports,
                         new RemoteLinkChecker(it -> linkCheck.apply(it), it -> linkCheck.apply(it.oldHome()), timer),
