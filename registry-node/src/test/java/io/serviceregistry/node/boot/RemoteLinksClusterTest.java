@@ -19,13 +19,18 @@ import io.serviceregistry.proto.v1.WatchKeysRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import javax.naming.NamingException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,6 +41,7 @@ import org.slf4j.LoggerFactory;
 /** Tests the settings of links and the homes of namespaces through a real node. */
 class RemoteLinksClusterTest {
     private static final String TOKEN = "a-secret-of-the-remote";
+    private static final String HEALTH = "/v1/health/service/at-home";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** Columns: method, path and body. {@code NS} stands for the path of the default namespace. */
@@ -64,6 +70,7 @@ class RemoteLinksClusterTest {
             PUT    /v1/agent/service/register {'Name': 'a'}
             PUT    /v1/catalog/register {'Node': 'h', 'Address': '10.0.0.7', 'Service': {'Service': 'a'}}
             GET    /v1/health/service/a
+            GET    /v1/catalog/services
             PUT    /v1/session/create
             PUT    /v1/kv/a 1
             GET    /v1/kv/a
@@ -74,14 +81,18 @@ class RemoteLinksClusterTest {
 
     private static InProcessCluster nodes;
     private static ClusterHttpClient http;
+    private static ClusterHttpClient remoteHttp;
     private static String remoteAddress;
+    private static int dnsPort;
 
     @BeforeAll
     static void start(@Shared SharedNode remote) throws Exception {
         remoteAddress = "127.0.0.1:" + remote.nodes().port("n1", PortType.GRPC);
+        remoteHttp = new ClusterHttpClient(remote.nodes());
+        dnsPort = FreePorts.find(1).get(0);
         String settings =
                 "raft: {snapshot-entries: 100}\neureka: {enabled: true}\nconsul: {enabled: true}\nkv: {enabled: true}\naudit: {file: "
-                        + directory.resolve("audit.log") + '}';
+                        + directory.resolve("audit.log") + "}\ndns: {enabled: true, port: " + dnsPort + '}';
         nodes = new InProcessCluster(1, directory, InProcessCluster.QUICK_STOP + settings);
         http = new ClusterHttpClient(nodes);
         awaitReady();
@@ -190,6 +201,61 @@ class RemoteLinksClusterTest {
 
         assertThatThrownBy(() -> watch.forEachRemaining(message -> {})).hasMessageContaining(remoteAddress);
         assertThatThrownBy(() -> poll.get(15, SECONDS)).hasMessageContaining(remoteAddress);
+    }
+
+    @Test
+    void consulDnsAndEurekaServeANamespaceFromTheMirrorOfItsHome() throws Exception {
+        remoteHttp.ok(
+                "POST",
+                "n1",
+                "/v1/namespaces/default/services/at-home/instances",
+                "{'instance': {'key': {'instance_id': 'i'}, 'endpoints': [{'uri': 'http://10.1.0.7:80'}]}}".replace('\'', '"'));
+        setRemote("'namespaces': ['default']");
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(get(HEALTH + "?dc=west").body()).contains("10.1.0.7"));
+        var names = block("/v1/catalog/services");
+        var health = block(HEALTH);
+
+        setRemote("'namespaces': ['default'], 'homeNamespaces': ['default']");
+
+        assertThat(names.get(15, SECONDS).body()).contains("at-home");
+        assertThat(health.get(15, SECONDS).body()).contains("10.1.0.7");
+        assertThat(get("/v1/catalog/services").body()).contains("at-home");
+        assertThat(get("/eureka/apps").body()).contains("10.1.0.7");
+        assertThat(get("/eureka/apps/AT-HOME").body()).contains("10.1.0.7");
+        assertThat(ProtocolReader.records(dnsPort, "at-home.service.consul", "A")).containsExactly("10.1.0.7");
+
+        health = block(HEALTH);
+        setRemote("'namespaces': ['default']");
+        assertThat(health.get(15, SECONDS).statusCode()).isEqualTo(200);
+        assertThat(get(HEALTH).body()).doesNotContain("10.1.0.7");
+    }
+
+    @Test
+    void dnsAndBlockingQueriesFailIfTheHomeIsNotMirrored() throws Exception {
+        var names = block("/v1/catalog/services");
+
+        setRemote("'homeNamespaces': ['default']");
+
+        assertThat(names.get(15, SECONDS).body()).contains("the cluster west");
+        assertThatThrownBy(() -> ProtocolReader.records(dnsPort, "at-home.service.consul", "A"))
+                .isInstanceOf(NamingException.class);
+    }
+
+    /** Starts a Consul blocking query at the current index, and returns once a later one with the same index has timed out. */
+    private static Future<HttpResponse<String>> block(String path) throws Exception {
+        String query = path + "?index=" + get(path).headers().firstValue("X-Consul-Index").orElseThrow();
+        var blocked = HttpClient.newHttpClient()
+                .sendAsync(
+                        HttpRequest.newBuilder(URI.create(nodes.http("n1") + query)).build(),
+                        HttpResponse.BodyHandlers.ofString());
+        get(query + "&wait=200ms");
+        assertThat(blocked).isNotDone();
+        return blocked;
+    }
+
+    private static HttpResponse<String> get(String path) throws Exception {
+        return http.send("GET", "n1", path, "");
     }
 
     private static void setRemote(String fields) throws Exception {

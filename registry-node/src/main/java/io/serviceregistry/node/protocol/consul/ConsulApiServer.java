@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.consul;
 
+import com.linecorp.armeria.common.HttpResponse;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -34,6 +36,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -61,6 +64,11 @@ public final class ConsulApiServer implements ProtocolServer {
             Clock clock,
             Function<String, ThreadFactory> threads,
             RandomGenerator random) {}
+
+    /** A read of the catalog of one datacenter. */
+    private interface CatalogRead {
+        CompletableFuture<HttpResponse> serve(ConsulCatalogQueries queries, ConsulRequest call);
+    }
 
     private final ConsulConfig config;
     private final Dependencies node;
@@ -180,12 +188,14 @@ public final class ConsulApiServer implements ProtocolServer {
                 new ConsulServers(node.cluster()),
                 node.random());
         ConsulJsonRowCache rows = new ConsulJsonRowCache();
-        Function<ConsulRequest, ConsulCatalogQueries> catalog = call -> {
-            ConsulDatacenters.Datacenter datacenter = datacenters.select(call);
-            ConsulJsonBuilder format = new ConsulJsonBuilder(
-                    datacenter.name(), !datacenters.peer(call).isEmpty());
-            return new ConsulCatalogQueries(queries.in(datacenter), format, rows, catalogs.namespace());
-        };
+        BiFunction<String, CatalogRead, ConsulOperation> catalog = (path, read) -> ConsulOperation.read(
+                path,
+                call -> datacenters.read(call, datacenter -> {
+                    ConsulJsonBuilder format = new ConsulJsonBuilder(
+                            datacenter.name(), !datacenters.peer(call).isEmpty());
+                    return read.serve(
+                            new ConsulCatalogQueries(queries.in(datacenter), format, rows, catalogs.namespace()), call);
+                }));
         ConsulFailoverQueries failover =
                 new ConsulFailoverQueries(node.operations().federation(), datacenters, queries, rows);
         ConsulAgentQueries agent = new ConsulAgentQueries(catalogs, lookups, jsonBuilder, waiters, outputs);
@@ -203,27 +213,17 @@ public final class ConsulApiServer implements ProtocolServer {
                 ConsulOperation.read("status/peers", cluster::peers),
                 ConsulOperation.read("catalog/datacenters", cluster::datacenters),
                 ConsulOperation.read(ConsulFailoverQueries.PATH, failover::execute),
-                ConsulOperation.read(
-                        "catalog/services", call -> catalog.apply(call).services(call)),
-                ConsulOperation.read(
-                        "catalog/service/", call -> catalog.apply(call).service(call)),
-                ConsulOperation.read(
-                        "catalog/nodes", call -> catalog.apply(call).nodes(call)),
-                ConsulOperation.read(
-                        "catalog/node/", call -> catalog.apply(call).node(call)),
-                ConsulOperation.read(
-                        "catalog/node-services/", call -> catalog.apply(call).nodeServices(call)),
-                ConsulOperation.read(
-                        "catalog/connect/", call -> catalog.apply(call).connect(call)),
-                ConsulOperation.read(
-                        "health/connect/", call -> catalog.apply(call).connect(call)),
-                ConsulOperation.read(
-                        "health/service/", call -> catalog.apply(call).health(call)),
-                ConsulOperation.read(
-                        "health/checks/", call -> catalog.apply(call).checks(call)),
-                ConsulOperation.read("health/node/", call -> catalog.apply(call).checksOfNode(call)),
-                ConsulOperation.read(
-                        "health/state/", call -> catalog.apply(call).checksInState(call)));
+                catalog.apply("catalog/services", ConsulCatalogQueries::services),
+                catalog.apply("catalog/service/", ConsulCatalogQueries::service),
+                catalog.apply("catalog/nodes", ConsulCatalogQueries::nodes),
+                catalog.apply("catalog/node/", ConsulCatalogQueries::node),
+                catalog.apply("catalog/node-services/", ConsulCatalogQueries::nodeServices),
+                catalog.apply("catalog/connect/", ConsulCatalogQueries::connect),
+                catalog.apply("health/connect/", ConsulCatalogQueries::connect),
+                catalog.apply("health/service/", ConsulCatalogQueries::health),
+                catalog.apply("health/checks/", ConsulCatalogQueries::checks),
+                catalog.apply("health/node/", ConsulCatalogQueries::checksOfNode),
+                catalog.apply("health/state/", ConsulCatalogQueries::checksInState));
         return Stream.concat(ofServices, kv(queries).operations());
     }
 

@@ -13,6 +13,8 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.core.permission.AccessScope;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
@@ -217,6 +219,18 @@ record ConsulBlockingQueries(
     }
 
     private CompletableFuture<AuthorizedConsulCatalog> read(
+            ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
+        // Admission control finds the home from the namespace of a permission, and the list of names requires none.
+        return readAtConsistency(call, topic, needs)
+                .thenCompose(authorized -> topic.isInRemoteHome(authorized.catalog())
+                        ? catalogs.read(
+                                call.caller(),
+                                ReadConsistencyParameters.LOCAL,
+                                RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(catalogs.namespace())))
+                        : completedFuture(authorized));
+    }
+
+    private CompletableFuture<AuthorizedConsulCatalog> readAtConsistency(
             ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
         ApiCaller caller = call.caller();
         // Spring's health indicator lists the service names, and reports a healthy application as unhealthy on an

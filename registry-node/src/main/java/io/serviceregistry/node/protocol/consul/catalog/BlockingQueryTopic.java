@@ -20,6 +20,12 @@ public record BlockingQueryTopic(Kind kind, String name) {
         NOTHING
     }
 
+    /** Returns true if a local catalog cannot serve this topic, because the home of its namespace is a remote cluster. */
+    public boolean isInRemoteHome(ConsulCatalog catalog) {
+        return kind != Kind.NOTHING
+                && catalog.view().federation().homeOf(catalog.namespace()).isPresent();
+    }
+
     public static long indexOf(long revision) {
         return revision + 1;
     }

@@ -21,7 +21,8 @@ public final class BlockingQueryWaiters {
         boolean hasChanged(ConsulCatalog catalog) {
             // After a mirror is reset, its revisions do not show what has changed.
             return (catalog.build().mirrored() && catalog.build().number() != mirrorBuild)
-                    || topic.unchangedSince(catalog) > index;
+                    || topic.unchangedSince(catalog) > index
+                    || topic.isInRemoteHome(catalog);
         }
     }
 

@@ -5,13 +5,17 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.api.view.FederatedCatalog;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.protocol.common.PerClusterState;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.time.Clock;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -22,11 +26,16 @@ public final class ConsulDatacenters {
     /** The catalog of one cluster, and the blocking queries that wait for it. */
     public record Datacenter(String name, ConsulCatalogCache catalogs, BlockingQueryWaiters waiters) {}
 
+    /** The local state on which the result of a query on a mirror depends. */
+    private record LocalSettings(long grantsRevision, Optional<String> home) {
+        static final LocalSettings NONE = new LocalSettings(0, Optional.empty());
+    }
+
     private final Datacenter local;
     private final String clusterId;
     private final FederatedCatalog federation;
     private final PerClusterState<Datacenter> all;
-    private final AtomicLong grantsRevision = new AtomicLong();
+    private final AtomicReference<LocalSettings> settings = new AtomicReference<>(LocalSettings.NONE);
     private volatile boolean stopped;
 
     public ConsulDatacenters(
@@ -106,13 +115,27 @@ public final class ConsulDatacenters {
         }
     }
 
-    /** Wakes the blocking queries on mirrors if the local grants have changed. Never blocks or throws. */
+    /**
+     * Runs a read in the datacenter that it selects. If the read fails and the home of the namespace has changed meanwhile, as it can during
+     * a blocking query, repeats it in the datacenter that it selects now.
+     */
+    public <T> CompletableFuture<T> read(ConsulRequest call, Function<Datacenter, CompletableFuture<T>> read) {
+        Datacenter first = select(call);
+        return read.apply(first).exceptionallyCompose(failure -> {
+            Datacenter current = namesRemote(call) ? first : select(call);
+            return current.equals(first) ? CompletableFuture.failedFuture(failure) : read.apply(current);
+        });
+    }
+
+    /** Wakes the blocking queries on mirrors if the local grants or the home of the namespace have changed. Never blocks or throws. */
     public void onLocalChange() {
-        long revision = local.catalogs()
+        LocalSettings current = local.catalogs()
                 .findCurrent()
-                .map(catalog -> catalog.view().permissionsRevision())
-                .orElse(0L);
-        if (grantsRevision.getAndSet(revision) != revision) {
+                .map(catalog -> new LocalSettings(
+                        catalog.view().permissionsRevision(),
+                        catalog.view().federation().homeOf(catalog.namespace()).map(RemoteCluster::name)))
+                .orElse(LocalSettings.NONE);
+        if (!current.equals(settings.getAndSet(current))) {
             all.mirrors().forEach(mirror -> mirror.waiters().wakeAll());
         }
     }
