@@ -102,6 +102,16 @@ class FederatedReadsClusterTest {
     }
 
     @Test
+    void invalidReadsNameTheRule() throws Exception {
+        ClusterHttpClient east = new ClusterHttpClient(clusters.nodes(EAST));
+
+        assertThat(east.send("GET", "n1", "/v1/clusters/a%20b/namespaces/default/services", "").body())
+                .contains("lower-case letters, digits and inner hyphens");
+        assertThat(east.send("GET", "n1", "/v1/failover/watch:poll", "").body())
+                .contains("services: none (expected: exactly one");
+    }
+
+    @Test
     void restBindsEntityTagsAndPageTokensToTheCluster() throws Exception {
         register("reads-rest", WEST, NORTH);
         clusters.register(WEST, "default", "reads-rest", "z", "http://10.0.0.2:80");

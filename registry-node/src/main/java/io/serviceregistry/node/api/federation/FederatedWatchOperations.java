@@ -90,7 +90,7 @@ final class FederatedWatchOperations {
         if (filter.services().size() != 1) {
             throw FieldValidationException.describing(
                     "services",
-                    filter.services().size() + " of them",
+                    filter.services().isEmpty() ? "none" : filter.services().size() + " names",
                     "exactly one, because failover is decided for each service");
         }
         FailoverQuery failover = FailoverQuery.of(

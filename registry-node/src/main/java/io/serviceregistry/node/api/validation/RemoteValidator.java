@@ -89,6 +89,18 @@ public final class RemoteValidator {
         return name;
     }
 
+    /**
+     * Validates the cluster that a read selects. The id of the local cluster is allowed too, and has a wider syntax than the name of a
+     * remote. The error gives the rule for remotes.
+     */
+    public static String selectedCluster(String name) {
+        try {
+            return FieldValidator.name("cluster", name, InstanceValidator.MAX_NAME_BYTES);
+        } catch (FieldValidationException e) {
+            return name("cluster", name);
+        }
+    }
+
     private static List<String> addresses(List<String> given) {
         if (given.isEmpty()) {
             throw FieldValidationException.describing(

@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.xds;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.RemoteValidator;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.HashSet;
 import java.util.Set;
@@ -52,7 +53,7 @@ record XdsResourceName(
                 case "endpoint" ->
                     endpoint = FieldValidator.name("endpoint", option[1], InstanceValidator.MAX_SHORT_NAME_BYTES);
                 case "near" -> minInZone = minInZone(option[1]);
-                case "cluster" -> cluster = FieldValidator.name("cluster", option[1], InstanceValidator.MAX_NAME_BYTES);
+                case "cluster" -> cluster = RemoteValidator.selectedCluster(option[1]);
                 default -> throw new FieldValidationException(FIELD, text, SYNTAX);
             }
         }

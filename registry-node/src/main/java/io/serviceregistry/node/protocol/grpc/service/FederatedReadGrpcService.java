@@ -12,6 +12,7 @@ import io.serviceregistry.node.api.federation.FederationOperations;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.RemoteValidator;
 import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
@@ -66,7 +67,7 @@ record FederatedReadGrpcService(
     private void watchInCluster(WatchRequest request, StreamObserver<EncodedWatchResponse> observer) {
         watch(request, observer, (caller, query, sink) -> {
             FederationFields.requireNoMinHealthy(request);
-            return federation.watchInCluster(caller, FederationFields.cluster(request.getCluster()), query, sink);
+            return federation.watchInCluster(caller, RemoteValidator.selectedCluster(request.getCluster()), query, sink);
         });
     }
 
@@ -89,7 +90,7 @@ record FederatedReadGrpcService(
 
     private DiscoveryOperations discovery(String cluster, String namespace) {
         return federation.discovery(
-                FederationFields.cluster(cluster), InstanceValidator.namespace("namespace", namespace));
+                RemoteValidator.selectedCluster(cluster), InstanceValidator.namespace("namespace", namespace));
     }
 
     private static ServerServiceDefinition withLookup(

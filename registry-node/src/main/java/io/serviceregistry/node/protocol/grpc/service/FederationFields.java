@@ -1,8 +1,6 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.validation.FieldValidator;
-import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -12,11 +10,6 @@ final class FederationFields {
     private static final String INSTANCES = "/namespaces/{namespace}/services/{service}/instances";
 
     private FederationFields() {}
-
-    /** Returns the name of the requested cluster, which is required. */
-    static String cluster(String name) {
-        return FieldValidator.name("cluster", name, InstanceValidator.MAX_NAME_BYTES);
-    }
 
     static void requireNoCluster(DiscoverRequest request) {
         requireAbsent("cluster", request.getCluster(), "DiscoverInCluster", "/v1/clusters/{cluster}" + INSTANCES);
