@@ -277,7 +277,8 @@ public final class AsyncRegistryClient {
 
     /** Removes a remote cluster and its mirrors; see {@link RegistryClient#removeRemote(String, boolean)}. */
     public CompletableFuture<AnswerHeader> removeRemote(String name, boolean check) {
-        return calls().removeRemote(RemoveRemoteRequest.newBuilder().setName(name).setSkipCheck(!check))
+        return calls().removeRemote(
+                        RemoveRemoteRequest.newBuilder().setName(name).setSkipCheck(!check))
                 .thenApply(response -> header(response.getHeader()));
     }
 

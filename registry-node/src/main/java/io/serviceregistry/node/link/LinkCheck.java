@@ -78,7 +78,8 @@ final class LinkCheck {
                 wrongCluster -> result.accept(PASSED),
                 failure -> {
                     // Only the home checks the permissions of an authenticated caller.
-                    if (failure.kind() == Kind.PERMISSION_DENIED && !oldHome.token().isEmpty()) {
+                    if (failure.kind() == Kind.PERMISSION_DENIED
+                            && !oldHome.token().isEmpty()) {
                         accepted.putIfAbsent(namespace, Optional.empty());
                         result.accept(PASSED);
                     } else {
@@ -88,7 +89,9 @@ final class LinkCheck {
         List<String> namespaces = Stream.concat(move.removed().stream(), move.readdressed().stream())
                 .toList();
         return atAnyAddress(oldHome, namespaces, probe)
-                .thenCompose(failure -> failure.isPresent() || accepted.isEmpty() ? completedFuture(failure) : checkAccepted(move, accepted));
+                .thenCompose(failure -> failure.isPresent() || accepted.isEmpty()
+                        ? completedFuture(failure)
+                        : checkAccepted(move, accepted));
     }
 
     /** Fails a move of namespaces that the old home still accepts, unless the link only gets new addresses of that same cluster. */

@@ -132,7 +132,8 @@ final class RemoteConnection {
                 CallOptions.DEFAULT.withDeadlineAfter(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
         start(call, request, message -> response[0] = message, (status, trailers) -> {
             if (!status.isOk()) {
-                boolean wrongCluster = LinkFailureClassifier.reasonOf(trailers) == ErrorReason.ERROR_REASON_WRONG_CLUSTER;
+                boolean wrongCluster =
+                        LinkFailureClassifier.reasonOf(trailers) == ErrorReason.ERROR_REASON_WRONG_CLUSTER;
                 (wrongCluster ? onWrongCluster : onFailure).accept(describe(namespace, status, trailers));
                 return;
             }

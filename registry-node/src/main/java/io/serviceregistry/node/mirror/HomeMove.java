@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param replacement the new settings of the link, or null if it is removed
  */
 public record HomeMove(
-        RemoteCluster oldHome, List<String> removed, List<String> readdressed, @Nullable RemoteCluster replacement) {
+        RemoteCluster oldHome,
+        List<String> removed,
+        List<String> readdressed,
+        @Nullable RemoteCluster replacement) {
 
     /** Returns the move that replacing or removing a link causes, or empty if every namespace keeps its home. */
     public static Optional<HomeMove> of(RemoteCluster stored, @Nullable RemoteCluster replacement) {
@@ -25,10 +28,10 @@ public record HomeMove(
         List<String> removed = stored.homeNamespaces().stream()
                 .filter(namespace -> !kept.contains(namespace))
                 .toList();
-        List<String> readdressed =
-                replacement != null && Collections.disjoint(stored.addresses(), replacement.addresses())
-                        ? stored.homeNamespaces().stream().filter(kept::contains).toList()
-                        : List.of();
+        List<String> readdressed = replacement != null
+                        && Collections.disjoint(stored.addresses(), replacement.addresses())
+                ? stored.homeNamespaces().stream().filter(kept::contains).toList()
+                : List.of();
         return removed.isEmpty() && readdressed.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new HomeMove(stored, removed, readdressed, replacement));

@@ -105,7 +105,8 @@ class FederatedReadsClusterTest {
     void invalidReadsNameTheRule() throws Exception {
         ClusterHttpClient east = new ClusterHttpClient(clusters.nodes(EAST));
 
-        assertThat(east.send("GET", "n1", "/v1/clusters/a%20b/namespaces/default/services", "").body())
+        assertThat(east.send("GET", "n1", "/v1/clusters/a%20b/namespaces/default/services", "")
+                        .body())
                 .contains("lower-case letters, digits and inner hyphens");
         assertThat(east.send("GET", "n1", "/v1/failover/watch:poll", "").body())
                 .contains("services: none (expected: exactly one");

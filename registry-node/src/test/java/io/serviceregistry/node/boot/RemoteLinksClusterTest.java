@@ -209,7 +209,8 @@ class RemoteLinksClusterTest {
                 "POST",
                 "n1",
                 "/v1/namespaces/default/services/at-home/instances",
-                "{'instance': {'key': {'instance_id': 'i'}, 'endpoints': [{'uri': 'http://10.1.0.7:80'}]}}".replace('\'', '"'));
+                "{'instance': {'key': {'instance_id': 'i'}, 'endpoints': [{'uri': 'http://10.1.0.7:80'}]}}"
+                        .replace('\'', '"'));
         setRemote("'namespaces': ['default']");
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(get(HEALTH + "?dc=west").body()).contains("10.1.0.7"));
@@ -223,7 +224,8 @@ class RemoteLinksClusterTest {
         assertThat(get("/v1/catalog/services").body()).contains("at-home");
         assertThat(get("/eureka/apps").body()).contains("10.1.0.7");
         assertThat(get("/eureka/apps/AT-HOME").body()).contains("10.1.0.7");
-        assertThat(ProtocolReader.records(dnsPort, "at-home.service.consul", "A")).containsExactly("10.1.0.7");
+        assertThat(ProtocolReader.records(dnsPort, "at-home.service.consul", "A"))
+                .containsExactly("10.1.0.7");
 
         health = block(HEALTH);
         setRemote("'namespaces': ['default']");
@@ -244,10 +246,12 @@ class RemoteLinksClusterTest {
 
     /** Starts a Consul blocking query at the current index, and returns once a later one with the same index has timed out. */
     private static Future<HttpResponse<String>> block(String path) throws Exception {
-        String query = path + "?index=" + get(path).headers().firstValue("X-Consul-Index").orElseThrow();
+        String query = path + "?index="
+                + get(path).headers().firstValue("X-Consul-Index").orElseThrow();
         var blocked = HttpClient.newHttpClient()
                 .sendAsync(
-                        HttpRequest.newBuilder(URI.create(nodes.http("n1") + query)).build(),
+                        HttpRequest.newBuilder(URI.create(nodes.http("n1") + query))
+                                .build(),
                         HttpResponse.BodyHandlers.ofString());
         get(query + "&wait=200ms");
         assertThat(blocked).isNotDone();

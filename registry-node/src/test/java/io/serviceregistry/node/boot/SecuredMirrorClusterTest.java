@@ -184,7 +184,8 @@ class SecuredMirrorClusterTest {
                         .setToken(wrongToken("link")))
                 .build();
 
-        assertThatThrownBy(() -> FederationServiceGrpc.newBlockingStub(asOperator()).setRemote(request))
+        assertThatThrownBy(() ->
+                        FederationServiceGrpc.newBlockingStub(asOperator()).setRemote(request))
                 .hasMessageContaining("this cluster itself");
     }
 

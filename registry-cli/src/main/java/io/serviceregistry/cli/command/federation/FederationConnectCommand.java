@@ -56,8 +56,9 @@ public final class FederationConnectCommand extends CliCommand {
 
     @Option(
             names = "--no-check",
-            description = "Store the settings without testing them, and do not wait for the mirrors. Also skips the check"
-                    + " that the old home of a namespace has given it up.")
+            description =
+                    "Store the settings without testing them, and do not wait for the mirrors. Also skips the check"
+                            + " that the old home of a namespace has given it up.")
     private boolean noCheck;
 
     @Override

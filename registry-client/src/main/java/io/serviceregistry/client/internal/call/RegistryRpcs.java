@@ -326,7 +326,10 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     public CompletableFuture<RemoveRemoteResponse> removeRemote(RemoveRemoteRequest.Builder request) {
         return writeWithId(
-                getRemoveRemoteMethod(), id -> request.setRequestId(id).build(), RemoveRemoteResponse::getHeader, limits(deadline));
+                getRemoveRemoteMethod(),
+                id -> request.setRequestId(id).build(),
+                RemoveRemoteResponse::getHeader,
+                limits(deadline));
     }
 
     @Override

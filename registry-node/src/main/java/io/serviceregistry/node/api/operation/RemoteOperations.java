@@ -167,8 +167,8 @@ public final class RemoteOperations {
         return checkMove(state.find(remote.name()), remote, timeout)
                 .thenCombine(
                         checker.check(remote, timeout),
-                        (unsafe, failure) -> unsafe.or(
-                                () -> failure.map(cause -> RemoteCheckFailedException.unreadable(remote.name(), findOwnAddress(remote).orElse(cause)))));
+                        (unsafe, failure) -> unsafe.or(() -> failure.map(cause -> RemoteCheckFailedException.unreadable(
+                                remote.name(), findOwnAddress(remote).orElse(cause)))));
     }
 
     /** Returns the failure for an address of a local member. The check cannot recognize a member that rejects its token or CA. */
@@ -187,8 +187,8 @@ public final class RemoteOperations {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return checker.checkMove(move, timeout)
-                .thenApply(failure -> failure.map(
-                        cause -> RemoteCheckFailedException.unsafeMove(move.oldHome().name(), cause)));
+                .thenApply(failure -> failure.map(cause ->
+                        RemoteCheckFailedException.unsafeMove(move.oldHome().name(), cause)));
     }
 
     /**

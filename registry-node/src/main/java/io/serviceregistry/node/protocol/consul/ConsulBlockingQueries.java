@@ -226,7 +226,8 @@ record ConsulBlockingQueries(
                         ? catalogs.read(
                                 call.caller(),
                                 ReadConsistencyParameters.LOCAL,
-                                RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(catalogs.namespace())))
+                                RequiredPermission.of(
+                                        AccessVerb.DISCOVER, AccessScope.anyServiceIn(catalogs.namespace())))
                         : completedFuture(authorized));
     }
 

@@ -67,7 +67,8 @@ record FederatedReadGrpcService(
     private void watchInCluster(WatchRequest request, StreamObserver<EncodedWatchResponse> observer) {
         watch(request, observer, (caller, query, sink) -> {
             FederationFields.requireNoMinHealthy(request);
-            return federation.watchInCluster(caller, RemoteValidator.selectedCluster(request.getCluster()), query, sink);
+            return federation.watchInCluster(
+                    caller, RemoteValidator.selectedCluster(request.getCluster()), query, sink);
         });
     }
 
