@@ -56,7 +56,9 @@ public final class FederationConnectCommand extends CliCommand {
 
     @Option(
             names = "--no-check",
-            description = "Store the settings without testing them, and do not wait for the mirrors.")
+            description =
+                    "Store the settings without testing them, and do not wait for the mirrors. Also skips the check"
+                            + " that the old home of a namespace has given it up.")
     private boolean noCheck;
 
     @Override
@@ -86,6 +88,10 @@ public final class FederationConnectCommand extends CliCommand {
         LinkWarnings.ifTokenIsUnencrypted(session, link.token(), link.tls());
 
         store(link, existing.map(RemoteLink::token).filter(link.token()::equals).isPresent());
+
+        LinkWarnings.ifDropped(session, "No longer mirrored from " + remote, base.namespaces(), link.namespaces());
+        LinkWarnings.ifDropped(
+                session, remote + " is no longer the home of", base.homeNamespaces(), link.homeNamespaces());
 
         boolean synced = !noCheck && awaitMirrors(remote);
         session.print(

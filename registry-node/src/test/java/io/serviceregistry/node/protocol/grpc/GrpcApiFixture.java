@@ -219,10 +219,10 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new LockOperations("local", submissions, blockingReads),
                 new KeyValueOperations("local", kvEnabled, submissions, blockingReads),
                 new RemoteOperations(
-                        "local",
+                        CLUSTER,
                         "dc1",
                         () -> mirrorReports,
-                        new RemoteLinkChecker(remote -> linkCheck.apply(remote), timer),
+                        new RemoteLinkChecker(it -> linkCheck.apply(it), it -> linkCheck.apply(it.oldHome()), timer),
                         reads,
                         submissions,
                         admission),
