@@ -2,6 +2,7 @@ package io.serviceregistry.client.internal.watch;
 
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.proto.v1.WatchBookmark;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.io.Reader;
@@ -86,13 +87,16 @@ public final class SharedWatchStreams implements WatchStreams {
                     complete = true;
                 }
                 case CHANGES -> {
-                    mergeStreamsUpTo(response.getChanges().getFromRevision());
+                    long from = response.getChanges().getFromRevision();
+                    mergeStreams(from, from);
                     revision = response.getChanges().getToRevision();
                     complete = !response.getChanges().getContinues();
                 }
                 case BOOKMARK -> {
-                    mergeStreamsUpTo(response.getBookmark().getRevision());
-                    revision = Math.max(revision, response.getBookmark().getRevision());
+                    WatchBookmark bookmark = response.getBookmark();
+                    long from = bookmark.getFromRevision(); // 0 from a node of an earlier release
+                    mergeStreams(from == 0 ? bookmark.getRevision() : from, bookmark.getRevision());
+                    revision = Math.max(revision, bookmark.getRevision());
                 }
                 case SNAPSHOT, RESYNC -> complete = false;
                 case CONTENT_NOT_SET -> {} // content from a newer schema
@@ -105,10 +109,10 @@ public final class SharedWatchStreams implements WatchStreams {
         }
 
         /**
-         * Merges the streams that are between this stream's revision and {@code upTo} into this one. No matching instance changed in that
-         * range, so their readers have the same state.
+         * Merges the streams whose readers have the same state into this one: those at this stream's revision, and those in a range in which
+         * no matching instance changed. Before that range, another stream may have seen changes that the node coalesced for this one.
          */
-        private void mergeStreamsUpTo(long upTo) {
+        private void mergeStreams(long from, long upTo) {
             // Never merge namespace-wide watches: streams with different tokens may see different services.
             // Nor federated ones: the content of a mirror and the choice of failover can change without a new revision.
             WatchRequest query = key.query();
@@ -122,7 +126,7 @@ public final class SharedWatchStreams implements WatchStreams {
                 if (other != this
                         && other.complete
                         && other.cluster.equals(cluster)
-                        && other.revision >= revision
+                        && (other.revision == revision || other.revision >= Math.max(revision, from))
                         && other.revision <= upTo) {
                     other.subscribers.forEach(subscriber -> subscriber.shared = this);
                     subscribers.addAll(other.subscribers);

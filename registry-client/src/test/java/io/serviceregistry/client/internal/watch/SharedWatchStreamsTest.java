@@ -37,10 +37,21 @@ class SharedWatchStreamsTest {
     @Test
     void equalWatchesShareOneStreamFromTheNextBookmarkOn() {
         List<RecordingReader> readers = List.of(openSynced(7, "i-1"), openSynced(8, "i-1"), openSynced(8, "i-1"));
-        node.opened().get(0).send(bookmark(9, 0));
+        node.opened().get(0).send(unchangedBetween(7, 9));
         assertThat(open()).containsExactly(node.opened().get(0));
         node.opened().get(0).send(changes(9, 10, false, joined("i-2", 10)));
         assertThat(readers).allSatisfy(each -> assertThat(each.ids()).containsExactly("i-1", "i-2"));
+    }
+
+    @Test
+    void readerThatSawChangesWhichAnotherStreamCoalescedKeepsItsOwnStream() {
+        openSynced(7, "i-1");
+        RecordingReader ahead = openSynced(8, "i-1", "brief");
+
+        node.opened().get(0).send(unchangedBetween(9, 9));
+        node.opened().get(1).send(changes(8, 9, false, left("brief", 9)));
+
+        assertThat(ahead.ids()).containsExactly("i-1");
     }
 
     @Test
@@ -123,7 +134,10 @@ class SharedWatchStreamsTest {
                     List<OpenedStream> open = open();
                     if (!open.isEmpty()) {
                         OpenedStream stream = open.get(random.nextInt(open.size()));
-                        positions.compute(stream, (unused, from) -> sendNext(stream, from, states));
+                        int from = positions.get(stream);
+                        // Coalesced changes that cancel each other advance a stream without a response.
+                        int skipped = random.nextBoolean() ? from : states.lastIndexOf(states.get(from));
+                        positions.put(stream, sendNext(stream, skipped, states));
                     }
                 }
             }
@@ -144,7 +158,7 @@ class SharedWatchStreamsTest {
         }
         int to = before + 1;
         if (to == states.size()) {
-            stream.send(bookmark(before, 0));
+            stream.send(unchangedBetween(from, before));
             return before;
         }
         List<WatchEvent> events = new ArrayList<>();
@@ -154,8 +168,14 @@ class SharedWatchStreamsTest {
                 events.add(is ? joined(id, to) : left(id, to));
             }
         }
-        stream.send(changes(before, to, false, events.toArray(WatchEvent[]::new)));
+        stream.send(changes(from, to, false, events.toArray(WatchEvent[]::new)));
         return to;
+    }
+
+    private static WatchResponse unchangedBetween(long from, long to) {
+        WatchResponse.Builder response = bookmark(to, 0).toBuilder();
+        response.getBookmarkBuilder().setFromRevision(from);
+        return response.build();
     }
 
     private RecordingReader openSynced(long revision, String... ids) {
