@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param commandIndex for a write, the zero-based position of the command in its log entry
  * @param registryTimeMillis the registry time (the cluster's replicated clock) of the state that was read
  * @param age the maximum staleness of a {@code LOCAL} read, or 100 years if {@link #isAgeUnknown}; null for other reads
- * @param cluster the cluster whose state is returned: the name of a remote, or else the cluster id. For a remote, {@code clusterId},
- *     {@code revision} and {@code registryTimeMillis} are those of that cluster, and {@code age} is that of the node's mirror
- * @param stale true if the response comes from a mirror that is older than the node's {@code federation.stale-after}, or of unknown age
  */
 public record AnswerHeader(
         String clusterId,
@@ -31,9 +28,7 @@ public record AnswerHeader(
         long logIndex,
         int commandIndex,
         long registryTimeMillis,
-        @Nullable Duration age,
-        String cluster,
-        boolean stale) {
+        @Nullable Duration age) {
 
     private static final Duration UNKNOWN_AGE = Duration.ofMillis(3_155_760_000_000L);
 
@@ -43,34 +38,6 @@ public record AnswerHeader(
         Objects.requireNonNull(role, "role");
         Objects.requireNonNull(leaderId, "leaderId");
         Objects.requireNonNull(leaderAddress, "leaderAddress");
-        Objects.requireNonNull(cluster, "cluster");
-    }
-
-    /** Creates the header of a response from the node's own cluster. */
-    public AnswerHeader(
-            String clusterId,
-            String nodeId,
-            NodeRole role,
-            String leaderId,
-            String leaderAddress,
-            long revision,
-            long logIndex,
-            int commandIndex,
-            long registryTimeMillis,
-            @Nullable Duration age) {
-        this(
-                clusterId,
-                nodeId,
-                role,
-                leaderId,
-                leaderAddress,
-                revision,
-                logIndex,
-                commandIndex,
-                registryTimeMillis,
-                age,
-                clusterId,
-                false);
     }
 
     /** Returns true if the node has restarted and has not reached a majority or the remote since, so that the response may be of any age. */

@@ -90,11 +90,9 @@ public final class AsyncRegistryClient {
 
     /** Returns the instances of a service that match the query. */
     public CompletableFuture<ServiceInstances> discover(ServiceQuery query) {
-        return router().read(
-                        query.namespace(),
-                        query.cluster(),
-                        calls -> calls.discover(ClientRequestMapper.discover(query)))
-                .thenApply(ClientResponseMapper::instances);
+        return new ClusterDiscovery(runtime, ClusterChoice.DEFAULT)
+                .discoverAsync(query)
+                .thenApply(ClusterResult::value);
     }
 
     /** Returns one instance, regardless of its status. */
@@ -105,11 +103,9 @@ public final class AsyncRegistryClient {
 
     /** Returns one page of the services in a namespace, sorted by name. */
     public CompletableFuture<ServicePage> listServices(ServicesQuery query) {
-        return router().read(
-                        query.namespace(),
-                        query.cluster(),
-                        calls -> calls.listServices(ClientRequestMapper.listServices(query)))
-                .thenApply(ClientResponseMapper::services);
+        return new ClusterDiscovery(runtime, ClusterChoice.DEFAULT)
+                .listServicesAsync(query)
+                .thenApply(ClusterResult::value);
     }
 
     /** Returns one page of the namespaces that have at least one instance, sorted by name. */
@@ -131,6 +127,20 @@ public final class AsyncRegistryClient {
     /** Returns the members of the registry cluster. */
     public CompletableFuture<Members> listMembers() {
         return calls().listMembers().thenApply(ClientResponseMapper::members);
+    }
+
+    /** Returns the result of {@link #status(String)} with further details. */
+    public CompletableFuture<NodeDetails<NodeStatus>> statusDetails(String address) {
+        return calls().status(address)
+                .thenApply(status -> new NodeDetails<>(ClientResponseMapper.status(status), status));
+    }
+
+    /** Returns the members of the registry cluster with further details, sorted by node id. */
+    public CompletableFuture<List<NodeDetails<Member>>> listMemberDetails() {
+        return calls().listMembers()
+                .thenApply(response -> response.getMembersList().stream()
+                        .map(member -> new NodeDetails<>(ClientResponseMapper.member(member), member.getStatus()))
+                        .toList());
     }
 
     /** Sets or replaces the status override of an instance, a service or a zone. */

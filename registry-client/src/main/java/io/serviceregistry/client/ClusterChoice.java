@@ -3,7 +3,7 @@ package io.serviceregistry.client;
 import java.util.Objects;
 
 /**
- * Selects the cluster whose instances a query returns. A node serves a remote cluster from its mirror, without contacting that cluster.
+ * Selects the cluster that {@link RegistryClient#discovery} reads. A node serves a remote cluster from its mirror, without contacting it.
  *
  * @param name the name of a remote cluster or the id of the local one, or empty if no cluster is named
  * @param minHealthy with failover, the number of healthy matching instances that a cluster needs in order to be chosen; otherwise 0
@@ -52,13 +52,6 @@ public record ClusterChoice(String name, int minHealthy) {
     /** Returns true if this choice requests failover. */
     public boolean isFailover() {
         return minHealthy > 0;
-    }
-
-    /** Replaces a linearizable read with a local one if this choice may select a mirror, which cannot serve it. */
-    ReadOptions adapt(ReadOptions read) {
-        return equals(DEFAULT) || read.consistency() != ReadOptions.Consistency.LINEARIZABLE
-                ? read
-                : ReadOptions.local();
     }
 
     private static void requireInRange(int minHealthy) {

@@ -32,6 +32,11 @@ public final class InstanceWatch implements AutoCloseable {
         return kept.current();
     }
 
+    /** Returns {@link #current()} together with the cluster that those instances came from. Never blocks. */
+    public ClusterResult<WatchedInstances> currentInCluster() {
+        return kept.currentInCluster();
+    }
+
     /** Returns the current connection state of this watch. */
     public WatchState state() {
         return kept.state();

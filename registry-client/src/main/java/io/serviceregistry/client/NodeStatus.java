@@ -26,8 +26,6 @@ import java.util.List;
  * @param supportedFeatureLevel the highest feature level that the node supports, starting at 1
  * @param tls the TLS status of the node
  * @param accessMode whether the node enforces access control
- * @param repairing true while the node restores a damaged log from the leader, during which it is not ready
- * @param consulAddress "host:port" of the node's Consul API, or empty if it does not serve that API
  */
 public record NodeStatus(
         AnswerHeader header,
@@ -48,105 +46,13 @@ public record NodeStatus(
         int featureLevel,
         int supportedFeatureLevel,
         TlsStatus tls,
-        AccessMode accessMode,
-        boolean repairing,
-        String consulAddress) {
+        AccessMode accessMode) {
 
     public NodeStatus {
         heldServices = List.copyOf(heldServices);
     }
 
-    /** Creates the status of a node that does not serve the Consul API. */
-    public NodeStatus(
-            AnswerHeader header,
-            String version,
-            boolean ready,
-            String notReadyReason,
-            long term,
-            long commitIndex,
-            String stateDigest,
-            long instances,
-            long leases,
-            long services,
-            List<String> heldServices,
-            Duration uptime,
-            long snapshotIndex,
-            Duration diskSlow,
-            StateAgreement agreement,
-            int featureLevel,
-            int supportedFeatureLevel,
-            TlsStatus tls,
-            AccessMode accessMode,
-            boolean repairing) {
-        this(
-                header,
-                version,
-                ready,
-                notReadyReason,
-                term,
-                commitIndex,
-                stateDigest,
-                instances,
-                leases,
-                services,
-                heldServices,
-                uptime,
-                snapshotIndex,
-                diskSlow,
-                agreement,
-                featureLevel,
-                supportedFeatureLevel,
-                tls,
-                accessMode,
-                repairing,
-                "");
-    }
-
-    /** Creates the status of a node that is not repairing its log. */
-    public NodeStatus(
-            AnswerHeader header,
-            String version,
-            boolean ready,
-            String notReadyReason,
-            long term,
-            long commitIndex,
-            String stateDigest,
-            long instances,
-            long leases,
-            long services,
-            List<String> heldServices,
-            Duration uptime,
-            long snapshotIndex,
-            Duration diskSlow,
-            StateAgreement agreement,
-            int featureLevel,
-            int supportedFeatureLevel,
-            TlsStatus tls,
-            AccessMode accessMode) {
-        this(
-                header,
-                version,
-                ready,
-                notReadyReason,
-                term,
-                commitIndex,
-                stateDigest,
-                instances,
-                leases,
-                services,
-                heldServices,
-                uptime,
-                snapshotIndex,
-                diskSlow,
-                agreement,
-                featureLevel,
-                supportedFeatureLevel,
-                tls,
-                accessMode,
-                false);
-    }
-
-    /** Creates the status of a node that does not enforce access control and is not repairing its log. */
+    /** Creates the status of a node that does not enforce access control. */
     public NodeStatus(
             AnswerHeader header,
             String version,
@@ -188,7 +94,7 @@ public record NodeStatus(
                 AccessMode.OPEN);
     }
 
-    /** Creates the status of a node that uses neither TLS nor access control and is not repairing its log. */
+    /** Creates the status of a node that uses neither TLS nor access control. */
     public NodeStatus(
             AnswerHeader header,
             String version,

@@ -59,8 +59,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegistryClient implements AutoCloseable {
 
-    private static final int DEFAULT_PAGE_SIZE = 1_000; // instances; a few hundred kilobytes
-
     private final ClientRuntime runtime;
     private final AsyncRegistryClient async;
 
@@ -77,6 +75,11 @@ public final class RegistryClient implements AutoCloseable {
     /** Returns the asynchronous API of this client, whose methods return futures. */
     public AsyncRegistryClient async() {
         return async;
+    }
+
+    /** Returns the lookups, watches and views that read a remote cluster, or fail over to one. */
+    public ClusterDiscovery discovery(ClusterChoice cluster) {
+        return new ClusterDiscovery(runtime, cluster);
     }
 
     /** Returns the locks, leader elections and sessions of the default namespace. */
@@ -213,7 +216,7 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Starts a watch like {@link #watch(WatchQuery)}, and notifies the listener of every change. */
     public InstanceWatch watch(WatchQuery query, WatchListener listener) {
-        return new InstanceWatch(runtime.watch(query, listener), runtime.completions());
+        return discovery(ClusterChoice.DEFAULT).watch(query, listener);
     }
 
     /**
@@ -221,7 +224,7 @@ public final class RegistryClient implements AutoCloseable {
      * reads the cache file if the query has a cache directory.
      */
     public ServiceView view(ViewQuery query) {
-        return new ServiceView(runtime.view(query), runtime);
+        return discovery(ClusterChoice.DEFAULT).view(query);
     }
 
     /**
@@ -238,13 +241,7 @@ public final class RegistryClient implements AutoCloseable {
      * stream is for one use by one thread, and throws a {@link RegistryException} if a page cannot be fetched.
      */
     public Stream<Instance> allInstances(ServiceQuery query) {
-        ServiceQuery paged = query.page().limit() == 0 ? query.withLimit(DEFAULT_PAGE_SIZE) : query;
-        return new PagedIterator<>(
-                        query.page().token(),
-                        token -> discover(paged.withPageToken(token)),
-                        ServiceInstances::instances,
-                        ServiceInstances::nextPageToken)
-                .stream();
+        return discovery(ClusterChoice.DEFAULT).allInstances(query);
     }
 
     /**
@@ -275,12 +272,7 @@ public final class RegistryClient implements AutoCloseable {
      * different revisions. The stream is for one use by one thread, and throws a {@link RegistryException} if a page cannot be fetched.
      */
     public Stream<ServiceSummary> allServices(ServicesQuery query) {
-        return new PagedIterator<>(
-                        query.pageToken(),
-                        token -> listServices(query.withPageToken(token)),
-                        ServicePage::services,
-                        ServicePage::nextPageToken)
-                .stream();
+        return discovery(ClusterChoice.DEFAULT).allServices(query);
     }
 
     /** Returns one page of the namespaces that have at least one instance, sorted by name. */
@@ -301,6 +293,16 @@ public final class RegistryClient implements AutoCloseable {
     /** Returns the members of the registry cluster. */
     public Members listMembers() {
         return join(async.listMembers(), false);
+    }
+
+    /** Returns the result of {@link #status(String)} with further details. */
+    public NodeDetails<NodeStatus> statusDetails(String address) {
+        return join(async.statusDetails(address), false);
+    }
+
+    /** Returns the members of the registry cluster with further details, sorted by node id. */
+    public List<NodeDetails<Member>> listMemberDetails() {
+        return join(async.listMemberDetails(), false);
     }
 
     /**

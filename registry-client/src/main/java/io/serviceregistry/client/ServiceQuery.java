@@ -15,7 +15,6 @@ import java.util.Objects;
  * @param leaseState whether to include {@link Instance#renewals} and {@link Instance#leaseRemaining}. They change constantly, and without
  *     them the node can serve a cached response
  * @param read the consistency of the read
- * @param cluster the cluster whose instances are returned
  */
 public record ServiceQuery(
         String namespace,
@@ -25,8 +24,7 @@ public record ServiceQuery(
         PreferredZone zone,
         Page page,
         boolean leaseState,
-        ReadOptions read,
-        ClusterChoice cluster) {
+        ReadOptions read) {
 
     public ServiceQuery {
         Objects.requireNonNull(namespace, "namespace");
@@ -36,20 +34,6 @@ public record ServiceQuery(
         Objects.requireNonNull(zone, "zone");
         Objects.requireNonNull(page, "page");
         Objects.requireNonNull(read, "read");
-        Objects.requireNonNull(cluster, "cluster");
-    }
-
-    /** Creates a query for the default cluster. */
-    public ServiceQuery(
-            String namespace,
-            String service,
-            InstanceFilter filter,
-            String selector,
-            PreferredZone zone,
-            Page page,
-            boolean leaseState,
-            ReadOptions read) {
-        this(namespace, service, filter, selector, zone, page, leaseState, read, ClusterChoice.DEFAULT);
     }
 
     /**
@@ -115,17 +99,17 @@ public record ServiceQuery(
 
     /** Returns a copy of this query for the given namespace. */
     public ServiceQuery inNamespace(String namespace) {
-        return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read, cluster);
+        return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read);
     }
 
     /** Returns a copy of this query with the given status filter. */
     public ServiceQuery withFilter(InstanceFilter filter) {
-        return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read, cluster);
+        return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read);
     }
 
     /** Returns a copy of this query with the given selector on tags, zone and metadata. */
     public ServiceQuery withSelector(String selector) {
-        return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read, cluster);
+        return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read);
     }
 
     /** Returns a copy of this query that prefers the given zone while it has a healthy instance. An empty zone removes the preference. */
@@ -140,59 +124,30 @@ public record ServiceQuery(
      */
     public ServiceQuery withPreferredZone(String zone, int minInZone) {
         PreferredZone preferred = new PreferredZone(zone, minInZone);
-        return new ServiceQuery(namespace, service, filter, selector, preferred, page, leaseState, read, cluster);
+        return new ServiceQuery(namespace, service, filter, selector, preferred, page, leaseState, read);
     }
 
     /** Returns a copy of this query that returns at most {@code limit} instances per page, or all instances if it is 0. */
     public ServiceQuery withLimit(int limit) {
         return new ServiceQuery(
-                namespace, service, filter, selector, zone, new Page(limit, page.token()), leaseState, read, cluster);
+                namespace, service, filter, selector, zone, new Page(limit, page.token()), leaseState, read);
     }
 
     /** Returns a copy of this query that requests the page with the given token. */
     public ServiceQuery withPageToken(String pageToken) {
         return new ServiceQuery(
-                namespace,
-                service,
-                filter,
-                selector,
-                zone,
-                new Page(page.limit(), pageToken),
-                leaseState,
-                read,
-                cluster);
+                namespace, service, filter, selector, zone, new Page(page.limit(), pageToken), leaseState, read);
     }
 
     /**
      * Returns a copy of this query that omits the lease state: {@link Instance#renewals} is 0 and {@link Instance#leaseRemaining} is null.
      */
     public ServiceQuery withoutLeaseState() {
-        return new ServiceQuery(namespace, service, filter, selector, zone, page, false, read, cluster);
+        return new ServiceQuery(namespace, service, filter, selector, zone, page, false, read);
     }
 
     /** Returns a copy of this query with the given read consistency. */
     public ServiceQuery withRead(ReadOptions read) {
-        return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read, cluster);
-    }
-
-    /** Returns a copy of this query for the given remote cluster; see {@link #withCluster}. */
-    public ServiceQuery inCluster(String name) {
-        return withCluster(ClusterChoice.named(name));
-    }
-
-    /** Returns a copy of this query that fails over to a remote cluster if no local instance is healthy; see {@link #withCluster}. */
-    public ServiceQuery withFailover() {
-        return withFailover(1);
-    }
-
-    /** Returns a copy of this query with {@linkplain ClusterChoice#failover failover} below {@code minHealthy} healthy instances. */
-    public ServiceQuery withFailover(int minHealthy) {
-        return withCluster(ClusterChoice.failover(minHealthy));
-    }
-
-    /** Returns a copy of this query with the given choice of cluster. A linearizable read becomes {@link ReadOptions#local()}, because a mirror cannot serve it. */
-    public ServiceQuery withCluster(ClusterChoice cluster) {
-        return new ServiceQuery(
-                namespace, service, filter, selector, zone, page, leaseState, cluster.adapt(read), cluster);
+        return new ServiceQuery(namespace, service, filter, selector, zone, page, leaseState, read);
     }
 }

@@ -99,7 +99,7 @@ public final class ServiceSnapshot {
                 source, revision, all, noneHealthy, savedAt, Objects.requireNonNull(cluster, "cluster"));
     }
 
-    /** Returns the cluster of the instances and the revision, as in {@link AnswerHeader#cluster}, or an empty string if it is unknown. */
+    /** Returns the cluster of the instances and the revision, as in {@link ClusterResult#cluster}, or an empty string if it is unknown. */
     public String cluster() {
         return cluster;
     }

@@ -9,9 +9,8 @@ import java.util.Objects;
  * @param pageSize the maximum number of services to return, 1 to 1,000
  * @param pageToken the token from the previous page, or empty for the first page
  * @param read the consistency of the read
- * @param cluster the cluster whose services are returned
  */
-public record ServicesQuery(String namespace, int pageSize, String pageToken, ReadOptions read, ClusterChoice cluster) {
+public record ServicesQuery(String namespace, int pageSize, String pageToken, ReadOptions read) {
 
     /** The default number of services per page. */
     public static final int DEFAULT_PAGE_SIZE = 100;
@@ -23,16 +22,6 @@ public record ServicesQuery(String namespace, int pageSize, String pageToken, Re
         }
         Objects.requireNonNull(pageToken, "pageToken");
         Objects.requireNonNull(read, "read");
-        Objects.requireNonNull(cluster, "cluster");
-        if (cluster.isFailover()) {
-            throw new IllegalArgumentException(
-                    "cluster: failover (expected: a name, because failover applies to one service)");
-        }
-    }
-
-    /** Creates a query for the default cluster. */
-    public ServicesQuery(String namespace, int pageSize, String pageToken, ReadOptions read) {
-        this(namespace, pageSize, pageToken, read, ClusterChoice.DEFAULT);
     }
 
     /** Returns a linearizable query for the first page of the services in a namespace. */
@@ -42,22 +31,16 @@ public record ServicesQuery(String namespace, int pageSize, String pageToken, Re
 
     /** Returns a copy of this query with the given page size, 1 to 1,000. */
     public ServicesQuery withPageSize(int pageSize) {
-        return new ServicesQuery(namespace, pageSize, pageToken, read, cluster);
+        return new ServicesQuery(namespace, pageSize, pageToken, read);
     }
 
     /** Returns a copy of this query that requests the page with the given token. */
     public ServicesQuery withPageToken(String pageToken) {
-        return new ServicesQuery(namespace, pageSize, pageToken, read, cluster);
+        return new ServicesQuery(namespace, pageSize, pageToken, read);
     }
 
     /** Returns a copy of this query with the given read consistency. */
     public ServicesQuery withRead(ReadOptions read) {
-        return new ServicesQuery(namespace, pageSize, pageToken, read, cluster);
-    }
-
-    /** Returns a copy of this query for the given remote cluster. A linearizable read becomes {@link ReadOptions#local()}, because a mirror cannot serve it. */
-    public ServicesQuery inCluster(String name) {
-        ClusterChoice named = ClusterChoice.named(name);
-        return new ServicesQuery(namespace, pageSize, pageToken, named.adapt(read), named);
+        return new ServicesQuery(namespace, pageSize, pageToken, read);
     }
 }

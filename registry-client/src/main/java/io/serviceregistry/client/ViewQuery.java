@@ -15,15 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param cacheDirectory the directory in which the view saves its instances, so that a later process can start while the registry is
  *     unreachable; null disables the cache
  * @param fallback the URIs to use while the view has no other data, such as {@code http://10.0.0.7:8080}
- * @param cluster the cluster whose instances are returned
  */
 public record ViewQuery(
         String namespace,
         String service,
         String selector,
         @Nullable Path cacheDirectory,
-        List<String> fallback,
-        ClusterChoice cluster) {
+        List<String> fallback) {
 
     public ViewQuery {
         Objects.requireNonNull(namespace, "namespace");
@@ -33,13 +31,6 @@ public record ViewQuery(
             namespace = InstanceKey.DEFAULT_NAMESPACE;
         }
         fallback = List.copyOf(fallback);
-        Objects.requireNonNull(cluster, "cluster");
-    }
-
-    /** Creates a query for the default cluster. */
-    public ViewQuery(
-            String namespace, String service, String selector, @Nullable Path cacheDirectory, List<String> fallback) {
-        this(namespace, service, selector, cacheDirectory, fallback, ClusterChoice.DEFAULT);
     }
 
     /** Returns a query for all instances of a service in the default namespace, without a cache or fallback addresses. */
@@ -49,41 +40,21 @@ public record ViewQuery(
 
     /** Returns a copy of this query for the given namespace. */
     public ViewQuery inNamespace(String namespace) {
-        return new ViewQuery(namespace, service, selector, cacheDirectory, fallback, cluster);
+        return new ViewQuery(namespace, service, selector, cacheDirectory, fallback);
     }
 
     /** Returns a copy of this query with the given selector on tags, zone and metadata. */
     public ViewQuery withSelector(String selector) {
-        return new ViewQuery(namespace, service, selector, cacheDirectory, fallback, cluster);
+        return new ViewQuery(namespace, service, selector, cacheDirectory, fallback);
     }
 
     /** Returns a copy of this query that caches the view in the given directory, which is created if necessary. */
     public ViewQuery withCache(Path cacheDirectory) {
-        return new ViewQuery(namespace, service, selector, cacheDirectory, fallback, cluster);
+        return new ViewQuery(namespace, service, selector, cacheDirectory, fallback);
     }
 
     /** Returns a copy of this query with the URIs to use if there is no cache file and the registry has not been reached yet. */
     public ViewQuery withFallback(String... uris) {
-        return new ViewQuery(namespace, service, selector, cacheDirectory, List.of(uris), cluster);
-    }
-
-    /** Returns a copy of this query for the given remote cluster; see {@link #withCluster}. */
-    public ViewQuery inCluster(String name) {
-        return withCluster(ClusterChoice.named(name));
-    }
-
-    /** Returns a copy of this query that fails over to a remote cluster if no local instance is healthy; see {@link #withCluster}. */
-    public ViewQuery withFailover() {
-        return withFailover(1);
-    }
-
-    /** Returns a copy of this query with {@linkplain ClusterChoice#failover failover} below {@code minHealthy} healthy instances. */
-    public ViewQuery withFailover(int minHealthy) {
-        return withCluster(ClusterChoice.failover(minHealthy));
-    }
-
-    /** Returns a copy of this query with the given choice of cluster. */
-    public ViewQuery withCluster(ClusterChoice cluster) {
-        return new ViewQuery(namespace, service, selector, cacheDirectory, fallback, cluster);
+        return new ViewQuery(namespace, service, selector, cacheDirectory, List.of(uris));
     }
 }

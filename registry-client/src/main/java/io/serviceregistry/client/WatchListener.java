@@ -6,6 +6,9 @@ package io.serviceregistry.client;
  */
 public interface WatchListener {
 
+    /** Called before each {@link #synced}, with the {@linkplain ClusterResult#cluster cluster} of the instances that follow. */
+    default void clusterSelected(String cluster) {}
+
     /**
      * Called when the watch has received the full set of matching instances: at the start, and whenever it cannot resume incrementally.
      *

@@ -12,15 +12,9 @@ import java.util.Objects;
  * @param selector a selector on tags, zone and metadata, or empty to match all instances. Every term must match, such as {@code version=2},
  *     {@code zone in (a,b)} or {@code !canary}
  * @param read the read consistency of the initial state
- * @param cluster the cluster whose instances are returned. Failover requires exactly one service
  */
 public record WatchQuery(
-        String namespace,
-        List<String> services,
-        InstanceFilter filter,
-        String selector,
-        ReadOptions read,
-        ClusterChoice cluster) {
+        String namespace, List<String> services, InstanceFilter filter, String selector, ReadOptions read) {
 
     public WatchQuery {
         Objects.requireNonNull(namespace, "namespace");
@@ -28,13 +22,6 @@ public record WatchQuery(
         Objects.requireNonNull(filter, "filter");
         Objects.requireNonNull(selector, "selector");
         Objects.requireNonNull(read, "read");
-        Objects.requireNonNull(cluster, "cluster");
-    }
-
-    /** Creates a query for the default cluster. */
-    public WatchQuery(
-            String namespace, List<String> services, InstanceFilter filter, String selector, ReadOptions read) {
-        this(namespace, services, filter, selector, read, ClusterChoice.DEFAULT);
     }
 
     /**
@@ -52,41 +39,21 @@ public record WatchQuery(
 
     /** Returns a copy of this query for the given namespace. */
     public WatchQuery inNamespace(String namespace) {
-        return new WatchQuery(namespace, services, filter, selector, read, cluster);
+        return new WatchQuery(namespace, services, filter, selector, read);
     }
 
     /** Returns a copy of this query with the given status filter. */
     public WatchQuery withFilter(InstanceFilter filter) {
-        return new WatchQuery(namespace, services, filter, selector, read, cluster);
+        return new WatchQuery(namespace, services, filter, selector, read);
     }
 
     /** Returns a copy of this query with the given selector on tags, zone and metadata. */
     public WatchQuery withSelector(String selector) {
-        return new WatchQuery(namespace, services, filter, selector, read, cluster);
+        return new WatchQuery(namespace, services, filter, selector, read);
     }
 
     /** Returns a copy of this query with the given read consistency for the initial state. */
     public WatchQuery withRead(ReadOptions read) {
-        return new WatchQuery(namespace, services, filter, selector, read, cluster);
-    }
-
-    /** Returns a copy of this query for the given remote cluster; see {@link #withCluster}. */
-    public WatchQuery inCluster(String name) {
-        return withCluster(ClusterChoice.named(name));
-    }
-
-    /** Returns a copy of this query that fails over to a remote cluster if no local instance is healthy; see {@link #withCluster}. */
-    public WatchQuery withFailover() {
-        return withFailover(1);
-    }
-
-    /** Returns a copy of this query with {@linkplain ClusterChoice#failover failover} below {@code minHealthy} healthy instances. */
-    public WatchQuery withFailover(int minHealthy) {
-        return withCluster(ClusterChoice.failover(minHealthy));
-    }
-
-    /** Returns a copy of this query with the given choice of cluster. A linearizable read becomes {@link ReadOptions#local()}, because a mirror cannot serve it. */
-    public WatchQuery withCluster(ClusterChoice cluster) {
-        return new WatchQuery(namespace, services, filter, selector, cluster.adapt(read), cluster);
+        return new WatchQuery(namespace, services, filter, selector, read);
     }
 }

@@ -4,21 +4,17 @@ import io.serviceregistry.client.internal.FrozenSortedMap;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable snapshot of all instances that match a watch at one revision.
  *
  * @param revision the revision of the registry state
  * @param instances the matching instances, sorted by key
- * @param cluster the cluster of the instances and the revision, as in {@link AnswerHeader#cluster}; empty if it is unknown. It is not
- *     part of {@link #equals}
  */
-public record WatchedInstances(long revision, SortedMap<InstanceKey, Instance> instances, String cluster) {
+public record WatchedInstances(long revision, SortedMap<InstanceKey, Instance> instances) {
 
     /** The empty snapshot of a watch that has not synced yet. */
     public static final WatchedInstances NONE = new WatchedInstances(0, Collections.emptySortedMap());
@@ -26,12 +22,6 @@ public record WatchedInstances(long revision, SortedMap<InstanceKey, Instance> i
     public WatchedInstances {
         instances = Collections.unmodifiableSortedMap(
                 instances instanceof FrozenSortedMap ? instances : new TreeMap<>(instances));
-        Objects.requireNonNull(cluster, "cluster");
-    }
-
-    /** Creates a snapshot whose cluster is unknown. */
-    public WatchedInstances(long revision, SortedMap<InstanceKey, Instance> instances) {
-        this(revision, instances, "");
     }
 
     /** Returns a snapshot that contains a copy of the given instances. */
@@ -47,16 +37,5 @@ public record WatchedInstances(long revision, SortedMap<InstanceKey, Instance> i
     /** Returns the instance with the given key, or empty if it is not among the matching instances. */
     public Optional<Instance> find(InstanceKey key) {
         return Optional.ofNullable(instances.get(key));
-    }
-
-    /** Compares the revision and the instances, so that a snapshot from a watch equals one that was created without a cluster. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof WatchedInstances that && revision == that.revision && instances.equals(that.instances);
-    }
-
-    @Override
-    public int hashCode() {
-        return 31 * Long.hashCode(revision) + instances.hashCode();
     }
 }

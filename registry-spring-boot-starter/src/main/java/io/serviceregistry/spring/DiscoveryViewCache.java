@@ -1,5 +1,6 @@
 package io.serviceregistry.spring;
 
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
@@ -109,9 +110,11 @@ final class DiscoveryViewCache {
     }
 
     private List<String> namesIn(String cluster) {
-        ServicesQuery query =
-                ServicesQuery.of(namespace).withRead(ReadOptions.local()).inCluster(cluster);
-        return client.allServices(query).map(ServiceSummary::service).toList();
+        ServicesQuery query = ServicesQuery.of(namespace).withRead(ReadOptions.local());
+        return client.discovery(ClusterChoice.named(cluster))
+                .allServices(query)
+                .map(ServiceSummary::service)
+                .toList();
     }
 
     private List<String> mirroredClusters() {
@@ -140,8 +143,8 @@ final class DiscoveryViewCache {
     }
 
     private CachedView openView(String service) {
-        ServiceView view =
-                client.view(new ViewQuery(namespace, service, "", cacheDirectory, List.of(), clusters.of(service)));
+        ServiceView view = client.discovery(clusters.of(service))
+                .view(new ViewQuery(namespace, service, "", cacheDirectory, List.of()));
         CompletableFuture<?> ready = view.synced()
                 .handle((snapshot, failure) -> view) // each lookup reports the failure
                 .completeOnTimeout(view, firstLookupTimeout.toMillis(), TimeUnit.MILLISECONDS);

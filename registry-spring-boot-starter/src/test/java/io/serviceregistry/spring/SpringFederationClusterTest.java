@@ -75,7 +75,7 @@ class SpringFederationClusterTest {
         register(west, "shop", "scarce", "w-2");
         register(west, "shop", "local", "w-1");
         register(west, "shop", "remote", "w-1");
-        String local = east.status().header().cluster();
+        String local = east.status().header().clusterId();
         application
                 .withPropertyValues(
                         "serviceregistry.namespace=shop",

@@ -2,8 +2,11 @@ package io.serviceregistry.cli.chaos;
 
 import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.ClusterChoice;
+import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.ServicePage;
 import io.serviceregistry.client.ServicesQuery;
 import io.serviceregistry.client.federation.MirrorStatus;
 import io.serviceregistry.client.federation.RemoteLinkStatus;
@@ -27,14 +30,14 @@ final class MirrorChecker {
 
     /** Reads every mirror on every node, records a violation for each node that fails, and returns a summary for the log. */
     String readAll() {
-        List<AnswerHeader> served = new ArrayList<>();
+        List<ClusterResult<ServicePage>> served = new ArrayList<>();
         clientsByNode.forEach((node, client) -> {
             try {
                 for (RemoteLinkStatus remote : client.listRemotes().remotes()) {
                     for (String namespace : remote.link().namespaces()) {
-                        ServicesQuery query = ServicesQuery.of(namespace)
-                                .inCluster(remote.link().name());
-                        served.add(client.listServices(query).header());
+                        served.add(client.discovery(
+                                        ClusterChoice.named(remote.link().name()))
+                                .listServices(ServicesQuery.of(namespace)));
                     }
                 }
             } catch (RegistryException e) {
@@ -43,8 +46,9 @@ final class MirrorChecker {
             }
         });
         return served.size() + " mirrors were served, "
-                + served.stream().filter(AnswerHeader::stale).count() + " of them stale"
+                + served.stream().filter(ClusterResult::stale).count() + " of them stale"
                 + served.stream()
+                        .map(page -> page.value().header())
                         .filter(header -> !header.isAgeUnknown())
                         .map(AnswerHeader::age)
                         .filter(Objects::nonNull)

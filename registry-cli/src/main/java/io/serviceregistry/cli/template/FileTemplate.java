@@ -54,7 +54,7 @@ public final class FileTemplate {
                     });
 
     private final String source;
-    private final Map<String, ViewQuery> sections = new LinkedHashMap<>();
+    private final Map<String, TemplateSectionQuery> sections = new LinkedHashMap<>();
     private final Set<String> names = new HashSet<>();
     private final Template template;
 
@@ -87,18 +87,18 @@ public final class FileTemplate {
                 .forEach(trial -> render(query -> trial, warning -> {}));
     }
 
-    /** Returns the queries that the template's sections need. An empty service name means all services of the namespace. */
-    public List<ViewQuery> queries() {
+    /** Returns the queries that the template's sections need. */
+    public List<TemplateSectionQuery> queries() {
         return List.copyOf(sections.values());
     }
 
-    String render(Function<ViewQuery, TemplateSectionInstances> selections, Consumer<String> warnings) {
+    String render(Function<TemplateSectionQuery, TemplateSectionInstances> selections, Consumer<String> warnings) {
         Map<String, Object> services = new HashMap<>();
         sections.forEach((section, query) -> {
             TemplateSectionInstances selection = selections.apply(query);
             services.put(
                     section,
-                    query.service().isEmpty()
+                    query.view().service().isEmpty()
                             ? ServiceTemplateVariables.of(selection, names, warnings)
                             : InstanceTemplateVariables.of(selection.healthy(), selection.origin(), names, warnings));
         });
@@ -186,12 +186,13 @@ public final class FileTemplate {
             return visitInclude(name);
         }
 
-        private ViewQuery query(
+        private TemplateSectionQuery query(
                 @Nullable String ownNamespace, String service, @Nullable String option, @Nullable String selector) {
-            return ViewQuery.of(service)
-                    .inNamespace(Objects.requireNonNullElse(ownNamespace, namespace))
-                    .withSelector(Objects.requireNonNullElse(selector, ""))
-                    .withCluster(option == null ? ClusterChoice.DEFAULT : cluster(option, service));
+            return new TemplateSectionQuery(
+                    ViewQuery.of(service)
+                            .inNamespace(Objects.requireNonNullElse(ownNamespace, namespace))
+                            .withSelector(Objects.requireNonNullElse(selector, "")),
+                    option == null ? ClusterChoice.DEFAULT : cluster(option, service));
         }
 
         private ClusterChoice cluster(String option, String service) {

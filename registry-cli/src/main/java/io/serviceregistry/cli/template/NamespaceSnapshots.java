@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.template;
 
+import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
@@ -32,7 +33,8 @@ final class NamespaceSnapshots {
 
     /** Returns the snapshot for a watch state. The result is the same object until an instance changes. */
     @SuppressWarnings("ReferenceEquality") // NONE equals the state of an empty registry
-    ServiceSnapshot of(WatchedInstances current, long nowNanos) {
+    ServiceSnapshot of(ClusterResult<WatchedInstances> result, long nowNanos) {
+        WatchedInstances current = result.value();
         if (current == WatchedInstances.NONE) {
             return snapshot;
         }
@@ -52,7 +54,7 @@ final class NamespaceSnapshots {
             retained.values().forEach(each -> all.add(each.instance()));
             all.sort(Comparator.comparing(Instance::key));
             snapshot = ServiceSnapshot.registry(current.revision(), all, EmptyReason.NO_SUCH_SERVICE)
-                    .withCluster(current.cluster());
+                    .withCluster(result.cluster());
         }
         return snapshot;
     }

@@ -1,7 +1,6 @@
 package io.serviceregistry.cli.template;
 
 import io.serviceregistry.client.ServiceSnapshot;
-import io.serviceregistry.client.ViewQuery;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,19 +17,19 @@ import java.util.stream.Collectors;
 /** Renders all template files from the current service views. Not thread-safe. */
 public final class TemplateRenderer {
     private final Map<Path, FileTemplate> templates;
-    private final Function<ViewQuery, ServiceSnapshot> views;
-    private final Predicate<ViewQuery> isStale;
+    private final Function<TemplateSectionQuery, ServiceSnapshot> views;
+    private final Predicate<TemplateSectionQuery> isStale;
     private final Consumer<String> warnings;
     private Set<String> warned = Set.of();
-    private Map<ViewQuery, ServiceSnapshot> rendered = Map.of();
-    private Set<ViewQuery> renderedStale = Set.of();
+    private Map<TemplateSectionQuery, ServiceSnapshot> rendered = Map.of();
+    private Set<TemplateSectionQuery> renderedStale = Set.of();
     private Map<Path, String> texts = Map.of();
 
     /** Creates a renderer for {@code templates}, keyed by output file. Each warning is reported only once while its cause persists. */
     public TemplateRenderer(
             Map<Path, FileTemplate> templates,
-            Function<ViewQuery, ServiceSnapshot> views,
-            Predicate<ViewQuery> isStale,
+            Function<TemplateSectionQuery, ServiceSnapshot> views,
+            Predicate<TemplateSectionQuery> isStale,
             Consumer<String> warnings) {
         this.templates = templates;
         this.views = views;
@@ -40,19 +39,20 @@ public final class TemplateRenderer {
 
     /** Returns the rendered text of each file, or empty until every view has synced once. Views keep their data during later outages. */
     public Optional<Map<Path, String>> tryRender() {
-        Map<ViewQuery, ServiceSnapshot> known = new HashMap<>();
+        Map<TemplateSectionQuery, ServiceSnapshot> known = new HashMap<>();
         templates
                 .values()
                 .forEach(template -> template.queries().forEach(query -> known.computeIfAbsent(query, views)));
         if (known.values().stream().anyMatch(snapshot -> snapshot.source() == ServiceSnapshot.Source.NONE)) {
             return Optional.empty();
         }
-        Set<ViewQuery> stale = known.keySet().stream().filter(isStale).collect(Collectors.toSet());
+        Set<TemplateSectionQuery> stale =
+                known.keySet().stream().filter(isStale).collect(Collectors.toSet());
         if (!known.equals(rendered)
                 || !stale.equals(renderedStale)) { // cheap: an unchanged snapshot is the same object
             Map<Path, String> output = new LinkedHashMap<>();
             Set<String> current = new LinkedHashSet<>();
-            Function<ViewQuery, TemplateSectionInstances> sections = query ->
+            Function<TemplateSectionQuery, TemplateSectionInstances> sections = query ->
                     TemplateSectionInstances.of(Objects.requireNonNull(known.get(query)), stale.contains(query));
             templates.forEach((file, template) -> output.put(file, template.render(sections, current::add)));
             current.stream().filter(warning -> !warned.contains(warning)).forEach(warnings);

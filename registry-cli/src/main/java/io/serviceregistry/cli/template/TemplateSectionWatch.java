@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.template;
 
 import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.client.ClusterDiscovery;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.ReadOptions;
@@ -35,17 +36,18 @@ public final class TemplateSectionWatch {
     }
 
     /** Starts watching one service, or all services of the namespace if the query has no service name. */
-    public static TemplateSectionWatch open(RegistryClient client, ViewQuery query, CliClock clock) {
+    public static TemplateSectionWatch open(RegistryClient client, TemplateSectionQuery section, CliClock clock) {
+        ViewQuery query = section.view();
+        ClusterDiscovery discovery = client.discovery(section.cluster());
         if (!query.service().isEmpty()) {
-            ServiceView view = client.view(query);
+            ServiceView view = discovery.view(query);
             return new TemplateSectionWatch(view::current, view::state, view::isStale, view::awaitSynced);
         }
-        InstanceWatch watch = client.watch(new WatchQuery(
-                        query.namespace(), List.of(), InstanceFilter.ALL, query.selector(), ReadOptions.linearizable())
-                .withCluster(query.cluster()));
+        InstanceWatch watch = discovery.watch(new WatchQuery(
+                query.namespace(), List.of(), InstanceFilter.ALL, query.selector(), ReadOptions.linearizable()));
         NamespaceSnapshots snapshots = new NamespaceSnapshots();
         return new TemplateSectionWatch(
-                () -> snapshots.of(watch.current(), clock.monotonicNanos()),
+                () -> snapshots.of(watch.currentInCluster(), clock.monotonicNanos()),
                 watch::state,
                 watch::isStale,
                 watch::awaitSynced);

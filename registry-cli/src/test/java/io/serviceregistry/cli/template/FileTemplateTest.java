@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
@@ -34,8 +35,10 @@ class FileTemplateTest {
 
         assertThat(template.queries())
                 .containsExactly(
-                        ViewQuery.of("eu.pay").inNamespace("shop"),
-                        ViewQuery.of("b").inNamespace("a").withSelector("zone in (x,y)"));
+                        new TemplateSectionQuery(ViewQuery.of("eu.pay").inNamespace("shop"), ClusterChoice.DEFAULT),
+                        new TemplateSectionQuery(
+                                ViewQuery.of("b").inNamespace("a").withSelector("zone in (x,y)"),
+                                ClusterChoice.DEFAULT));
         assertThat(render(template)).isEqualTo("none");
     }
 
@@ -106,7 +109,8 @@ class FileTemplateTest {
                 List.of(P1.key(), InstanceKey.of("down", "1"), InstanceKey.of("Pay", "1")), List.of(P1), "east", false);
 
         assertThat(template.queries())
-                .containsExactly(ViewQuery.of("").inNamespace("shop").withSelector("zone=a"));
+                .containsExactly(new TemplateSectionQuery(
+                        ViewQuery.of("").inNamespace("shop").withSelector("zone=a"), ClusterChoice.DEFAULT));
         assertThat(template.render(query -> selection, warnings::add)).isEqualTo("down:none pay:pay/p1 ");
         assertThat(warnings).singleElement().asString().contains("default/Pay");
     }
@@ -197,17 +201,14 @@ class FileTemplateTest {
 
         assertThat(template.queries())
                 .containsExactly(
-                        ViewQuery.of("a").inCluster("west"),
-                        ViewQuery.of("b")
-                                .inNamespace("eu")
-                                .withSelector("zone=a")
-                                .withFailover(),
-                        ViewQuery.of("c").withFailover(3),
-                        ViewQuery.of("").inCluster("west"),
-                        ViewQuery.of("")
-                                .inNamespace("eu")
-                                .withSelector("canary")
-                                .inCluster("north"));
+                        new TemplateSectionQuery(ViewQuery.of("a"), ClusterChoice.named("west")),
+                        new TemplateSectionQuery(
+                                ViewQuery.of("b").inNamespace("eu").withSelector("zone=a"), ClusterChoice.failover(1)),
+                        new TemplateSectionQuery(ViewQuery.of("c"), ClusterChoice.failover(3)),
+                        new TemplateSectionQuery(ViewQuery.of(""), ClusterChoice.named("west")),
+                        new TemplateSectionQuery(
+                                ViewQuery.of("").inNamespace("eu").withSelector("canary"),
+                                ClusterChoice.named("north")));
     }
 
     @ParameterizedTest
@@ -232,7 +233,7 @@ class FileTemplateTest {
                 Map.of(
                         Path.of("f"),
                         new FileTemplate("t", "{{^service a}}a{{/service a}}{{^service b}}b{{/service b}}", "")),
-                query -> known.getOrDefault(query.service(), ServiceSnapshot.NONE),
+                query -> known.getOrDefault(query.view().service(), ServiceSnapshot.NONE),
                 query -> false,
                 warnings::add);
         for (String service : List.of("a", "b")) {

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.template;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.cli.testkit.ResponseFixtures;
+import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.WatchedInstances;
@@ -18,15 +19,15 @@ class NamespaceSnapshotsTest {
 
     @Test
     void emptyRegistryDiffersFromNoResponse() {
-        assertThat(snapshots.of(WatchedInstances.NONE, 0)).isSameAs(ServiceSnapshot.NONE);
-        assertThat(snapshots.of(WatchedInstances.copyOf(0, Map.of()), 0).source())
+        assertThat(snapshotOf(WatchedInstances.NONE, 0)).isSameAs(ServiceSnapshot.NONE);
+        assertThat(snapshotOf(WatchedInstances.copyOf(0, Map.of()), 0).source())
                 .isEqualTo(ServiceSnapshot.Source.REGISTRY);
     }
 
     @Test
     void deregisteredInstanceIsRemovedImmediately() {
-        assertThat(snapshots.of(WITH_P1, 0)).isSameAs(snapshots.of(WITH_P1, 1));
-        assertThat(snapshots.of(WatchedInstances.copyOf(10, Map.of()), 1).all()).isEmpty();
+        assertThat(snapshotOf(WITH_P1, 0)).isSameAs(snapshotOf(WITH_P1, 1));
+        assertThat(snapshotOf(WatchedInstances.copyOf(10, Map.of()), 1).all()).isEmpty();
     }
 
     @Test
@@ -34,9 +35,13 @@ class NamespaceSnapshotsTest {
         long ttlNanos = Objects.requireNonNull(P1.spec().lease().ttl()).toNanos();
         WatchedInstances wiped = WatchedInstances.copyOf(0, Map.of());
 
-        assertThat(snapshots.of(WITH_P1, 0).healthy()).containsExactly(P1);
-        assertThat(snapshots.of(wiped, 1).healthy()).containsExactly(P1);
-        assertThat(snapshots.of(wiped, ttlNanos).healthy()).containsExactly(P1);
-        assertThat(snapshots.of(wiped, ttlNanos + 1).all()).isEmpty();
+        assertThat(snapshotOf(WITH_P1, 0).healthy()).containsExactly(P1);
+        assertThat(snapshotOf(wiped, 1).healthy()).containsExactly(P1);
+        assertThat(snapshotOf(wiped, ttlNanos).healthy()).containsExactly(P1);
+        assertThat(snapshotOf(wiped, ttlNanos + 1).all()).isEmpty();
+    }
+
+    private ServiceSnapshot snapshotOf(WatchedInstances watched, long nowNanos) {
+        return snapshots.of(new ClusterResult<>(watched, "local", false), nowNanos);
     }
 }

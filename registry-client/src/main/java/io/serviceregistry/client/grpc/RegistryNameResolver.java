@@ -106,7 +106,8 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
 
     private void open(Listener2 channel) {
         try {
-            ServiceView opened = client.view(options.view().apply(target.query()));
+            ServiceView opened =
+                    client.discovery(target.cluster()).view(options.view().apply(target.query()));
             view = opened;
             opened.addListener(this, Runnable::run); // the listener only schedules an update
         } catch (RuntimeException | Error e) { // the client is closed, or the query customizer threw

@@ -40,7 +40,7 @@ record RegistryTarget(String namespace, String service, ClusterChoice cluster) {
     }
 
     ViewQuery query() {
-        return ViewQuery.of(service).inNamespace(namespace).withCluster(cluster);
+        return ViewQuery.of(service).inNamespace(namespace);
     }
 
     private static ClusterChoice cluster(URI target) {

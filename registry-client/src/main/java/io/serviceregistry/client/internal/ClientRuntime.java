@@ -5,6 +5,7 @@ import io.serviceregistry.client.BackupSummary;
 import io.serviceregistry.client.CallObserver;
 import io.serviceregistry.client.ClientConfig;
 import io.serviceregistry.client.ClientStats;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistrationOptions;
@@ -198,23 +199,24 @@ public final class ClientRuntime implements AutoCloseable {
         return registration;
     }
 
-    public ReconnectingWatch watch(WatchQuery query, WatchListener listener) {
+    public ReconnectingWatch watch(WatchQuery query, ClusterChoice cluster, WatchListener listener) {
         requireOpen();
         ReconnectingWatch watch = new ReconnectingWatch(
                 query,
+                cluster,
                 new WatchListenerAdapter(listener, notifier),
-                router.watchRouteOf(query.namespace(), query.cluster()),
+                router.watchRouteOf(query.namespace(), cluster),
                 false);
         watches.add(watch);
         watch.start();
         return watch;
     }
 
-    public LiveServiceView view(ViewQuery query) {
+    public LiveServiceView view(ViewQuery query, ClusterChoice cluster) {
         requireOpen();
-        var route = router.watchRouteOf(query.namespace(), query.cluster());
+        var route = router.watchRouteOf(query.namespace(), cluster);
         LiveServiceView view = new LiveServiceView(
-                query, new LiveServiceView.Environment(watcher, route, notifier, InstantSource.system()));
+                query, cluster, new LiveServiceView.Environment(watcher, route, notifier, InstantSource.system()));
         views.add(view);
         return view.start();
     }

@@ -53,6 +53,10 @@ final class ClusterObserver implements AutoCloseable {
         }
     }
 
+    boolean isRepairing(String id) {
+        return client(id).statusDetails(nodes.address(id)).repairing();
+    }
+
     /** Waits until every node is ready. */
     void awaitReady() {
         await().atMost(WAIT_TIMEOUT)

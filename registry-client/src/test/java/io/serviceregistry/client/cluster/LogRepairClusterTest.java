@@ -83,13 +83,13 @@ class LogRepairClusterTest {
         await().atMost(WAIT_TIMEOUT)
                 .during(ELECTIONS)
                 .untilAsserted(() -> assertThat(observer.status("n2")).hasValueSatisfying(status -> {
-                    assertThat(status.repairing()).isTrue();
+                    assertThat(observer.isRepairing("n2")).isTrue();
                     assertThat(status.notReadyReason()).contains("repairing");
                     assertThat(status.header().leaderId()).isEmpty();
                 }));
         nodes.start("n1");
         observer.awaitReady();
-        assertThat(observer.status("n2").map(NodeStatus::repairing)).contains(false);
+        assertThat(observer.isRepairing("n2")).isFalse();
         observer.awaitLeader(client, "n2");
     }
 

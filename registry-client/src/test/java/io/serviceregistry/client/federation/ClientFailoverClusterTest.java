@@ -10,6 +10,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolverRegistry;
 import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.client.ClusterChoice;
+import io.serviceregistry.client.ClusterDiscovery;
+import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.InstanceKey;
@@ -75,23 +78,29 @@ class ClientFailoverClusterTest {
         register(WEST, "named", "w-1");
         federation.awaitMirrored(WEST);
 
-        ServiceInstances found = east.discover(ServiceQuery.of("named").inCluster(WEST));
-        assertThat(TestInstances.ids(found.instances())).containsExactly("w-1");
-        assertThat(found.header().cluster()).isEqualTo(WEST);
-        assertThat(found.header().age()).isNotNull();
-        assertThat(east.discover(ServiceQuery.of("named")).header().cluster()).isEqualTo(EAST);
-        assertThat(east.allServices(ServicesQuery.of("default").inCluster(WEST).withPageSize(1)))
+        ClusterDiscovery inWest = east.discovery(ClusterChoice.named(WEST));
+        ClusterResult<ServiceInstances> found = inWest.discover(ServiceQuery.of("named"));
+        assertThat(TestInstances.ids(found.value().instances())).containsExactly("w-1");
+        assertThat(found.cluster()).isEqualTo(WEST);
+        assertThat(found.value().header().age()).isNotNull();
+        assertThat(east.discovery(ClusterChoice.DEFAULT)
+                        .discover(ServiceQuery.of("named"))
+                        .cluster())
+                .isEqualTo(EAST);
+        assertThat(inWest.allServices(ServicesQuery.of("default").withPageSize(1)))
                 .extracting(ServiceSummary::service)
                 .contains("named");
 
-        InstanceWatch watch = east.watch(WatchQuery.of("named").inCluster(WEST));
-        assertThat(watch.awaitSynced(TIMEOUT).cluster()).isEqualTo(WEST);
+        InstanceWatch watch = inWest.watch(WatchQuery.of("named"));
+        watch.awaitSynced(TIMEOUT);
+        assertThat(watch.currentInCluster().cluster()).isEqualTo(WEST);
         register(WEST, "named", "w-2");
         await().untilAsserted(() ->
                 assertThat(TestInstances.ids(watch.current().all())).containsExactly("w-1", "w-2"));
 
-        assertThatThrownBy(() ->
-                        east.view(ViewQuery.of("named").inCluster("south")).awaitSynced(TIMEOUT))
+        assertThatThrownBy(() -> east.discovery(ClusterChoice.named("south"))
+                        .view(ViewQuery.of("named"))
+                        .awaitSynced(TIMEOUT))
                 .isInstanceOfSatisfying(
                         RegistryException.class,
                         error -> assertThat(error.reason()).isEqualTo(ErrorReason.UNKNOWN_CLUSTER));
@@ -103,11 +112,13 @@ class ClientFailoverClusterTest {
         register(WEST, "ordered", "w-1");
         register(NORTH, "ordered", "n-1");
         register(NORTH, "ordered", "n-2");
-        ServiceQuery query = ServiceQuery.of("ordered").withFailover();
-        ServiceView view = east.view(ViewQuery.of("ordered").withFailover());
+        ServiceQuery query = ServiceQuery.of("ordered");
+        ClusterDiscovery failover = east.discovery(ClusterChoice.failover(1));
+        ServiceView view = failover.view(ViewQuery.of("ordered"));
         awaitChosen(view, EAST, "e-1");
-        await().untilAsserted(() -> assertThat(
-                        east.discover(query.withFailover(2)).header().cluster())
+        await().untilAsserted(() -> assertThat(east.discovery(ClusterChoice.failover(2))
+                        .discover(query)
+                        .cluster())
                 .isEqualTo(NORTH));
 
         east.deregister(InstanceKey.of("ordered", "e-1"));
@@ -119,7 +130,7 @@ class ClientFailoverClusterTest {
         east.removeRemote(NORTH);
         awaitChosen(view, WEST, "w-1");
         assertThat(view.isStale()).isTrue();
-        assertThat(east.discover(query).header().stale()).isTrue();
+        assertThat(failover.discover(query).stale()).isTrue();
     }
 
     @Test
@@ -129,7 +140,7 @@ class ClientFailoverClusterTest {
         ManagedChannel channel = NettyChannelBuilder.forTarget("registry:///loaded?failover")
                 .usePlaintext()
                 .build();
-        ServiceView view = east.view(ViewQuery.of("loaded").withFailover());
+        ServiceView view = east.discovery(ClusterChoice.failover(1)).view(ViewQuery.of("loaded"));
         Balancer balancer = Balancer.over(view::current).build();
         try (NameEchoServer remote = new NameEchoServer(WEST);
                 NameEchoServer local = new NameEchoServer(EAST)) {

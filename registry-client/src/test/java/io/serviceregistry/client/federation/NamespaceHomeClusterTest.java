@@ -6,6 +6,7 @@ import static io.serviceregistry.node.boot.SharedFederation.NORTH;
 import static io.serviceregistry.node.boot.SharedFederation.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.HistoryQuery;
 import io.serviceregistry.client.InstanceFilter;
@@ -78,14 +79,14 @@ class NamespaceHomeClusterTest {
 
         assertThat(lookups)
                 .allSatisfy(
-                        lookup -> assertThat(lookup.join().header().cluster()).isEqualTo(WEST));
+                        lookup -> assertThat(lookup.join().header().clusterId()).isEqualTo(WEST));
         // Four renewals take longer than the TTL.
         await().untilAsserted(() -> assertThat(Stream.concat(registrations.stream(), Stream.of(local)))
                 .allMatch(each -> each.counters().renewals() >= 4));
         assertThat(registrations).allMatch(each -> each.counters().reRegistrations() == 0);
         await().untilAsserted(() -> assertThat(view.current().healthy()).hasSize(8));
         assertThat(view.current().cluster()).isEqualTo(WEST);
-        assertThat(client.discover(query.inNamespace("domestic")).header().cluster())
+        assertThat(client.discover(query.inNamespace("domestic")).header().clusterId())
                 .isEqualTo(EAST);
 
         registrations.get(0).updateWeight(7).join();
@@ -117,9 +118,9 @@ class NamespaceHomeClusterTest {
                         .isEqualTo(3),
                 fresh -> assertThat(fresh.allServices(ServicesQuery.of(namespace)))
                         .hasSize(1),
-                fresh -> assertThat(fresh.discover(ServiceQuery.of("orders")
-                                        .inNamespace(namespace)
-                                        .withFailover())
+                fresh -> assertThat(fresh.discovery(ClusterChoice.failover(1))
+                                .discover(ServiceQuery.of("orders").inNamespace(namespace))
+                                .value()
                                 .instances())
                         .hasSize(1),
                 fresh -> fresh.setOverride(new OverrideRequest(key, EffectiveStatus.DRAINING, "maintenance", "test")),
@@ -167,15 +168,19 @@ class NamespaceHomeClusterTest {
                 .toList();
         DistributedLock lock = client.locks("removed").acquire(LockSpec.of("job"));
         registrations.forEach(registration -> registration.awaitRegistered(TIMEOUT));
-        watches.forEach(
-                watch -> assertThat(watch.awaitSynced(TIMEOUT).cluster()).isEqualTo(WEST));
+        watches.forEach(watch -> watch.awaitSynced(TIMEOUT));
+        assertThat(watches)
+                .extracting(watch -> watch.currentInCluster().cluster())
+                .containsOnly(WEST);
 
         client.removeRemote("home-" + WEST);
         setHome("moved", NORTH);
         client.removeRemote("old-home");
         client.setRemote(homeLink("alias", NORTH, "repointed"), false);
         await().untilAsserted(() -> {
-            assertThat(watches).extracting(watch -> watch.current().cluster()).containsExactly(NORTH, EAST, NORTH);
+            assertThat(watches)
+                    .extracting(watch -> watch.currentInCluster().cluster())
+                    .containsExactly(NORTH, EAST, NORTH);
             assertThat(watches)
                     .allSatisfy(watch -> assertThat(watch.current().all()).hasSize(1));
             assertThat(lock.isHeld()).isFalse();

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.serviceregistry.client.ClientTls;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
-import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
@@ -21,9 +21,7 @@ import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
-import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
-import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.TestResponses;
 import io.serviceregistry.client.testkit.TestServerTls;
@@ -74,14 +72,14 @@ class ScriptedFederationIntegrationTest {
     @Test
     void olderNodesServeFailoverButNeverANamedCluster() {
         RegistryClient client = client(builder -> builder.addresses(west.address()));
-        assertThatThrownBy(() -> client.discover(ORDERS.inCluster("north")))
+        assertThatThrownBy(() -> client.discovery(ClusterChoice.named("north")).discover(ORDERS))
                 .isInstanceOf(FeatureLevelTooLowException.class)
                 .hasMessageContaining("does not support federation");
         assertThat(client.stats().calls().get("DiscoverInCluster").attempts()).isEqualTo(2);
-        ServiceView named = client.view(ViewQuery.of("orders").inCluster("north"));
+        ServiceView named = client.discovery(ClusterChoice.named("north")).view(ViewQuery.of("orders"));
 
-        client.discover(ORDERS.withFailover());
-        client.view(ViewQuery.of("orders").withFailover()).awaitSynced(TIMEOUT);
+        client.discovery(ClusterChoice.failover(1)).discover(ORDERS);
+        client.discovery(ClusterChoice.failover(1)).view(ViewQuery.of("orders")).awaitSynced(TIMEOUT);
         assertThat(named.current().source()).isEqualTo(ServiceSnapshot.Source.NONE);
         assertThat(Stream.of(east, west).flatMap(node -> node.received(WatchRequest.class).stream()))
                 .singleElement()
@@ -140,15 +138,6 @@ class ScriptedFederationIntegrationTest {
         assertThat(client.renew("shop", List.of(1L)).outcomes()).containsEntry(1L, RenewalStatus.RENEWED);
         assertThat(east.received(ListServicesRequest.class)).isEmpty();
         assertThat(client.renew("shop", List.of(2L)).outcomes()).containsEntry(2L, RenewalStatus.RENEWED);
-    }
-
-    @Test
-    void resultsEqualValuesThatWereCreatedWithoutACluster() {
-        RegistryClient client = client(builder -> builder);
-        InstanceWatch watch = client.watch(WatchQuery.of("orders"));
-        await().until(() -> !watch.current().cluster().isEmpty());
-        WatchedInstances expected = WatchedInstances.copyOf(watch.current().revision(), Map.of());
-        assertThat(watch.current()).isEqualTo(expected).hasSameHashCodeAs(expected);
     }
 
     @Test

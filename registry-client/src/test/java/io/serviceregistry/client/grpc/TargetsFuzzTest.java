@@ -38,11 +38,10 @@ class TargetsFuzzTest {
     @Test
     void targetsWithAChoiceOfCluster() {
         assertThat(RegistryTarget.parse(URI.create("registry:///a?cluster=west"))
-                        .query()
                         .cluster())
                 .isEqualTo(ClusterChoice.named("west"));
         String good = "registry:///shop/a?failover&min-healthy=3";
-        assertThat(RegistryTarget.parse(URI.create(good)).query().cluster()).isEqualTo(ClusterChoice.failover(3));
+        assertThat(RegistryTarget.parse(URI.create(good)).cluster()).isEqualTo(ClusterChoice.failover(3));
         ParserFuzzer.text(
                 getClass(), good, IllegalArgumentException.class, text -> RegistryTarget.parse(URI.create(text)));
     }

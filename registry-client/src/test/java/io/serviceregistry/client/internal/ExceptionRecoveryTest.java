@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistrationOptions;
@@ -137,6 +138,7 @@ class ExceptionRecoveryTest {
             InstantSource clock = fault.wrap(InstantSource.class, () -> Instant.EPOCH);
             LiveServiceView view = new LiveServiceView(
                     ViewQuery.of("payments"),
+                    ClusterChoice.DEFAULT,
                     new LiveServiceView.Environment(
                             scheduler,
                             () -> new WatchDependencies(

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.serviceregistry.client.ClientStats.Registrations;
 import io.serviceregistry.client.ClientStats.Views;
 import io.serviceregistry.client.ClientStats.Watches;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistrationOptions;
@@ -136,7 +137,9 @@ class OpenHandleCountersTest {
                 ended -> {},
                 () -> 0);
         LiveServiceView view = new LiveServiceView(
-                        query, new LiveServiceView.Environment(scheduler, () -> watches, notifier, () -> Instant.EPOCH))
+                        query,
+                        ClusterChoice.DEFAULT,
+                        new LiveServiceView.Environment(scheduler, () -> watches, notifier, () -> Instant.EPOCH))
                 .start();
         scheduler.drain();
         return view;

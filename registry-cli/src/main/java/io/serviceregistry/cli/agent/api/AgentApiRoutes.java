@@ -86,8 +86,8 @@ final class AgentApiRoutes {
         String after = parameter(uri, "after", "").text();
         return views.discover(
                 ViewQuery.of(service.name(DefinitionReader.MAX_NAME))
-                        .inNamespace(namespace.name(DefinitionReader.MAX_NAME))
-                        .withCluster(cluster(uri)),
+                        .inNamespace(namespace.name(DefinitionReader.MAX_NAME)),
+                cluster(uri),
                 after,
                 parameter(uri, "wait", after.isEmpty() ? "5s" : "30s").duration(Duration.ZERO, MAX_WAIT));
     }

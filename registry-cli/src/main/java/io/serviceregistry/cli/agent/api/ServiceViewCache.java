@@ -41,7 +41,9 @@ final class ServiceViewCache {
 
     private final RegistryClient client;
     private final ScheduledExecutorService eventLoop;
-    private final Map<ViewQuery, CachedView> views = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<ViewKey, CachedView> views = new LinkedHashMap<>(16, 0.75f, true);
+
+    private record ViewKey(ViewQuery query, ClusterChoice cluster) {}
 
     ServiceViewCache(RegistryClient client, ScheduledExecutorService eventLoop) {
         this.client = client;
@@ -49,8 +51,8 @@ final class ServiceViewCache {
     }
 
     /** Long-polls a service: completes when the view has a revision other than {@code after}, or after {@code wait}. May be cancelled. */
-    CompletableFuture<AgentResponse> discover(ViewQuery query, String after, Duration wait) {
-        CachedView cached = viewOf(query);
+    CompletableFuture<AgentResponse> discover(ViewQuery query, ClusterChoice cluster, String after, Duration wait) {
+        CachedView cached = viewOf(new ViewKey(query, cluster));
         if (cached.hasChanged(after)) {
             return cached.buildResponse().asFuture();
         }
@@ -65,24 +67,26 @@ final class ServiceViewCache {
         return answer;
     }
 
-    private CachedView viewOf(ViewQuery query) {
-        if (views.size() >= MAX_VIEWS && !views.containsKey(query)) {
+    private CachedView viewOf(ViewKey key) {
+        if (views.size() >= MAX_VIEWS && !views.containsKey(key)) {
             views.values().stream()
                     .filter(each -> each.waiting.isEmpty())
                     .findFirst()
                     .ifPresent(oldest -> {
-                        views.remove(oldest.view.query());
+                        views.remove(oldest.key);
                         oldest.view.close();
                     });
         }
-        return views.computeIfAbsent(query, absent -> {
-            CachedView cached = new CachedView(client.view(query));
+        return views.computeIfAbsent(key, absent -> {
+            CachedView cached =
+                    new CachedView(key, client.discovery(key.cluster()).view(key.query()));
             cached.view.addListener(cached, eventLoop);
             return cached;
         });
     }
 
     private static final class CachedView implements ViewListener {
+        private final ViewKey key;
         private final ServiceView view;
         private final WatchState initialState;
         /** The waiting long polls, each with the last revision that its client has seen. */
@@ -91,7 +95,8 @@ final class ServiceViewCache {
         private @Nullable ServiceSnapshot encodedSnapshot;
         private byte[] encoded = {};
 
-        CachedView(ServiceView view) {
+        CachedView(ViewKey key, ServiceView view) {
+            this.key = key;
             this.view = view;
             this.initialState = view.state();
         }
@@ -154,7 +159,7 @@ final class ServiceViewCache {
                     .put("revision", known.revision())
                     .put("connected", view.isConnected())
                     .put("age_millis", view.age().map(Duration::toMillis).orElse(null));
-            if (!view.query().cluster().equals(ClusterChoice.DEFAULT)) {
+            if (!key.cluster().equals(ClusterChoice.DEFAULT)) {
                 json.put("cluster", known.cluster()).put("stale", view.isStale());
             }
             known.whyNoneHealthy().ifPresent(reason -> json.put("empty_reason", reason.name()));

@@ -13,13 +13,13 @@ import io.serviceregistry.cli.template.Debouncer;
 import io.serviceregistry.cli.template.FileTemplate;
 import io.serviceregistry.cli.template.ShellCommand;
 import io.serviceregistry.cli.template.TemplateRenderer;
+import io.serviceregistry.cli.template.TemplateSectionQuery;
 import io.serviceregistry.cli.template.TemplateSectionWatch;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.UnavailableException;
-import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,7 +131,7 @@ public final class TemplateCliCommand extends CliCommand {
             SignalHandlers.handleHangUp(() -> notice("ignoring SIGHUP: templates are only read at startup"));
         }
         try (RegistryClient client = session.connectLongLived()) {
-            Map<ViewQuery, TemplateSectionWatch> views = new LinkedHashMap<>();
+            Map<TemplateSectionQuery, TemplateSectionWatch> views = new LinkedHashMap<>();
             templates
                     .values()
                     .forEach(template -> template.queries()
@@ -167,10 +167,10 @@ public final class TemplateCliCommand extends CliCommand {
     }
 
     /** Warns if a query matches no instance. The service name may be misspelled, or the service may not be registered yet. */
-    private void warnIfEmpty(ViewQuery query, TemplateSectionWatch view) {
+    private void warnIfEmpty(TemplateSectionQuery query, TemplateSectionWatch view) {
         if (view.isConnected() && view.current().all().isEmpty()) {
-            notice("no instance of " + query.namespace() + '/'
-                    + (query.service().isEmpty() ? "*" : query.service())
+            notice("no instance of " + query.view().namespace() + '/'
+                    + (query.view().service().isEmpty() ? "*" : query.view().service())
                     + " is registered or selected: its list is empty");
         }
     }

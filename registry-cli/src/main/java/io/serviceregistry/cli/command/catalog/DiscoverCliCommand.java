@@ -12,6 +12,7 @@ import io.serviceregistry.cli.output.json.ServiceJson;
 import io.serviceregistry.cli.output.text.InstanceFormatter;
 import io.serviceregistry.cli.output.text.ServiceFormatter;
 import io.serviceregistry.client.ClusterChoice;
+import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceQuery;
@@ -71,23 +72,24 @@ public final class DiscoverCliCommand extends CliCommand {
                 .inNamespace(namespace.value())
                 .withFilter(filter == null ? InstanceFilter.HEALTHY : filter.value())
                 .withSelector(selector.value())
-                .withCluster(choice)
                 .withRead(consistency.options(choice));
         ServiceQuery query = zone == null ? allZones : zone.applyTo(allZones);
-        ServiceInstances found =
-                session.client().discover(query.withLimit(limit).withPageToken(pageToken));
+        ClusterResult<ServiceInstances> found = session.client()
+                .discovery(choice)
+                .discover(query.withLimit(limit).withPageToken(pageToken));
         boolean federated = !choice.equals(ClusterChoice.DEFAULT);
-        ObjectNode json = ServiceJson.of(namespace.value(), found);
-        session.print(federated ? ServiceJson.withCluster(json, found.header()) : json, () -> print(found, federated));
+        ObjectNode json = ServiceJson.of(namespace.value(), found.value());
+        session.print(federated ? ServiceJson.withCluster(json, found) : json, () -> print(found, federated));
     }
 
-    private void print(ServiceInstances found, boolean federated) {
+    private void print(ClusterResult<ServiceInstances> result, boolean federated) {
+        ServiceInstances found = result.value();
         if (found.instances().isEmpty()) {
             session.terminal().print(ServiceFormatter.emptyMessage(found));
         } else {
             session.terminal().print(InstanceFormatter.table(found.instances()));
         }
         session.terminal()
-                .print(federated ? ServiceFormatter.footerWithCluster(found) : ServiceFormatter.footer(found));
+                .print(federated ? ServiceFormatter.footerWithCluster(result) : ServiceFormatter.footer(found));
     }
 }

@@ -8,9 +8,12 @@ import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.output.json.ServiceJson;
 import io.serviceregistry.cli.output.text.ServiceFormatter;
 import io.serviceregistry.client.ClusterChoice;
+import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.ServicePage;
 import io.serviceregistry.client.ServiceSummary;
 import io.serviceregistry.client.ServicesQuery;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -32,19 +35,24 @@ public final class ListServicesCliCommand extends CliCommand {
         ClusterChoice choice = cluster.value();
         ServicesQuery query = ServicesQuery.of(namespace.value())
                 .withPageSize(PagedListing.PAGE_SIZE)
-                .inCluster(choice.name())
                 .withRead(consistency.options(choice));
+        List<ClusterResult<ServicePage>> pages = new ArrayList<>();
         PagedListing<ServiceSummary> all = PagedListing.fetchAll(
-                token -> session.client().listServices(query.withPageToken(token)),
+                token -> {
+                    ClusterResult<ServicePage> page =
+                            session.client().discovery(choice).listServices(query.withPageToken(token));
+                    pages.add(page);
+                    return page.value();
+                },
                 ServicePage::services,
                 ServicePage::nextPageToken,
                 ServicePage::header);
         var json = ServiceJson.of(namespace.value(), all.header(), all.items());
         String ifEmpty = "No services in namespace " + namespace.value() + ".";
         if (choice.isNamed()) {
-            String footer = "revision " + all.header().revision() + ServiceFormatter.clusterAndAge(all.header());
-            all.print(
-                    session, ServiceJson.withCluster(json, all.header()), ServiceFormatter::services, ifEmpty, footer);
+            ClusterResult<ServicePage> last = pages.get(pages.size() - 1);
+            String footer = "revision " + all.header().revision() + ServiceFormatter.clusterAndAge(last, all.header());
+            all.print(session, ServiceJson.withCluster(json, last), ServiceFormatter::services, ifEmpty, footer);
         } else {
             all.print(session, json, ServiceFormatter::services, ifEmpty);
         }

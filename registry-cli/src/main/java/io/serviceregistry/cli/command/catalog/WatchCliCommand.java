@@ -70,11 +70,10 @@ public final class WatchCliCommand extends CliCommand {
         WatchQuery query = WatchQuery.of(services.toArray(String[]::new))
                 .inNamespace(namespace.value())
                 .withFilter(filter == null ? InstanceFilter.HEALTHY : filter.value())
-                .withSelector(selector.value())
-                .withCluster(choice);
+                .withSelector(selector.value());
         PrintingListener listener = new PrintingListener(!choice.equals(ClusterChoice.DEFAULT));
         try (RegistryClient client = session.connectLongLived();
-                InstanceWatch watch = client.watch(query, listener)) {
+                InstanceWatch watch = client.discovery(choice).watch(query, listener)) {
             listener.watch.complete(watch);
             watch.awaitSynced(session.options().timeout());
             while (listener.federated && !once && !listener.finalState.isDone()) {
@@ -99,6 +98,7 @@ public final class WatchCliCommand extends CliCommand {
         private final WatchStatusMessages messages = new WatchStatusMessages(session.clock());
         private final CompletableFuture<InstanceWatch> watch = new CompletableFuture<>();
         private final boolean federated;
+        private String selectedCluster = "";
         private String printedCluster = "";
         private boolean printedStale;
 
@@ -109,7 +109,8 @@ public final class WatchCliCommand extends CliCommand {
         /** Reports a mirror that has become stale or fresh, for which a watch has no event. */
         synchronized void printStalenessIfChanged() {
             InstanceWatch open = watch.join();
-            if (open.isStale() != printedStale && open.current().cluster().equals(printedCluster)) {
+            if (open.isStale() != printedStale
+                    && open.currentInCluster().cluster().equals(printedCluster)) {
                 printedStale = !printedStale;
                 session.print(
                         WatchEventJson.mirror(printedCluster, open.age(), printedStale),
@@ -118,12 +119,17 @@ public final class WatchCliCommand extends CliCommand {
         }
 
         @Override
+        public synchronized void clusterSelected(String cluster) {
+            selectedCluster = cluster;
+        }
+
+        @Override
         public synchronized void synced(WatchedInstances previous, WatchedInstances current) {
             if (federated) {
                 InstanceWatch open = watch.join();
-                printedCluster = current.cluster();
+                printedCluster = selectedCluster;
                 printedStale = open.isStale();
-                session.print(WatchEventJson.syncedInCluster(current, open.age(), printedStale), () -> {
+                session.print(WatchEventJson.syncedInCluster(current, printedCluster, open.age(), printedStale), () -> {
                     session.terminal().print(WatchEventFormatter.cluster(printedCluster, open.age(), printedStale));
                     session.terminal().print(WatchEventFormatter.synced(current, session.style()));
                 });

@@ -10,6 +10,7 @@ import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.FederationFormatter;
 import io.serviceregistry.cli.output.text.NodeStatusFormatter;
 import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.NodeDetails;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
@@ -49,16 +50,21 @@ public final class NodeStatusCommand extends CliCommand {
         Map<String, NodeStatus> statuses = new LinkedHashMap<>();
         Map<String, String> errors = new LinkedHashMap<>();
         Set<String> denied = new HashSet<>();
+        Set<String> repairing = new HashSet<>();
         Map<String, List<RemoteLinkStatus>> links = new LinkedHashMap<>();
         CliCredentials credentials = nodes.isEmpty()
                 ? session.credentialsResolver().forDefaultNodes()
                 : session.credentialsResolver().of(nodes);
         try (RegistryClient client = session.connectToEach(addresses, credentials)) {
-            Map<String, CompletableFuture<NodeStatus>> requests = new LinkedHashMap<>();
-            addresses.forEach(address -> requests.put(address, client.async().status(address)));
+            Map<String, CompletableFuture<NodeDetails<NodeStatus>>> requests = new LinkedHashMap<>();
+            addresses.forEach(address -> requests.put(address, client.async().statusDetails(address)));
             requests.forEach((address, response) -> {
                 try {
-                    statuses.put(address, response.join());
+                    NodeDetails<NodeStatus> details = response.join();
+                    statuses.put(address, details.value());
+                    if (details.repairing()) {
+                        repairing.add(address);
+                    }
                 } catch (CompletionException e) {
                     if (!(e.getCause() instanceof RegistryException failure)) {
                         throw e;
@@ -71,7 +77,7 @@ public final class NodeStatusCommand extends CliCommand {
             });
             links.putAll(links(client, statuses));
         }
-        session.print(json(addresses, statuses, errors, links), () -> {
+        session.print(json(addresses, statuses, repairing, errors, links), () -> {
             session.terminal().print(NodeStatusFormatter.table(addresses, statuses, denied));
             FederationFormatter.summary(links.values()).ifPresent(session.terminal()::print);
             errors.forEach((address, error) -> session.terminal().notice(address + ": " + error));
@@ -104,6 +110,7 @@ public final class NodeStatusCommand extends CliCommand {
     private static ObjectNode json(
             List<String> addresses,
             Map<String, NodeStatus> statuses,
+            Set<String> repairing,
             Map<String, String> errors,
             Map<String, List<RemoteLinkStatus>> links) {
         ObjectNode json = WriteResultJson.empty();
@@ -112,7 +119,7 @@ public final class NodeStatusCommand extends CliCommand {
             NodeStatus response = statuses.get(address);
             ObjectNode node = response == null
                     ? NodeStatusJson.unreachable(address, errors.getOrDefault(address, ""))
-                    : NodeStatusJson.of(address, response);
+                    : NodeStatusJson.of(address, response, repairing.contains(address));
             links.getOrDefault(address, List.of())
                     .forEach(remote ->
                             node.withArrayProperty("remotes").add(remote.link().name()));

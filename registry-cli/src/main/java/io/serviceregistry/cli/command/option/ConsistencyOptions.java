@@ -43,6 +43,12 @@ public final class ConsistencyOptions {
     public ReadOptions options(ClusterChoice cluster) {
         ReadOptions read = Objects.requireNonNullElse(
                 given, cluster.equals(ClusterChoice.DEFAULT) ? ReadOptions.linearizable() : ReadOptions.local());
+        if (!cluster.equals(ClusterChoice.DEFAULT) && read.equals(ReadOptions.linearizable())) {
+            throw new ParameterException(
+                    Objects.requireNonNull(command).commandLine(),
+                    "--cluster and --failover need --consistency local or at-least=REV, because a mirror lags behind its cluster;"
+                            + " for a linearizable read, call that cluster");
+        }
         if (maxAge == null) {
             return read;
         }

@@ -48,7 +48,7 @@ public final class NodeStatusJson {
     }
 
     /** Returns the entry of one node in the output of {@code status}. */
-    public static ObjectNode of(String address, NodeStatus status) {
+    public static ObjectNode of(String address, NodeStatus status, boolean repairing) {
         ObjectNode json = WriteResultJson.empty();
         AnswerHeader header = status.header();
         json.put("address", address);
@@ -67,7 +67,7 @@ public final class NodeStatusJson {
         json.put("commit_index", status.commitIndex());
         json.put("snapshot_index", status.snapshotIndex());
         json.put("disk_slow_millis", status.diskSlow().toMillis());
-        json.put("repairing", status.repairing());
+        json.put("repairing", repairing);
         json.put("revision", header.revision());
         json.put("digest", status.stateDigest());
         json.put("registry_time_millis", header.registryTimeMillis());

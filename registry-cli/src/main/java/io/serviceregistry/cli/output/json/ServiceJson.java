@@ -3,6 +3,7 @@ package io.serviceregistry.cli.output.json;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.NamespaceSummary;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceSummary;
@@ -49,8 +50,8 @@ public final class ServiceJson {
     }
 
     /** Adds the cluster and staleness of a read that named a cluster or requested failover, and returns {@code json}. */
-    public static ObjectNode withCluster(ObjectNode json, AnswerHeader header) {
-        return json.put("cluster", header.cluster()).put("stale", header.stale());
+    public static ObjectNode withCluster(ObjectNode json, ClusterResult<?> result) {
+        return json.put("cluster", result.cluster()).put("stale", result.stale());
     }
 
     /** Adds the revision, log index, node and age from a response header, and returns {@code json}. */

@@ -27,9 +27,10 @@ public final class WatchEventJson {
     }
 
     /** Returns the {@code synced} object of a watch that named a cluster or requested failover. */
-    public static ObjectNode syncedInCluster(WatchedInstances watched, Optional<Duration> age, boolean stale) {
+    public static ObjectNode syncedInCluster(
+            WatchedInstances watched, String cluster, Optional<Duration> age, boolean stale) {
         ObjectNode line = synced(watched);
-        putOrigin(line.withObjectProperty("synced"), watched.cluster(), age, stale);
+        putOrigin(line.withObjectProperty("synced"), cluster, age, stale);
         return line;
     }
 

@@ -6,6 +6,7 @@ import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.TextTable.Cell;
 import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.NamespaceSummary;
 import io.serviceregistry.client.ServiceInstances;
@@ -26,15 +27,15 @@ public final class ServiceFormatter {
     }
 
     /** Returns the footer for a read that named a cluster or requested failover. */
-    public static String footerWithCluster(ServiceInstances found) {
-        return footer(found, clusterAndAge(found.header()));
+    public static String footerWithCluster(ClusterResult<ServiceInstances> found) {
+        return footer(found.value(), clusterAndAge(found, found.value().header()));
     }
 
     /** Returns the part of a footer that names the cluster, the responding node and the age, and warns of a stale mirror. */
-    public static String clusterAndAge(AnswerHeader header) {
-        return ", in cluster " + TerminalEscaper.escape(header.cluster()) + ", from " + header.nodeId()
+    public static String clusterAndAge(ClusterResult<?> result, AnswerHeader header) {
+        return ", in cluster " + TerminalEscaper.escape(result.cluster()) + ", from " + header.nodeId()
                 + (header.isAgeUnknown() ? ", of UNKNOWN AGE" : age(header))
-                + (header.stale() ? "; " + STALE : "");
+                + (result.stale() ? "; " + STALE : "");
     }
 
     private static String age(AnswerHeader header) {

@@ -194,7 +194,7 @@ class JsonOutputTest {
     @Test
     void nodeStatus() {
         assertThat(NodeStatusJson.of(
-                        "127.0.0.1:7402", ResponseFixtures.status("n2", NodeRole.FOLLOWER, "n1", 41, "8f0c")))
+                        "127.0.0.1:7402", ResponseFixtures.status("n2", NodeRole.FOLLOWER, "n1", 41, "8f0c"), false))
                 .hasToString("""
                         {"address":"127.0.0.1:7402","id":"n2","cluster":"local","role":"follower","leader":"n1",\
                         "ready":true,"not_ready_reason":null,"version":"0.1.0","feature_level":1,"supported_feature_level":2,"uptime_millis":75000,"term":3,\

@@ -3,6 +3,7 @@ package io.serviceregistry.examples.order;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolverRegistry;
 import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.RegistrationOptions;
@@ -85,7 +86,9 @@ public final class OrderCommand implements Callable<Integer> {
                 InstanceSpec.of(InstanceKey.of("order", id)), RegistrationOptions.DEFAULT.withListener(reporter));
 
         ManagedChannel channel = channel(client);
-        ServiceView payments = client.view(configure(ViewQuery.of("payment"))); // only for the status line
+        // This view serves only the status line.
+        ServiceView payments = client.discovery(failover ? ClusterChoice.failover(1) : ClusterChoice.DEFAULT)
+                .view(configure(ViewQuery.of("payment")));
         OrderStats stats = new OrderStats();
         RegistryStatusLine report = new RegistryStatusLine(payments, Clock.systemUTC());
         OrderPlacer orders = new OrderPlacer(channel, attempts > 1, stats);
@@ -110,15 +113,14 @@ public final class OrderCommand implements Callable<Integer> {
     private ManagedChannel channel(RegistryClient client) {
         ResolverOptions options = ResolverOptions.DEFAULT.withPolicy("").withView(this::configure);
         NameResolverRegistry.getDefaultRegistry().register(RegistryNameResolverProvider.of(client, options));
-        return NettyChannelBuilder.forTarget("registry:///payment")
+        return NettyChannelBuilder.forTarget(failover ? "registry:///payment?failover" : "registry:///payment")
                 .usePlaintext()
                 .defaultServiceConfig(PaymentServiceConfig.serviceConfig(attempts, Duration.ofSeconds(deadlineSeconds)))
                 .build();
     }
 
     private ViewQuery configure(ViewQuery query) {
-        ViewQuery cached = cache == null ? query : query.withCache(cache);
-        return failover ? cached.withFailover() : cached;
+        return cache == null ? query : query.withCache(cache);
     }
 
     private void print(String what) {

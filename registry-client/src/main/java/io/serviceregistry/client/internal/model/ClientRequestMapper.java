@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.model;
 
 import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
@@ -82,7 +83,7 @@ public final class ClientRequestMapper {
         return DeregisterRequest.newBuilder().setKey(key(key)).setLeaseId(leaseId);
     }
 
-    public static DiscoverRequest discover(ServiceQuery query) {
+    public static DiscoverRequest discover(ServiceQuery query, ClusterChoice cluster) {
         DiscoverRequest.Builder request = DiscoverRequest.newBuilder()
                 .setNamespace(query.namespace())
                 .setService(query.service())
@@ -91,9 +92,9 @@ public final class ClientRequestMapper {
                 .setLimit(query.page().limit())
                 .setPageToken(query.page().token())
                 .setWithoutLeaseState(!query.leaseState())
-                .setCluster(query.cluster().name())
-                .setMinHealthy(query.cluster().minHealthy())
-                .setRead(read(query.read()));
+                .setCluster(cluster.name())
+                .setMinHealthy(cluster.minHealthy())
+                .setRead(read(adapt(query.read(), cluster)));
         if (!query.zone().isNone()) {
             request.setPreferredZone(query.zone().name())
                     .setMinInZone(query.zone().minInstances());
@@ -108,14 +109,21 @@ public final class ClientRequestMapper {
                 .build();
     }
 
-    public static ListServicesRequest listServices(ServicesQuery query) {
+    public static ListServicesRequest listServices(ServicesQuery query, ClusterChoice cluster) {
         return ListServicesRequest.newBuilder()
-                .setCluster(query.cluster().name())
+                .setCluster(cluster.name())
                 .setNamespace(query.namespace())
                 .setPageSize(query.pageSize())
                 .setPageToken(query.pageToken())
-                .setRead(read(query.read()))
+                .setRead(read(adapt(query.read(), cluster)))
                 .build();
+    }
+
+    /** Replaces a linearizable read with a local one if the choice may select a mirror, which cannot serve it. */
+    public static ReadOptions adapt(ReadOptions read, ClusterChoice cluster) {
+        return cluster.equals(ClusterChoice.DEFAULT) || read.consistency() != ReadOptions.Consistency.LINEARIZABLE
+                ? read
+                : ReadOptions.local();
     }
 
     public static ListNamespacesRequest listNamespaces(NamespacesQuery query) {

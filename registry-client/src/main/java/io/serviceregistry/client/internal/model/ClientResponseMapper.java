@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.model;
 
 import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceAnswer;
@@ -60,9 +61,11 @@ public final class ClientResponseMapper {
                 header.getLogIndex(),
                 header.getCommandIndex(),
                 header.getRegistryTimeMillis(),
-                header.hasAgeMillis() ? Duration.ofMillis(header.getAgeMillis()) : null,
-                clusterName(header),
-                header.getStale());
+                header.hasAgeMillis() ? Duration.ofMillis(header.getAgeMillis()) : null);
+    }
+
+    public static <T> ClusterResult<T> inCluster(T value, ResponseHeader header) {
+        return new ClusterResult<>(value, clusterName(header), header.getStale());
     }
 
     /** Returns the name of the cluster whose state a response reflects. */
@@ -174,9 +177,7 @@ public final class ClientResponseMapper {
                 level(response.getFeatureLevel()),
                 level(response.getSupportedFeatureLevel()),
                 response.hasTls() ? tls(response.getTls()) : TlsStatus.OFF,
-                ClientAccessMapper.mode(response.getAccessMode()),
-                response.getRepairing(),
-                response.getConsulAddress());
+                ClientAccessMapper.mode(response.getAccessMode()));
     }
 
     private static TlsStatus tls(io.serviceregistry.proto.v1.TlsStatus tls) {
@@ -204,7 +205,7 @@ public final class ClientResponseMapper {
         return new Members(header(response.getHeader()), members);
     }
 
-    private static Member member(io.serviceregistry.proto.v1.Member member) {
+    public static Member member(io.serviceregistry.proto.v1.Member member) {
         return new Member(
                 member.getNodeId(),
                 member.getGrpcAddress(),

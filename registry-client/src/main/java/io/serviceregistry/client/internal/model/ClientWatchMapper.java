@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.model;
 
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.InstanceEvent;
@@ -19,26 +20,26 @@ public final class ClientWatchMapper {
     private ClientWatchMapper() {}
 
     /** Builds a watch request that starts with a snapshot at the given read consistency. */
-    public static WatchRequest fromSnapshot(WatchQuery query, ReadOptions read) {
-        return request(query, read).build();
+    public static WatchRequest fromSnapshot(WatchQuery query, ClusterChoice cluster, ReadOptions read) {
+        return request(query, cluster, read).build();
     }
 
     /**
      * Builds a watch request that resumes from a revision. It uses a local read, so a node that has reached the revision needs no quorum:
      * stale data is better than none, and bookmarks report its age.
      */
-    public static WatchRequest resume(WatchQuery query, ResumePoint point) {
-        return request(query, ReadOptions.local()).setResume(point).build();
+    public static WatchRequest resume(WatchQuery query, ClusterChoice cluster, ResumePoint point) {
+        return request(query, cluster, ReadOptions.local()).setResume(point).build();
     }
 
-    private static WatchRequest.Builder request(WatchQuery query, ReadOptions read) {
+    private static WatchRequest.Builder request(WatchQuery query, ClusterChoice cluster, ReadOptions read) {
         return WatchRequest.newBuilder()
                 .setNamespace(query.namespace())
                 .addAllServices(query.services())
                 .setFilter(EnumMappings.INSTANCE_FILTER.toWire(query.filter()))
                 .setSelector(query.selector())
-                .setCluster(query.cluster().name())
-                .setMinHealthy(query.cluster().minHealthy())
+                .setCluster(cluster.name())
+                .setMinHealthy(cluster.minHealthy())
                 .setRead(ClientRequestMapper.read(read));
     }
 

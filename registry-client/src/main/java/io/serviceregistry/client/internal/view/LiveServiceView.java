@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.view;
 
 import io.serviceregistry.client.ChangeReason;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.Instance;
@@ -54,6 +55,7 @@ public final class LiveServiceView implements WatchObserver {
     private static final Logger log = LoggerFactory.getLogger(LiveServiceView.class);
 
     private final ViewQuery query;
+    private final ClusterChoice choice;
     private final Environment env;
     private final ReconnectingWatch watch;
     private final @Nullable ViewCacheWriter saver;
@@ -77,17 +79,18 @@ public final class LiveServiceView implements WatchObserver {
             InstantSource wallClock) {}
 
     /** Creates a view and loads its cache file, if any. No node is contacted before {@link #start}. */
-    public LiveServiceView(ViewQuery query, Environment env) {
+    public LiveServiceView(ViewQuery query, ClusterChoice choice, Environment env) {
         this.query = query;
+        this.choice = choice;
         this.env = env;
         Path directory = query.cacheDirectory();
-        ViewCacheFile file = directory == null ? null : new ViewCacheFile(directory, query);
+        ViewCacheFile file = directory == null ? null : new ViewCacheFile(directory, query, choice);
         this.saver = file == null
                 ? null
                 : new ViewCacheWriter(file, env.scheduler(), env.notifier().completions());
         this.current = initialSnapshot(file == null ? Optional.empty() : file.load());
         this.expiry = new RecoveringScheduler(env.scheduler(), this::expireOrphans);
-        this.watch = new ReconnectingWatch(watchQuery(query), this, env.watches(), true);
+        this.watch = new ReconnectingWatch(watchQuery(query), choice, this, env.watches(), true);
     }
 
     private ServiceSnapshot initialSnapshot(Optional<CachedServiceViewFile> saved) {
@@ -119,12 +122,11 @@ public final class LiveServiceView implements WatchObserver {
     /** Returns a query for all instances, including unhealthy ones, so that the view can report why none is healthy. */
     private static WatchQuery watchQuery(ViewQuery query) {
         return new WatchQuery(
-                        query.namespace(),
-                        List.of(query.service()),
-                        InstanceFilter.ALL,
-                        query.selector(),
-                        ReadOptions.linearizable())
-                .withCluster(query.cluster());
+                query.namespace(),
+                List.of(query.service()),
+                InstanceFilter.ALL,
+                query.selector(),
+                ReadOptions.linearizable());
     }
 
     public LiveServiceView start() {
@@ -187,8 +189,8 @@ public final class LiveServiceView implements WatchObserver {
                 step.cluster().continues(cluster) && step.current().revision() >= revision;
         boolean explained = sameHistory && (given != null || !named.isEmpty());
         // A stream that starts with a snapshot does not announce a failover, so compare the clusters too.
-        boolean failedOver = query.cluster().isFailover()
-                && !step.current().cluster().equals(clusterName)
+        boolean failedOver = choice.isFailover()
+                && !step.clusterName().equals(clusterName)
                 && step.current().instances().values().stream().anyMatch(Instance::healthy);
         if (explained || failedOver || step.authoritative()) {
             orphans.clear();
@@ -205,7 +207,7 @@ public final class LiveServiceView implements WatchObserver {
                     query.service());
         }
         cluster = step.cluster();
-        clusterName = step.current().cluster();
+        clusterName = step.clusterName();
         emptyReason = given == null ? EmptyReason.UNRECOGNIZED : given;
         reported = step.current().all();
         revision = step.current().revision();

@@ -41,8 +41,8 @@ final class ViewCacheFile {
     private final Path file;
 
     /** Locates the cache file of a query in a directory. Queries that select different instances use different files. */
-    ViewCacheFile(Path directory, ViewQuery query) {
-        this.file = directory.resolve(name(query));
+    ViewCacheFile(Path directory, ViewQuery query, ClusterChoice cluster) {
+        this.file = directory.resolve(name(query, cluster));
     }
 
     void save(CachedServiceViewFile view) throws IOException {
@@ -107,10 +107,10 @@ final class ViewCacheFile {
     }
 
     /** Returns a file name with a readable prefix and a digest, which keeps it unique for any query. */
-    private static String name(ViewQuery query) {
+    private static String name(ViewQuery query, ClusterChoice cluster) {
         String identity = query.namespace() + '\n' + query.service() + '\n' + query.selector();
-        if (!query.cluster().equals(ClusterChoice.DEFAULT)) {
-            identity += '\n' + query.cluster().name() + '\n' + query.cluster().minHealthy();
+        if (!cluster.equals(ClusterChoice.DEFAULT)) {
+            identity += '\n' + cluster.name() + '\n' + cluster.minHealthy();
         }
         String readable = (query.namespace() + '.' + query.service()).replaceAll("[^A-Za-z0-9._-]", "_");
         return readable.substring(0, Math.min(MAX_READABLE_NAME, readable.length())) + '-'

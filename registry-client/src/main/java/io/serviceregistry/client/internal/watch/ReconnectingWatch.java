@@ -1,6 +1,8 @@
 package io.serviceregistry.client.internal.watch;
 
 import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.ClusterChoice;
+import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.ErrorDetails;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.Outcome;
@@ -16,6 +18,7 @@ import io.serviceregistry.client.internal.call.FederationErrors;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.HomeRoute;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
+import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -60,6 +63,7 @@ public final class ReconnectingWatch {
     private static final Logger log = LoggerFactory.getLogger(ReconnectingWatch.class);
 
     private final WatchQuery query;
+    private final ClusterChoice cluster;
     private final WatchObserver observer;
     private final boolean allowStale;
     private final HomeRoute<WatchDependencies> route;
@@ -84,17 +88,22 @@ public final class ReconnectingWatch {
     private long lastResponseNanos;
     private long movedAtNanos;
 
-    private volatile WatchedInstances current = WatchedInstances.NONE;
+    private volatile ClusterResult<WatchedInstances> current = new ClusterResult<>(WatchedInstances.NONE, "", false);
 
     /** Creates a watch that does not fall back to stale reads. */
     public ReconnectingWatch(WatchQuery query, WatchObserver observer, WatchDependencies env) {
-        this(query, observer, () -> env, false);
+        this(query, ClusterChoice.DEFAULT, observer, () -> env, false);
     }
 
     /** Creates a watch that, if its last argument is true, accepts a stale snapshot when no node can provide the requested freshness. */
     public ReconnectingWatch(
-            WatchQuery query, WatchObserver observer, HomeRoute<WatchDependencies> route, boolean allowStale) {
+            WatchQuery query,
+            ClusterChoice cluster,
+            WatchObserver observer,
+            HomeRoute<WatchDependencies> route,
+            boolean allowStale) {
         this.query = query;
+        this.cluster = cluster;
         this.allowStale = allowStale;
         this.observer = observer;
         this.route = route;
@@ -111,7 +120,12 @@ public final class ReconnectingWatch {
 
     /** Returns the watched instances as last reported by the registry. */
     public WatchedInstances current() {
-        return current;
+        return current.value();
+    }
+
+    public ClusterResult<WatchedInstances> currentInCluster() {
+        ClusterResult<WatchedInstances> known = current;
+        return new ClusterResult<>(known.value(), known.cluster(), isStale()); // bookmarks change the staleness
     }
 
     /** Returns an upper bound for the age of the watched instances, or empty if it is unknown. */
@@ -209,14 +223,14 @@ public final class ReconnectingWatch {
         WatchRequest request;
         // Without a bootstrap id, a resume point cannot distinguish two remotes that have the same cluster id.
         resumed = watched.canResume()
-                && (!query.cluster().isFailover() || watched.cluster().foundingId() != 0);
+                && (!cluster.isFailover() || watched.cluster().foundingId() != 0);
         if (resumed) {
-            request = ClientWatchMapper.resume(query, watched.resumePoint());
+            request = ClientWatchMapper.resume(query, cluster, watched.resumePoint());
         } else {
             credentialsAtSnapshot = env.credentialChanges().getAsLong();
             ReadOptions read = read();
             freshWhenSynced = read.consistency() == ReadOptions.Consistency.LINEARIZABLE;
-            request = ClientWatchMapper.fromSnapshot(query, read);
+            request = ClientWatchMapper.fromSnapshot(query, cluster, read);
         }
         if (withoutFailover != null) {
             request = request.toBuilder().clearMinHealthy().build();
@@ -243,7 +257,7 @@ public final class ReconnectingWatch {
     /** Returns the requested read options, or a local read if stale data is allowed and every node has failed to guarantee freshness. */
     private ReadOptions read() {
         boolean allRejected = freshnessErrors >= env.nodes().ring().size();
-        return allowStale && allRejected ? ReadOptions.local() : query.read();
+        return allowStale && allRejected ? ReadOptions.local() : ClientRequestMapper.adapt(query.read(), cluster);
     }
 
     /** Periodically checks the current stream, and reconnects if it is idle or its node has left the ring. */
@@ -277,7 +291,7 @@ public final class ReconnectingWatch {
         }
         lastResponseNanos = loop.nowNanos();
         WatchUpdate step = watched.applyResponse(response);
-        current = watched.current();
+        current = new ClusterResult<>(watched.current(), watched.clusterName(), false);
         if (response.hasSynced()) {
             env.nodes().observeHeader(node, response.getSynced().getHeader());
             updateSpread(response.getSynced().getReconnectSpreadMillis());
@@ -333,7 +347,7 @@ public final class ReconnectingWatch {
         // The age of a mirror does not describe the node. But a node without a leader may miss the return of the local
         // instances.
         boolean suspect = env.nodes().isFromMirror(header)
-                ? query.cluster().isFailover() && header.getLeaderId().isEmpty()
+                ? cluster.isFailover() && header.getLeaderId().isEmpty()
                 : WatchFreshness.ageNanos(header) > STALE_NANOS;
         boolean mayMove = lastResponseNanos - movedAtNanos >= STALE_NANOS
                 && env.nodes().ring().size() > 1;
@@ -366,14 +380,14 @@ public final class ReconnectingWatch {
         if (error.reason() == ErrorReason.REVISION_IN_FUTURE || (permissionsChanged && dependsOnPermissions())) {
             watched.clearResumePoint();
         }
-        if (query.cluster().isFailover() && FederationErrors.isOlderNode(error)) {
+        if (cluster.isFailover() && FederationErrors.isOlderNode(error)) {
             olderNode = node;
         }
         boolean offersStale = error.details().metadata().containsKey(STALE_READS) && observer.acceptsUnknownAge();
         freshnessErrors += FRESHNESS_ERRORS.contains(error.reason()) || offersStale ? 1 : 0;
         if (GrpcExceptionMapper.isNotARegistryNode(failure)) {
             env.nodes().markWrongAddress(node);
-        } else if (query.cluster().isNamed()
+        } else if (cluster.isNamed()
                 ? FederationErrors.isNodeUnhealthy(error)
                 : GrpcExceptionMapper.isNodeUnhealthy(error)) {
             env.nodes().markFailed(node, loop.nowNanos());

@@ -9,6 +9,7 @@ public record WatchListenerAdapter(WatchListener listener, ListenerNotifier noti
 
     @Override
     public void synced(WatchUpdate.Synced step) {
+        notifier.dispatch(() -> listener.clusterSelected(step.clusterName()));
         notifier.dispatch(() -> listener.synced(step.previous(), step.current()));
     }
 

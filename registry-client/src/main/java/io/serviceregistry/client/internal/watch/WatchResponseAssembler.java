@@ -33,6 +33,7 @@ final class WatchResponseAssembler {
     private WatchedInstances current = WatchedInstances.NONE;
     private SortedMap<InstanceKey, Instance> instances = new FrozenSortedMap<>(Map.of()); // backs current
     private ClusterIdentity cluster = ClusterIdentity.UNKNOWN;
+    private String clusterName = "";
     private boolean failedOver; // the snapshot in progress was announced as a failover
     private final Map<InstanceKey, Instance> partialSnapshot = new HashMap<>();
     private final List<InstanceEvent> partialEvents = new ArrayList<>();
@@ -52,6 +53,11 @@ final class WatchResponseAssembler {
     /** Returns the cluster that sent the instances, or {@link ClusterIdentity#UNKNOWN} before the first snapshot. */
     ClusterIdentity cluster() {
         return cluster;
+    }
+
+    /** Returns the name of the cluster that sent the instances, or an empty string before the first snapshot. */
+    String clusterName() {
+        return clusterName;
     }
 
     /** Returns true if a new stream can resume from the current revision. */
@@ -96,9 +102,7 @@ final class WatchResponseAssembler {
             case BOOKMARK -> {
                 resumeTag = response.getBookmark().getHeader().getResumeTag();
                 current = new WatchedInstances(
-                        Math.max(current.revision(), response.getBookmark().getRevision()),
-                        instances,
-                        current.cluster());
+                        Math.max(current.revision(), response.getBookmark().getRevision()), instances);
                 yield null;
             }
             case RESYNC -> {
@@ -112,19 +116,19 @@ final class WatchResponseAssembler {
 
     private WatchUpdate synced(WatchSynced synced) {
         WatchedInstances previous = current;
+        String previousName = clusterName;
+        clusterName = ClientResponseMapper.clusterName(synced.getHeader());
         instances = new FrozenSortedMap<>(partialSnapshot);
-        current = new WatchedInstances(
-                synced.getHeader().getRevision(), instances, ClientResponseMapper.clusterName(synced.getHeader()));
+        current = new WatchedInstances(synced.getHeader().getRevision(), instances);
         cluster = ClusterIdentity.of(synced.getHeader());
         boolean wasMirror = mirror;
         mirror = isMirror.test(synced.getHeader());
         // A node also reports a failover if it does not recognize a resume point, as after the local cluster was wiped.
-        boolean authoritative =
-                mirror || wasMirror || (failedOver && !current.cluster().equals(previous.cluster()));
+        boolean authoritative = mirror || wasMirror || (failedOver && !clusterName.equals(previousName));
         resumeTag = synced.getHeader().getResumeTag();
         discardPartial();
         return new WatchUpdate.Synced(
-                previous, current, cluster, ClientWatchMapper.emptyReasons(synced), authoritative);
+                previous, current, cluster, clusterName, ClientWatchMapper.emptyReasons(synced), authoritative);
     }
 
     private @Nullable WatchUpdate changed(WatchChanges changes) {
@@ -144,7 +148,7 @@ final class WatchResponseAssembler {
             }
         }
         instances = next;
-        current = new WatchedInstances(changes.getToRevision(), next, current.cluster());
+        current = new WatchedInstances(changes.getToRevision(), next);
         return new WatchUpdate.Changed(
                 new InstanceChanges(changes.getFromRevision(), changes.getToRevision(), changes.getCoalesced(), events),
                 current);

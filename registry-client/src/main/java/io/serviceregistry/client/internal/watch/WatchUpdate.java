@@ -15,6 +15,7 @@ public sealed interface WatchUpdate {
      * @param previous the instances before the snapshot
      * @param current the instances in the snapshot
      * @param cluster the cluster that sent the snapshot
+     * @param clusterName the name of that cluster if it is a remote, or else its id
      * @param emptyReasons by service name, the reason that the registry gave for a requested service having no matching instance
      * @param authoritative true if missing instances must not be retained: the watch has failed over, or it reads a mirror, in which the
      *     node has already retained them
@@ -23,6 +24,7 @@ public sealed interface WatchUpdate {
             WatchedInstances previous,
             WatchedInstances current,
             ClusterIdentity cluster,
+            String clusterName,
             Map<String, EmptyReason> emptyReasons,
             boolean authoritative)
             implements WatchUpdate {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.serviceregistry.client.ChangeReason;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.Instance;
@@ -203,7 +204,7 @@ class ClientInstanceMapperTest {
                 .withLimit(20)
                 .withPageToken("token")
                 .withoutLeaseState();
-        assertThat(ClientRequestMapper.discover(query))
+        assertThat(ClientRequestMapper.discover(query, ClusterChoice.DEFAULT))
                 .isEqualTo(DiscoverRequest.newBuilder()
                         .setNamespace("prod")
                         .setService("payments")
@@ -220,10 +221,11 @@ class ClientInstanceMapperTest {
 
     @Test
     void omitsMinInZoneWithoutAPreferredZone() {
-        DiscoverRequest plain = ClientRequestMapper.discover(ServiceQuery.of("payments"));
+        DiscoverRequest plain = ClientRequestMapper.discover(ServiceQuery.of("payments"), ClusterChoice.DEFAULT);
         assertThat(plain.getMinInZone()).as("rejected without a zone").isZero();
         assertThat(plain.getWithoutLeaseState()).isFalse();
-        assertThat(ClientRequestMapper.discover(ServiceQuery.of("payments").withPreferredZone("eu-1"))
+        assertThat(ClientRequestMapper.discover(
+                                ServiceQuery.of("payments").withPreferredZone("eu-1"), ClusterChoice.DEFAULT)
                         .getMinInZone())
                 .isEqualTo(1);
         assertThatThrownBy(() -> ServiceQuery.of("payments").withPreferredZone("", 2))
@@ -294,7 +296,7 @@ class ClientInstanceMapperTest {
     }
 
     private static io.serviceregistry.proto.v1.ReadOptions read(ServiceQuery query) {
-        DiscoverRequest request = ClientRequestMapper.discover(query);
+        DiscoverRequest request = ClientRequestMapper.discover(query, ClusterChoice.DEFAULT);
         return request.getRead();
     }
 

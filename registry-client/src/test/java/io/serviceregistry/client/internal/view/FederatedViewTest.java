@@ -4,6 +4,7 @@ import static io.serviceregistry.client.testkit.TestWatchResponses.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.internal.call.Backoff;
@@ -42,7 +43,7 @@ class FederatedViewTest {
 
     @Test
     void aFailoverReplacesTheInstancesAndTheirAge() {
-        LiveServiceView view = open(PAYMENTS.withFailover());
+        LiveServiceView view = open(PAYMENTS, ClusterChoice.failover(1));
         sync(header("east", 90, 0), "e-1");
         announceFailover();
         sync(header("west", 7, 40_000).setStale(true), "w-1");
@@ -55,7 +56,7 @@ class FederatedViewTest {
 
     @Test
     void aWipedLocalClusterStillDoesNotEmptyAViewWithFailover() {
-        LiveServiceView view = open(PAYMENTS.withFailover());
+        LiveServiceView view = open(PAYMENTS, ClusterChoice.failover(1));
         sync(header("east", 90, 0), "e-1");
         announceFailover();
         sync(header("east", 1, 0).setFoundingId(6));
@@ -65,7 +66,7 @@ class FederatedViewTest {
 
     @Test
     void resumesAMirrorWithItsTag() {
-        open(PAYMENTS.inCluster("west"));
+        open(PAYMENTS, ClusterChoice.named("west"));
         sync(header("west", 7, 0).setResumeTag(99), "w-1");
         streams.last().failWith(Status.UNAVAILABLE.asRuntimeException());
         scheduler.advance(Duration.ofSeconds(1));
@@ -77,7 +78,7 @@ class FederatedViewTest {
     void retainsNothingThatAMirrorHasDropped() {
         nodes.observeHeader(
                 "a", ResponseHeader.newBuilder().setClusterId("east").build());
-        LiveServiceView view = open(PAYMENTS.inCluster("west"));
+        LiveServiceView view = open(PAYMENTS, ClusterChoice.named("west"));
         sync(header("west", 90, 0), "w-1");
         sync(header("west", 1, 0).setFoundingId(6));
         assertThat(ids(view)).isEmpty();
@@ -87,7 +88,7 @@ class FederatedViewTest {
     void anOldMirrorDoesNotMoveTheWatchButAnOldLocalClusterDoes() {
         nodes.observeHeader(
                 "a", ResponseHeader.newBuilder().setClusterId("east").build());
-        open(PAYMENTS.withFailover());
+        open(PAYMENTS, ClusterChoice.failover(1));
         sync(header("west", 7, 0), "w-1");
         bookmark(header("west", 7, 20_000));
         assertThat(streams.last().isCancelled()).isFalse();
@@ -115,17 +116,17 @@ class FederatedViewTest {
     @Test
     void eachChoiceOfClusterHasItsOwnCacheFile(@TempDir Path directory) {
         ViewQuery cached = PAYMENTS.withCache(directory);
-        open(cached.withFailover());
+        open(cached, ClusterChoice.failover(1));
         sync(header("west", 7, 0), "w-1");
-        assertThat(ids(open(cached))).isEmpty();
-        assertThat(ids(open(cached.inCluster("north")))).isEmpty();
-        LiveServiceView restarted = open(cached.withFailover());
+        assertThat(ids(open(cached, ClusterChoice.DEFAULT))).isEmpty();
+        assertThat(ids(open(cached, ClusterChoice.named("north")))).isEmpty();
+        LiveServiceView restarted = open(cached, ClusterChoice.failover(1));
         assertThat(restarted.current().cluster()).isEqualTo("west");
         sync(header("east", 90, 0), "e-1");
         assertThat(ids(restarted)).containsExactly("e-1");
     }
 
-    private LiveServiceView open(ViewQuery query) {
+    private LiveServiceView open(ViewQuery query, ClusterChoice cluster) {
         Backoff backoff = new Backoff(
                 new Backoff.Bounds(Duration.ofMillis(200), Duration.ofSeconds(5)),
                 new SplittableRandom(ClientTestSeeds.seed()));
@@ -133,7 +134,7 @@ class FederatedViewTest {
                 new WatchDependencies(scheduler, streams, nodes, backoff, InstantSource.system(), ended -> {}, () -> 0);
         var environment = new LiveServiceView.Environment(
                 scheduler, () -> watches, new ListenerNotifier(Runnable::run, Runnable::run), InstantSource.system());
-        LiveServiceView view = new LiveServiceView(query, environment).start();
+        LiveServiceView view = new LiveServiceView(query, cluster, environment).start();
         scheduler.drain();
         return view;
     }

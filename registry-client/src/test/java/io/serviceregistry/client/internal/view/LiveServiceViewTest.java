@@ -10,6 +10,7 @@ import static io.serviceregistry.client.testkit.TestWatchResponses.synced;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceEvent;
@@ -227,7 +228,7 @@ class LiveServiceViewTest {
         for (int i = 1; i <= 50; i++) {
             streams.last().send(changes(i - 1, i, false, joined("i-" + i, i)));
         }
-        ViewCacheFile file = new ViewCacheFile(directory, PAYMENTS);
+        ViewCacheFile file = new ViewCacheFile(directory, PAYMENTS, ClusterChoice.DEFAULT);
         assertThat(file.load())
                 .hasValueSatisfying(saved -> assertThat(saved.revision()).isZero());
         scheduler.advance(Duration.ofNanos(ViewCacheWriter.MIN_INTERVAL_NANOS));
@@ -356,6 +357,7 @@ class LiveServiceViewTest {
                 () -> 0);
         LiveServiceView view = new LiveServiceView(
                 query,
+                ClusterChoice.DEFAULT,
                 new LiveServiceView.Environment(
                         scheduler, () -> watches, new ListenerNotifier(Runnable::run, Runnable::run), () -> wallClock));
         view.addListener(

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.serviceregistry.client.ChangeReason;
 import io.serviceregistry.client.Check;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceSpec;
@@ -71,7 +72,7 @@ class ViewCacheFileFuzzTest {
     @BeforeEach
     void save() throws IOException {
         logger.setLevel(Level.OFF); // each input would log a stack trace
-        views = new ViewCacheFile(directory, ViewQuery.of("payments"));
+        views = new ViewCacheFile(directory, ViewQuery.of("payments"), ClusterChoice.DEFAULT);
         views.save(new CachedServiceViewFile(
                 new ClusterIdentity("cluster", 7), "west", 42, List.of(INSTANCE), Instant.EPOCH));
         try (Stream<Path> files = Files.list(directory)) {

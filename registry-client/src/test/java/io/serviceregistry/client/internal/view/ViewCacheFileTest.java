@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.client.ChangeReason;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
@@ -57,7 +58,7 @@ class ViewCacheFileTest {
 
     @Test
     void roundTripsAllFields() throws IOException {
-        ViewCacheFile file = new ViewCacheFile(directory.resolve("made/when needed"), QUERY);
+        ViewCacheFile file = new ViewCacheFile(directory.resolve("made/when needed"), QUERY, ClusterChoice.DEFAULT);
         assertThat(file.load()).isEmpty();
         file.save(SAVED);
         assertThat(file.load()).contains(SAVED);
@@ -68,7 +69,7 @@ class ViewCacheFileTest {
 
     @Test
     void ignoresTheFileAfterAnyBitFlipOrTruncation() throws IOException {
-        ViewCacheFile file = new ViewCacheFile(directory, QUERY);
+        ViewCacheFile file = new ViewCacheFile(directory, QUERY, ClusterChoice.DEFAULT);
         file.save(SAVED);
         Path saved = onlyFile();
         byte[] whole = Files.readAllBytes(saved);
@@ -95,7 +96,7 @@ class ViewCacheFileTest {
                 ViewQuery.of(longest + "a").inNamespace(longest),
                 ViewQuery.of(longest + "b").inNamespace(longest));
         for (ViewQuery query : queries) {
-            new ViewCacheFile(directory, query).save(SAVED);
+            new ViewCacheFile(directory, query, ClusterChoice.DEFAULT).save(SAVED);
         }
         try (var files = Files.list(directory)) {
             assertThat(files).hasSize(queries.size());
@@ -121,7 +122,7 @@ class ViewCacheFileTest {
                 0,
                 0,
                 null);
-        ViewCacheFile file = new ViewCacheFile(directory, QUERY);
+        ViewCacheFile file = new ViewCacheFile(directory, QUERY, ClusterChoice.DEFAULT);
         file.save(new CachedServiceViewFile(
                 new ClusterIdentity("cluster", 7), "west", 1, List.of(strange), Instant.EPOCH));
         Instance loaded = file.load().orElseThrow().instances().get(0);

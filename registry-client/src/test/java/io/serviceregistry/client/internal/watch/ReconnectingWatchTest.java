@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.InstanceFilter;
@@ -317,6 +318,7 @@ class ReconnectingWatchTest {
     private ReconnectingWatch watch(boolean allowStale) {
         return new ReconnectingWatch(
                 WatchQuery.of("payments").withFilter(InstanceFilter.ALL),
+                ClusterChoice.DEFAULT,
                 new WatchListenerAdapter(listener, new ListenerNotifier(Runnable::run, Runnable::run)),
                 this::dependencies,
                 allowStale);

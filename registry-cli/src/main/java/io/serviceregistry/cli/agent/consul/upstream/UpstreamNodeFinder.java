@@ -2,6 +2,7 @@ package io.serviceregistry.cli.agent.consul.upstream;
 
 import io.netty.util.NetUtil;
 import io.serviceregistry.client.Member;
+import io.serviceregistry.client.NodeDetails;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.internal.LastKnownHostResolver;
@@ -72,11 +73,12 @@ public final class UpstreamNodeFinder {
         boolean complete = false;
         String reason = "no node of the registry serves the Consul API; set consul.enabled on the nodes";
         try {
-            List<Member> members = client.listMembers().members();
+            List<NodeDetails<Member>> details = client.listMemberDetails();
+            List<Member> members = details.stream().map(NodeDetails::value).toList();
             byNodeId.keySet().retainAll(members.stream().map(Member::nodeId).toList());
-            for (Member member : members) {
-                if (member.status() != null) {
-                    byNodeId.put(member.nodeId(), member.status().consulAddress());
+            for (NodeDetails<Member> member : details) {
+                if (member.value().status() != null) {
+                    byNodeId.put(member.value().nodeId(), member.consulAddress());
                 }
             }
             complete = byNodeId.size() == members.size();
@@ -97,7 +99,7 @@ public final class UpstreamNodeFinder {
                 responses.put(
                         address,
                         client.async()
-                                .status(address)
+                                .statusDetails(address)
                                 .handle((status, failure) -> status == null ? "" : status.consulAddress())
                                 .completeOnTimeout("", STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
             }

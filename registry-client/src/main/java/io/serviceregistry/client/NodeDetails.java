@@ -1,0 +1,35 @@
+package io.serviceregistry.client;
+
+import io.serviceregistry.proto.v1.StatusResponse;
+
+/**
+ * The status or the membership of a node, with the reported values that {@link NodeStatus} lacks. Immutable. This is not a record, so that a
+ * release can add values without breaking record patterns.
+ *
+ * @param <T> {@link NodeStatus} or {@link Member}
+ */
+public final class NodeDetails<T> {
+
+    private final T value;
+    private final StatusResponse status;
+
+    NodeDetails(T value, StatusResponse status) {
+        this.value = value;
+        this.status = status;
+    }
+
+    /** Returns the status or the member that these details describe. */
+    public T value() {
+        return value;
+    }
+
+    /** Returns true while the node restores a damaged log from the leader, during which it is not ready. */
+    public boolean repairing() {
+        return status.getRepairing();
+    }
+
+    /** Returns "host:port" of the node's Consul API, or an empty string if the node does not serve that API or did not respond. */
+    public String consulAddress() {
+        return status.getConsulAddress();
+    }
+}
