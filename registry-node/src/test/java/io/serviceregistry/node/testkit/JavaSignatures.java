@@ -8,6 +8,7 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.SortedSet;
@@ -22,6 +23,12 @@ import java.util.stream.Collectors;
 public final class JavaSignatures {
     /** Prefix of the lines for abstract methods. No such line may be added, because existing implementations would lack the method. */
     public static final String TO_IMPLEMENT = "implement ";
+
+    /**
+     * Prefix of the lines that list all components of a record, or all subtypes of a sealed type. Record patterns and exhaustive switches
+     * stop compiling if such a list changes in any way.
+     */
+    private static final String SHAPE = "shape ";
 
     private static final String PROJECT_PREFIX = "io.serviceregistry.";
 
@@ -58,6 +65,20 @@ public final class JavaSignatures {
         }
         if (type.getSuperclass() != null && type.getSuperclass() != Object.class) {
             lines.add("type " + name + " is a " + type.getSuperclass().getName());
+        }
+        if (type.isRecord()) {
+            lines.add(SHAPE
+                    + name
+                    + Arrays.stream(type.getRecordComponents())
+                            .map(RecordComponent::getName)
+                            .toList());
+        } else if (type.isSealed() && !type.isEnum()) {
+            lines.add(SHAPE
+                    + name
+                    + Arrays.stream(type.getPermittedSubclasses())
+                            .map(Class::getName)
+                            .sorted()
+                            .toList());
         }
         for (Constructor<?> constructor : type.getDeclaredConstructors()) {
             if (isAccessible(constructor, open)) {
