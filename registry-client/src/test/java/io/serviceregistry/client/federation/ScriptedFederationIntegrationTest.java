@@ -20,6 +20,7 @@ import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.testkit.ScriptedNode;
@@ -35,6 +36,8 @@ import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewResponse;
 import io.serviceregistry.proto.v1.Renewal;
 import io.serviceregistry.proto.v1.WatchRequest;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -138,6 +141,20 @@ class ScriptedFederationIntegrationTest {
         assertThat(client.renew("shop", List.of(1L)).outcomes()).containsEntry(1L, RenewalStatus.RENEWED);
         assertThat(east.received(ListServicesRequest.class)).isEmpty();
         assertThat(client.renew("shop", List.of(2L)).outcomes()).containsEntry(2L, RenewalStatus.RENEWED);
+    }
+
+    @Test
+    void aTimeoutInTheHomeNamesTheHomeAndItsAddresses() throws Exception {
+        // The socket accepts connections, but never responds.
+        ServerSocket silent = opened(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+        String address = "localhost:" + silent.getLocalPort();
+        east.script(request -> responseOf(east, request, "west", address));
+        RegistryClient client =
+                client(builder -> builder.callDeadline(Duration.ofMillis(500)).attemptTimeout(Duration.ofMillis(500)));
+        // On a slow machine, the first calls time out before they are redirected.
+        await().untilAsserted(() -> assertThatThrownBy(() -> client.discover(ORDERS))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining("in the home cluster west [" + address + ']'));
     }
 
     @Test

@@ -49,6 +49,7 @@ public final class NodeSelector {
     }
 
     private final Map<String, Penalty> penalties = new HashMap<>();
+    private final String home;
     private final LeaderTracker leaderTracker = new LeaderTracker();
     private volatile List<String> ring; // never empty; immutable
     private volatile HealthListener listener = new HealthListener() {};
@@ -62,6 +63,12 @@ public final class NodeSelector {
 
     /** Creates a selector over the configured addresses, shuffled with {@code random}. */
     public NodeSelector(List<String> addresses, Random random) {
+        this(addresses, random, "");
+    }
+
+    /** Creates a selector for the home cluster with the given name, which is empty for the cluster that the client was configured with. */
+    public NodeSelector(List<String> addresses, Random random, String home) {
+        this.home = home;
         List<String> shuffled = new ArrayList<>(addresses);
         Collections.shuffle(shuffled, random);
         this.ring = List.copyOf(shuffled);
@@ -71,6 +78,11 @@ public final class NodeSelector {
     /** Returns the immutable list of node addresses in the order in which they are tried. Initially these are the configured addresses. */
     public List<String> ring() {
         return ring;
+    }
+
+    /** Describes a node for an error message. Names its cluster if a redirect led there, because the user never configured its address. */
+    public String describe(String address) {
+        return home.isEmpty() ? address : address + " in the home cluster " + home + ' ' + ring;
     }
 
     /**

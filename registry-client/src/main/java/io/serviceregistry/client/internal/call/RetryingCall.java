@@ -218,7 +218,8 @@ final class RetryingCall<Q, R> {
     }
 
     private RegistryException asException(String address, AttemptFailure failure, long nowNanos) {
-        String context = call.name() + " at " + address;
+        String node = caller.selector.describe(address);
+        String context = call.name() + " at " + node;
         if (!GrpcExceptionMapper.isTimeout(failure)) {
             return GrpcExceptionMapper.toException(failure, call.kind(), context);
         }
@@ -229,7 +230,7 @@ final class RetryingCall<Q, R> {
         return GrpcExceptionMapper.toException(
                 new AttemptFailure(timedOut, null, failure.sent()),
                 call.kind(),
-                onlyOne ? context : call.name() + ", last attempt at " + address);
+                onlyOne ? context : call.name() + ", last attempt at " + node);
     }
 
     /** Returns the most informative error: a node's error, or else a TLS failure, is preferred to a later timeout or connection failure. */

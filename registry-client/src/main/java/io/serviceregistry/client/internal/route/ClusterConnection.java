@@ -71,7 +71,7 @@ public final class ClusterConnection implements AutoCloseable {
         SerialScheduler scheduler = shared.scheduler();
         Executor callbacks = shared.notifier().completions();
         channels = new NodeChannelPool(seeds, callbacks, credentials.tls(), credentials.token());
-        selector = new NodeSelector(seeds, new Random());
+        selector = new NodeSelector(seeds, new Random(), name);
         RegistryTimeTracker registryTime = new RegistryTimeTracker();
         caller = new CallExecutor(
                 channels,

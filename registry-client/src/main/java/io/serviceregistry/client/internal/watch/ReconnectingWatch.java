@@ -359,7 +359,8 @@ public final class ReconnectingWatch {
     }
 
     private void handleFailure(AttemptFailure failure) {
-        RegistryException error = GrpcExceptionMapper.toException(failure, CallRetrySafety.READ, "Watch at " + node);
+        RegistryException error = GrpcExceptionMapper.toException(
+                failure, CallRetrySafety.READ, "Watch at " + env.nodes().describe(node));
         log.debug("A watch stream failed: {}", error.getMessage());
         if (error.reason() == ErrorReason.WRONG_CLUSTER) {
             switchCluster(route.follow(error).orElse(null));
@@ -399,7 +400,7 @@ public final class ReconnectingWatch {
 
     private RegistryException unavailable(ErrorReason reason, String detail) {
         return new UnavailableException(
-                "Watch at " + node + ": " + detail,
+                "Watch at " + env.nodes().describe(node) + ": " + detail,
                 new ErrorDetails(reason, Outcome.NOT_APPLIED, true, Map.of()),
                 null);
     }
