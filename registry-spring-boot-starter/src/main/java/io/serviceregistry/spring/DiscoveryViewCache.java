@@ -14,6 +14,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.balance.PanicRule;
 import io.serviceregistry.client.federation.MirrorStatus;
+import io.serviceregistry.client.federation.RemoteLinkStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -79,10 +81,9 @@ final class DiscoveryViewCache {
      */
     List<String> names() {
         List<RegistryException> failures = new ArrayList<>();
-        List<String> sources = new ArrayList<>(List.of(clusters.general().name()));
-        if (clusters.general().isFailover()) {
-            tryRead(this::mirroredClusters, failures).ifPresent(sources::addAll);
-        }
+        List<String> sources = clusters.general().isFailover()
+                ? failoverSources(failures)
+                : List.of(clusters.general().name());
         List<List<String>> results = sources.stream()
                 .flatMap(cluster -> tryRead(() -> namesIn(cluster), failures).stream())
                 .toList();
@@ -117,17 +118,30 @@ final class DiscoveryViewCache {
                 .toList();
     }
 
-    private List<String> mirroredClusters() {
+    /** Returns the clusters that a lookup with failover can choose. An empty name stands for the default cluster. */
+    private List<String> failoverSources(List<RegistryException> failures) {
+        List<RemoteLinkStatus> remotes;
         try {
-            return client.listRemotes().remotes().stream()
-                    .filter(remote -> remote.mirrors().stream()
-                            .anyMatch(mirror -> mirror.namespace().equals(namespace)
-                                    && mirror.state() != MirrorStatus.State.SYNCING))
-                    .map(remote -> remote.link().name())
-                    .toList();
+            remotes = client.listRemotes().remotes();
         } catch (FeatureLevelTooLowException e) {
-            return List.of(); // a cluster of an earlier release has no remotes
+            return List.of(""); // a cluster of an earlier release has no remotes
+        } catch (RegistryException e) {
+            failures.add(e);
+            // A second call to an unreachable registry would double the wait.
+            return e instanceof UnavailableException ? List.of() : List.of("");
         }
+        List<String> mirrored = remotes.stream()
+                .filter(remote -> remote.mirrors().stream()
+                        .anyMatch(mirror ->
+                                mirror.namespace().equals(namespace) && mirror.state() != MirrorStatus.State.SYNCING))
+                .map(remote -> remote.link().name())
+                .toList();
+        // If the namespace has a home, the default cluster is that home, which may be unreachable.
+        boolean hasHome = remotes.stream()
+                .anyMatch(remote -> remote.link().homeNamespaces().contains(namespace));
+        return hasHome && !mirrored.isEmpty()
+                ? mirrored
+                : Stream.concat(Stream.of(""), mirrored.stream()).toList();
     }
 
     private CachedView viewOf(String service) {

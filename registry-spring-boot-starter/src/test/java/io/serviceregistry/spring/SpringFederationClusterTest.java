@@ -1,6 +1,7 @@
 package io.serviceregistry.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.client.ClientTls;
@@ -9,8 +10,12 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.federation.RemoteLink;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -121,19 +126,42 @@ class SpringFederationClusterTest {
     @Test
     void listsTheMirroredServicesWhileTheHomeIsUnreachable() {
         register(west, "mirrored", "orders", "w-1");
-        var source =
-                new MapConfigurationPropertySource(Map.of("r.namespace", "mirrored", "r.discovery.failover", true));
-        var properties = new Binder(source).bindOrCreate("r", ServiceRegistryProperties.class);
         try (RegistryClient client = RegistryClient.builder()
                 .addresses(eastNode.address())
                 .clusterTls(WEST, ClientTls.trustingJvmRoots()) // the home accepts only plaintext
                 .callDeadline(Duration.ofSeconds(1))
                 .build()) {
-            var cache = new DiscoveryViewCache(client, properties, TIMEOUT);
+            var cache = cacheWithFailover(client);
             await().atMost(TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(() -> assertThat(cache.names()).containsExactly("orders"));
+
+            var before = client.stats().calls().get("ListServices");
+            assertThat(cache.names()).containsExactly("orders");
+            assertThat(client.stats().calls().get("ListServices"))
+                    .as("calls that the home would serve")
+                    .isEqualTo(before);
         }
+    }
+
+    @Test
+    void listingWaitsForOnlyOneCallIfTheRegistryDoesNotRespond() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                RegistryClient client = RegistryClient.builder()
+                        .addresses("localhost:" + silent.getLocalPort())
+                        .learnMembers(false)
+                        .callDeadline(Duration.ofMillis(200))
+                        .build()) {
+            assertThatThrownBy(cacheWithFailover(client)::names).isInstanceOf(UnavailableException.class);
+            assertThat(client.stats().calls().get("ListServices").attempts()).isZero();
+        }
+    }
+
+    private static DiscoveryViewCache cacheWithFailover(RegistryClient client) {
+        var source =
+                new MapConfigurationPropertySource(Map.of("r.namespace", "mirrored", "r.discovery.failover", true));
+        return new DiscoveryViewCache(
+                client, new Binder(source).bindOrCreate("r", ServiceRegistryProperties.class), TIMEOUT);
     }
 
     private static List<String> clusters(List<ServiceInstance> instances) {
