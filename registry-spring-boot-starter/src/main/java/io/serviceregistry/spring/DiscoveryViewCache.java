@@ -1,5 +1,6 @@
 package io.serviceregistry.spring;
 
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
@@ -13,6 +14,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.balance.PanicRule;
 import io.serviceregistry.client.federation.MirrorStatus;
+import io.serviceregistry.client.federation.RemoteLinkStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -78,10 +81,9 @@ final class DiscoveryViewCache {
      */
     List<String> names() {
         List<RegistryException> failures = new ArrayList<>();
-        List<String> sources = new ArrayList<>(List.of(clusters.general().name()));
-        if (clusters.general().isFailover()) {
-            tryRead(this::mirroredClusters, failures).ifPresent(sources::addAll);
-        }
+        List<String> sources = clusters.general().isFailover()
+                ? failoverSources(failures)
+                : List.of(clusters.general().name());
         List<List<String>> results = sources.stream()
                 .flatMap(cluster -> tryRead(() -> namesIn(cluster), failures).stream())
                 .toList();
@@ -109,22 +111,37 @@ final class DiscoveryViewCache {
     }
 
     private List<String> namesIn(String cluster) {
-        ServicesQuery query =
-                ServicesQuery.of(namespace).withRead(ReadOptions.local()).inCluster(cluster);
-        return client.allServices(query).map(ServiceSummary::service).toList();
+        ServicesQuery query = ServicesQuery.of(namespace).withRead(ReadOptions.local());
+        return client.discovery(ClusterChoice.named(cluster))
+                .allServices(query)
+                .map(ServiceSummary::service)
+                .toList();
     }
 
-    private List<String> mirroredClusters() {
+    /** Returns the clusters that a lookup with failover can choose. An empty name stands for the default cluster. */
+    private List<String> failoverSources(List<RegistryException> failures) {
+        List<RemoteLinkStatus> remotes;
         try {
-            return client.listRemotes().remotes().stream()
-                    .filter(remote -> remote.mirrors().stream()
-                            .anyMatch(mirror -> mirror.namespace().equals(namespace)
-                                    && mirror.state() != MirrorStatus.State.SYNCING))
-                    .map(remote -> remote.link().name())
-                    .toList();
+            remotes = client.listRemotes().remotes();
         } catch (FeatureLevelTooLowException e) {
-            return List.of(); // a cluster of an earlier release has no remotes
+            return List.of(""); // a cluster of an earlier release has no remotes
+        } catch (RegistryException e) {
+            failures.add(e);
+            // A second call to an unreachable registry would double the wait.
+            return e instanceof UnavailableException ? List.of() : List.of("");
         }
+        List<String> mirrored = remotes.stream()
+                .filter(remote -> remote.mirrors().stream()
+                        .anyMatch(mirror ->
+                                mirror.namespace().equals(namespace) && mirror.state() != MirrorStatus.State.SYNCING))
+                .map(remote -> remote.link().name())
+                .toList();
+        // If the namespace has a home, the default cluster is that home, which may be unreachable.
+        boolean hasHome = remotes.stream()
+                .anyMatch(remote -> remote.link().homeNamespaces().contains(namespace));
+        return hasHome && !mirrored.isEmpty()
+                ? mirrored
+                : Stream.concat(Stream.of(""), mirrored.stream()).toList();
     }
 
     private CachedView viewOf(String service) {
@@ -140,8 +157,8 @@ final class DiscoveryViewCache {
     }
 
     private CachedView openView(String service) {
-        ServiceView view =
-                client.view(new ViewQuery(namespace, service, "", cacheDirectory, List.of(), clusters.of(service)));
+        ServiceView view = client.discovery(clusters.of(service))
+                .view(new ViewQuery(namespace, service, "", cacheDirectory, List.of()));
         CompletableFuture<?> ready = view.synced()
                 .handle((snapshot, failure) -> view) // each lookup reports the failure
                 .completeOnTimeout(view, firstLookupTimeout.toMillis(), TimeUnit.MILLISECONDS);

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.serviceregistry.client.ClientTls;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
-import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
@@ -20,10 +20,9 @@ import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.ViewQuery;
-import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
-import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.TestResponses;
 import io.serviceregistry.client.testkit.TestServerTls;
@@ -37,6 +36,8 @@ import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewResponse;
 import io.serviceregistry.proto.v1.Renewal;
 import io.serviceregistry.proto.v1.WatchRequest;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,14 +75,14 @@ class ScriptedFederationIntegrationTest {
     @Test
     void olderNodesServeFailoverButNeverANamedCluster() {
         RegistryClient client = client(builder -> builder.addresses(west.address()));
-        assertThatThrownBy(() -> client.discover(ORDERS.inCluster("north")))
+        assertThatThrownBy(() -> client.discovery(ClusterChoice.named("north")).discover(ORDERS))
                 .isInstanceOf(FeatureLevelTooLowException.class)
                 .hasMessageContaining("does not support federation");
         assertThat(client.stats().calls().get("DiscoverInCluster").attempts()).isEqualTo(2);
-        ServiceView named = client.view(ViewQuery.of("orders").inCluster("north"));
+        ServiceView named = client.discovery(ClusterChoice.named("north")).view(ViewQuery.of("orders"));
 
-        client.discover(ORDERS.withFailover());
-        client.view(ViewQuery.of("orders").withFailover()).awaitSynced(TIMEOUT);
+        client.discovery(ClusterChoice.failover(1)).discover(ORDERS);
+        client.discovery(ClusterChoice.failover(1)).view(ViewQuery.of("orders")).awaitSynced(TIMEOUT);
         assertThat(named.current().source()).isEqualTo(ServiceSnapshot.Source.NONE);
         assertThat(Stream.of(east, west).flatMap(node -> node.received(WatchRequest.class).stream()))
                 .singleElement()
@@ -143,12 +144,17 @@ class ScriptedFederationIntegrationTest {
     }
 
     @Test
-    void resultsEqualValuesThatWereCreatedWithoutACluster() {
-        RegistryClient client = client(builder -> builder);
-        InstanceWatch watch = client.watch(WatchQuery.of("orders"));
-        await().until(() -> !watch.current().cluster().isEmpty());
-        WatchedInstances expected = WatchedInstances.copyOf(watch.current().revision(), Map.of());
-        assertThat(watch.current()).isEqualTo(expected).hasSameHashCodeAs(expected);
+    void aTimeoutInTheHomeNamesTheHomeAndItsAddresses() throws Exception {
+        // The socket accepts connections, but never responds.
+        ServerSocket silent = opened(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+        String address = "localhost:" + silent.getLocalPort();
+        east.script(request -> responseOf(east, request, "west", address));
+        RegistryClient client =
+                client(builder -> builder.callDeadline(Duration.ofMillis(500)).attemptTimeout(Duration.ofMillis(500)));
+        // On a slow machine, the first calls time out before they are redirected.
+        await().untilAsserted(() -> assertThatThrownBy(() -> client.discover(ORDERS))
+                .isInstanceOf(UnavailableException.class)
+                .hasMessageContaining("in the home cluster west [" + address + ']'));
     }
 
     @Test
