@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
         description = {
             "Starts two clusters with 100 ms of round trip between them, each the home of one namespace. Measures their"
                     + " registrations and heap, the first synchronization of a mirror, the delay of remote changes,"
-                    + " and the cost of a mirror read.",
+                    + " the cost of a mirror read, and a mirror under 1,100 remote changes per second.",
             "Needs root, ip and iptables."
         })
 public final class FederationBenchmarkCommand extends BenchmarkCommand {
@@ -73,6 +73,7 @@ public final class FederationBenchmarkCommand extends BenchmarkCommand {
             println(mirror.measureFirstSynchronization());
             println(mirror.measureReads(pairs, seconds));
             println(new RemoteChangeBenchmark(east, west).run(changes, roundTrip));
+            println(new RemoteLoadBenchmark(east, west).run());
         }
     }
 }

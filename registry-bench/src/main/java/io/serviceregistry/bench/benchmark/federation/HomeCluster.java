@@ -8,14 +8,20 @@ import io.serviceregistry.bench.load.GrpcChannels;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.UnaryCalls;
 import io.serviceregistry.bench.report.PairedComparison;
+import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.InstanceSpec;
 import io.serviceregistry.proto.v1.LeasePolicy;
+import io.serviceregistry.proto.v1.ListRemotesRequest;
+import io.serviceregistry.proto.v1.MirrorState;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.Remote;
+import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
 
 /** A running cluster that is the home of the namespace with its name, and the connections of the load generator to it. */
 final class HomeCluster implements AutoCloseable {
@@ -77,6 +83,45 @@ final class HomeCluster implements AutoCloseable {
     /** Returns the CPU time that all nodes have used so far. */
     long cpuMicros() {
         return cluster.ids().stream().mapToLong(cluster::cpuMicros).sum();
+    }
+
+    /** Returns the number of local instances. */
+    long instances() {
+        return highest(StatusResponse::getInstances);
+    }
+
+    long commitIndex() {
+        return highest(StatusResponse::getCommitIndex);
+    }
+
+    private long highest(ToLongFunction<StatusResponse> figure) {
+        return cluster.ids().stream()
+                .map(cluster::status)
+                .mapToLong(figure)
+                .max()
+                .orElseThrow();
+    }
+
+    /** Waits until the mirror of a namespace has this many instances on every node. */
+    void awaitMirrors(String namespace, long size) {
+        for (int node = 0; node < nodes(); node++) {
+            Channel channel = channel(node);
+            Polling.await(
+                    "the mirror of " + namespace,
+                    Polling.TIMEOUT,
+                    Duration.ofMillis(25),
+                    () -> UnaryCalls.start(
+                                    channel,
+                                    FederationServiceGrpc.getListRemotesMethod(),
+                                    ListRemotesRequest.getDefaultInstance())
+                            .join()
+                            .getRemotesList()
+                            .stream()
+                            .flatMap(remote -> remote.getMirrorsList().stream())
+                            .anyMatch(mirror -> mirror.getNamespace().equals(namespace)
+                                    && mirror.getState() != MirrorState.MIRROR_STATE_SYNCING
+                                    && mirror.getInstances() == size));
+        }
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.benchmark.federation;
 
-import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.serviceregistry.bench.cluster.TwoDatacenters;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
@@ -16,12 +15,8 @@ import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
-import io.serviceregistry.proto.v1.ListRemotesRequest;
-import io.serviceregistry.proto.v1.MirrorState;
 import io.serviceregistry.proto.v1.ReadOptions;
 import io.serviceregistry.proto.v1.Remote;
-import io.serviceregistry.testkit.Polling;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -56,12 +51,12 @@ final class MirrorBenchmark {
     ResultTable measureFirstSynchronization() {
         Remote.Builder link = west.link().addNamespaces(EMPTY_NAMESPACE);
         TwoDatacenters.setRemote(east.cluster(), link);
-        awaitMirrors(EMPTY_NAMESPACE, 0);
+        east.awaitMirrors(EMPTY_NAMESPACE, 0);
         double heapBefore = east.heapBytes();
         long bytesBefore = datacenters.linkBytes();
         TwoDatacenters.setRemote(east.cluster(), link.addNamespaces(west.name()));
         long startNanos = System.nanoTime();
-        awaitMirrors(west.name(), instances);
+        east.awaitMirrors(west.name(), instances);
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         double bytesPerNode = (double) (datacenters.linkBytes() - bytesBefore) / east.nodes();
 
@@ -144,26 +139,5 @@ final class MirrorBenchmark {
                         call,
                         response -> call.onLookup(response.getInstancesCount())))
                 .toList();
-    }
-
-    private void awaitMirrors(String namespace, int size) {
-        for (int node = 0; node < east.nodes(); node++) {
-            Channel channel = east.channel(node);
-            Polling.await(
-                    "the mirror of " + namespace,
-                    Polling.TIMEOUT,
-                    Duration.ofMillis(25),
-                    () -> UnaryCalls.start(
-                                    channel,
-                                    FederationServiceGrpc.getListRemotesMethod(),
-                                    ListRemotesRequest.getDefaultInstance())
-                            .join()
-                            .getRemotesList()
-                            .stream()
-                            .flatMap(remote -> remote.getMirrorsList().stream())
-                            .anyMatch(mirror -> mirror.getNamespace().equals(namespace)
-                                    && mirror.getState() != MirrorState.MIRROR_STATE_SYNCING
-                                    && mirror.getInstances() == size));
-        }
     }
 }

@@ -42,9 +42,7 @@ final class NamespaceGrowthBenchmark {
         for (int i = 0; i < clusters.size(); i++) {
             HomeCluster cluster = clusters.get(i);
             double heap = cluster.heapBytes();
-            long stored =
-                    cluster.cluster().status(cluster.cluster().ids().get(0)).getInstances();
-            table.row(cluster.name() + ": instances stored", "", stored);
+            table.row(cluster.name() + ": instances stored", "", cluster.instances());
             table.row(cluster.name() + ": registrations", "1/s", rates.get(i));
             table.row(cluster.name() + ": heap of a node", "MiB", heap / BYTES_PER_MIB);
             table.row(cluster.name() + ": heap per instance", "bytes", (heap - emptyHeaps.get(i)) / instances);
