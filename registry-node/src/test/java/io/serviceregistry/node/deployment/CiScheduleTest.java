@@ -126,6 +126,24 @@ class CiScheduleTest {
     }
 
     @Test
+    void aBackgroundLaneRunsBesideTheNextLaneAndItsResultCounts() throws Exception {
+        // Each end of the pipe waits for the other, so the two lanes finish only if they overlap.
+        Files.writeString(checkout.resolve(".ci/lanes"), LANES + """
+            background_lane side 100
+            lane_side() { timeout 60 cat pipe; [ -z "${FAILS:-}" ]; }
+            lane_second() { timeout 60 sh -c 'echo overlapped >pipe'; }
+            """);
+
+        Run passed = run("mkfifo pipe; bash .ci/run first side second");
+        assertThat(passed.exitCode()).isZero();
+        assertThat(passed.output()).containsSubsequence("overlapped", "lane side: passed");
+
+        Run failed = run("FAILS=side bash .ci/run first side second");
+        assertThat(failed.exitCode()).isOne();
+        assertThat(failed.output()).contains("lane second: passed", "lane side: FAILED");
+    }
+
+    @Test
     void aPrefixSelectsItsLanesAndAnUnknownNameIsRejected() throws Exception {
         assertThat(run("bash .ci/run long first long-a").lanes()).containsExactly("long-a", "long-b", "first");
 
