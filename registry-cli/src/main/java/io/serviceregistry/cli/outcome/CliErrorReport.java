@@ -149,7 +149,7 @@ public record CliErrorReport(CliExitCode exitCode, String reason, String message
         if (failure.reason() == ErrorReason.UNAUTHENTICATED) {
             return line + "; provide a token with --token-file, REGISTRY_TOKEN_FILE or REGISTRY_TOKEN";
         }
-        if (line.contains("requires TLS")) {
+        if (line.contains("requires TLS") && failure.reason() != ErrorReason.REMOTE_CHECK_FAILED) {
             return line + "; provide the CA file with --ca or REGISTRY_CA";
         }
         return line.contains("no answer within ") ? line + "; --timeout sets how long to wait" : line;

@@ -79,6 +79,15 @@ class CliErrorReportTest {
     }
 
     @Test
+    void aRemoteThatRequiresTlsDoesNotSuggestTheCaOfTheLocalCluster() {
+        RegistryException failure = new RegistryException(
+                "cannot read from the cluster west: west1:7401 requires TLS",
+                new ErrorDetails(ErrorReason.REMOTE_CHECK_FAILED, Outcome.NOT_APPLIED, false, Map.of()),
+                null);
+        assertThat(CliErrorReport.of(failure).line()).endsWith("requires TLS");
+    }
+
+    @Test
     void lineBreakInAValueDoesNotTruncateTheMessage() {
         RegistryException failure = new RegistryException(
                 "service: payments\r (expected: 1..128 bytes of [A-Za-z0-9._-])",
