@@ -91,7 +91,8 @@ record LinkFailureClassifier(RemoteCluster remote, String address, String namesp
             case ERROR_REASON_WRONG_CLUSTER ->
                 failure(
                         Kind.PROTOCOL,
-                        "is not the home of the namespace " + namespace + "; mirror the namespace from its home");
+                        "is not the home of the namespace " + namespace
+                                + "; remove it from the mirrored namespaces of this link");
             case ERROR_REASON_NO_QUORUM, ERROR_REASON_NO_LEADER, ERROR_REASON_NOT_READY ->
                 failure(
                         Kind.REMOTE_UNAVAILABLE,

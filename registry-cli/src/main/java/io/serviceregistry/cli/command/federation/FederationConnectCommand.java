@@ -83,7 +83,8 @@ public final class FederationConnectCommand extends CliCommand {
                     "'" + remote + "' is a new remote: pass --invitation or --remote-address");
         }
         if (link.namespaces().isEmpty() && link.homeNamespaces().isEmpty()) {
-            throw new IllegalArgumentException("the link needs at least one --namespace or --home");
+            throw new IllegalArgumentException("the link needs at least one --namespace or --home"
+                    + (existing.isPresent() ? "; 'federation disconnect' removes it" : ""));
         }
         LinkWarnings.ifTokenIsUnencrypted(session, link.token(), link.tls());
 

@@ -91,8 +91,14 @@ final class RemoteLinkOptions {
         }
     }
 
-    /** Returns the link with the settings that were given, and all others unchanged. */
+    /** Returns the link with the settings that were given. The others are unchanged, except that a former home is no longer mirrored. */
     RemoteLink applyTo(RemoteLink link) {
+        List<String> newHomes = Objects.requireNonNullElse(homes, noHomes ? List.of() : link.homeNamespaces());
+        // A remote rejects reads of a namespace that it has given up.
+        List<String> stillServed = link.namespaces().stream()
+                .filter(namespace ->
+                        newHomes.contains(namespace) || !link.homeNamespaces().contains(namespace))
+                .toList();
         return new RemoteLink(
                 link.name(),
                 Objects.requireNonNullElse(addresses, link.addresses()),
@@ -100,8 +106,8 @@ final class RemoteLinkOptions {
                 caPem(link),
                 Objects.requireNonNullElse(serverName, plaintext ? "" : link.serverName()),
                 tokenFile == null ? link.token() : readToken(tokenFile),
-                Objects.requireNonNullElse(namespaces, noNamespaces ? List.of() : link.namespaces()),
-                Objects.requireNonNullElse(homes, noHomes ? List.of() : link.homeNamespaces()),
+                Objects.requireNonNullElse(namespaces, noNamespaces ? List.of() : stillServed),
+                newHomes,
                 Objects.requireNonNullElse(maxInstances, link.maxInstances()),
                 Objects.requireNonNullElse(priority, link.priority()));
     }
