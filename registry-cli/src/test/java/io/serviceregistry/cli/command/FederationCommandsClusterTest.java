@@ -85,6 +85,16 @@ class FederationCommandsClusterTest {
     }
 
     @Test
+    void aLinkThatIsDownCanBeNarrowedAndReorderedButNotWidened() {
+        String unused = "127.0.0.1:" + FreePorts.find(1).get(0);
+        run(0, WEST, "federation connect south -n a,b --home c --no-check --remote-address " + unused);
+
+        // Without a mirror, the command has nothing to wait for.
+        run(0, WEST, "federation connect south --priority 5 --no-namespaces");
+        assertThat(run(1, WEST, "federation connect south -n a")).contains("refused the connection");
+    }
+
+    @Test
     void aDrainMovesEveryReaderToTheNextClusterAndBack() throws Exception {
         clusters.register(EAST, "default", "cli-pay", "e1", "http://10.0.1.1:80");
         clusters.register(WEST, "default", "cli-pay", "w1", "http://10.0.2.1:80");
@@ -171,7 +181,7 @@ class FederationCommandsClusterTest {
 
     @Test
     void aHomeMovesOnlyAfterTheOldHomeHasGivenItUp() {
-        String home = " -n cli-move --home cli-move --remote-address ";
+        String home = " -n cli-move,shop --home cli-move --remote-address ";
         String stillHome = "still the home of the namespace cli-move";
         run(0, NORTH, "federation connect west" + home + clusters.address(WEST));
 
@@ -183,7 +193,8 @@ class FederationCommandsClusterTest {
         run(0, NORTH, "federation connect west" + home + clusters.remote(WEST).getAddresses(0));
 
         run(0, WEST, "federation connect north --home cli-move --remote-address " + clusters.address(NORTH));
-        run(0, NORTH, "federation disconnect west");
+        assertThat(run(0, NORTH, "federation connect west --no-homes"))
+                .contains("No longer mirrored from west: cli-move.");
         run(0, WEST, "services -n cli-move");
     }
 

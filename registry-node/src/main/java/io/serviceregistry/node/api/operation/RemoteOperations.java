@@ -86,7 +86,7 @@ public final class RemoteOperations {
 
     /**
      * Adds or replaces a remote. Unless {@code skipCheck} is set, fails with {@link RemoteCheckFailedException} if this node cannot read from
-     * it, or if the change is a {@link HomeMove} that the old home has not made yet.
+     * it with new settings, or if the change is a {@link HomeMove} that the old home has not made yet.
      */
     public CompletableFuture<CommandPosition> set(
             ApiCaller caller, @Nullable RequestId request, RemoteCluster remote, boolean skipCheck) {
@@ -163,12 +163,29 @@ public final class RemoteOperations {
     private CompletableFuture<Optional<RemoteCheckFailedException>> checkSet(
             SetRemote command, FederationImage state, Duration timeout) {
         RemoteCluster remote = command.resolve(state).orElseThrow(RemoteOperations::tokenRequired);
+        Optional<RemoteCluster> stored = state.find(remote.name());
+        // Operators must be able to reorder or narrow a link while the remote is down.
+        CompletableFuture<Optional<LinkFailure>> readable =
+                stored.filter(old -> needsNothingNew(remote, old)).isPresent()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : checker.check(remote, timeout);
         // The error of the move takes precedence, because it explains the risk of skipping the checks.
-        return checkMove(state.find(remote.name()), remote, timeout)
+        return checkMove(stored, remote, timeout)
                 .thenCombine(
-                        checker.check(remote, timeout),
+                        readable,
                         (unsafe, failure) -> unsafe.or(() -> failure.map(cause -> RemoteCheckFailedException.unreadable(
                                 remote.name(), findOwnAddress(remote).orElse(cause)))));
+    }
+
+    /** Returns true if a link reaches the remote as the old one does, and has no further namespace. */
+    private static boolean needsNothingNew(RemoteCluster link, RemoteCluster old) {
+        return link.addresses().equals(old.addresses())
+                && link.tls() == old.tls()
+                && link.caPem().equals(old.caPem())
+                && link.serverName().equals(old.serverName())
+                && link.token().equals(old.token())
+                && old.namespaces().containsAll(link.namespaces())
+                && old.homeNamespaces().containsAll(link.homeNamespaces());
     }
 
     /** Returns the failure for an address of a local member. The check cannot recognize a member that rejects its token or CA. */
