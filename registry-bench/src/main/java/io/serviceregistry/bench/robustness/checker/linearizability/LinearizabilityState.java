@@ -17,7 +17,7 @@ record LinearizabilityState(Map<String, InstanceState> instances, long newestLea
      * The state of an existing instance in the linearizability search.
      *
      * @param leaseId the lease id, or 0 if no client has observed it
-     * @param version the revision, which is only compared for equality, or 0 if no client has observed it
+     * @param version the revision, or 0 if no client has observed it
      * @param renewedNanos the call time of the last renewal, a lower bound for the time at which it took effect
      */
     record InstanceState(

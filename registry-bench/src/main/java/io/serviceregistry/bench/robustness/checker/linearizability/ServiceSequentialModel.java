@@ -23,7 +23,8 @@ import java.util.Set;
  * The sequential specification (docs/internals/model.md) of one service's instances, as far as clients can observe it. Expiry and removal are
  * nondeterministic: a lease may expire one TTL after its last renewal was sent, and the instance may be removed after the removal delay
  * too. {@link io.serviceregistry.bench.robustness.checker.LeaseExpiryChecker} checks that they happen on time. The lease id and revision that an indeterminate
- * operation produced stay unknown until a client observes them.
+ * operation produced stay unknown until a client observes them. The revision of an expired instance may advance at any time, because
+ * self-preservation can start and end between two reads.
  *
  * <p>This is slightly weaker than the model: it does not distinguish a replaced lease from an unknown one. An indeterminate operation is
  * treated as either successful or never executed.
@@ -98,7 +99,7 @@ public final class ServiceSequentialModel
     /** Returns the states that an instance may be in at the given time without any operation: unchanged, expired or removed. */
     private static List<Optional<InstanceState>> possibleStates(Optional<InstanceState> cell, long byNanos) {
         List<Optional<InstanceState>> possibleStates = new ArrayList<>(List.of(cell));
-        cell.filter(present -> !present.expired() && present.mayExpireBy(byNanos))
+        cell.filter(present -> present.expired() ? present.version() != 0 : present.mayExpireBy(byNanos))
                 .ifPresent(present -> possibleStates.add(Optional.of(present.asExpired())));
         cell.filter(present -> present.mayBeRemovedBy(byNanos))
                 .ifPresent(present -> possibleStates.add(Optional.empty()));
@@ -261,8 +262,8 @@ public final class ServiceSequentialModel
         if (!cell.content().equals(seen.content()) || (cell.expired() && !seen.lapsed())) {
             return Optional.empty();
         }
-        if (seen.lapsed() && !cell.expired()) {
-            return cell.mayExpireBy(byNanos)
+        if (seen.lapsed()) {
+            return (cell.expired() ? seen.version() >= cell.version() : cell.mayExpireBy(byNanos))
                     ? cell.asExpired().observed(seen.leaseId(), seen.version())
                     : Optional.empty();
         }

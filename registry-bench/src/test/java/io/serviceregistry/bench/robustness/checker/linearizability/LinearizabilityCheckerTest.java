@@ -228,6 +228,21 @@ class LinearizabilityCheckerTest {
                 .isEqualTo(Verdict.LINEARIZABLE);
     }
 
+    @Test
+    void selfPreservationMayAdvanceTheRevisionOfAnExpiredInstanceUnobserved() {
+        Content content = new Content("v", "UP");
+        List<TimedOperation<LinearizabilityOperation>> calls = new ArrayList<>();
+        calls.add(new TimedOperation<>(
+                new LinearizabilityOperation.Register("a", content, Condition.NONE, 0, 4, -1, true, "", 1), 0, 1));
+        calls.add(new TimedOperation<>(sees(new ObservedInstance(1, 10, content, true, false)), 5, 6));
+        calls.add(new TimedOperation<>(sees(new ObservedInstance(1, 12, content, true, false)), 7, 8));
+        assertThat(LinearizabilityChecker.check(SERVICE, calls, MAX_STEPS).verdict())
+                .isEqualTo(Verdict.LINEARIZABLE);
+        calls.add(new TimedOperation<>(sees(new ObservedInstance(1, 10, content, true, false)), 9, 10));
+        assertThat(LinearizabilityChecker.check(SERVICE, calls, MAX_STEPS).verdict())
+                .isEqualTo(Verdict.NOT_LINEARIZABLE);
+    }
+
     private static LinearizabilityOperation write(String value, long lease) {
         return new LinearizabilityOperation.Register(
                 "a", new Content(value, "UP"), Condition.NONE, 0, 0, -1, true, "", lease);
