@@ -71,7 +71,7 @@ public final class StorageRepairCounter {
             int length = text.lastIndexOf('\n') + 1;
             text.substring(0, length)
                     .lines()
-                    .filter(line -> line.contains(" RepairRecorder: "))
+                    .filter(line -> line.contains(" StorageRepairRecorder: "))
                     .flatMap(line -> Stream.of(Kind.values())
                             .filter(kind -> line.contains(kind.warning))
                             .limit(1))
