@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft.storage;
 
+import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.codec.file.LogExportWriter;
 import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.state.StateImage;
@@ -8,12 +9,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
-/** Exports the retained log of a stopped member, from the oldest snapshot that it continues. Read-only. Blocks on disk I/O. */
+/** Exports the retained log of a stopped member, from the oldest intact snapshot that it continues. Read-only. Blocks on disk I/O. */
 public final class OfflineLogReader {
     private final String clusterId;
     private final Path current;
@@ -40,13 +40,9 @@ public final class OfflineLogReader {
         long newest = states.isEmpty() ? -1 : SnapshotDirectory.index(states.get(0));
         List<Segment> segments = LogSegmentFiles.withoutPurged(LogSegmentFiles.list(current), newest);
         long first = segments.isEmpty() ? newest + 1 : segments.get(0).first();
-        Optional<Path> state = stateBefore(first, states);
-        if (state.isEmpty() && first != 0) {
-            throw new DamagedLogException(
-                    current + " starts at index " + first + ", and no snapshot covers the earlier entries");
-        }
-        to.writeHeader(clusterId, nodeId, state.isPresent() ? Optional.of(read(state.get())) : Optional.empty());
-        long after = state.map(SnapshotDirectory::index).orElse(-1L);
+        Optional<StateImage> state = first == 0 ? Optional.empty() : Optional.of(stateBefore(first, states));
+        to.writeHeader(clusterId, nodeId, state);
+        long after = state.map(StateImage::logIndex).orElse(-1L);
         for (Segment segment : segments) {
             LogSegmentFiles.read(segment, LogRecordFormat.LARGEST_ENTRY, entry -> {
                 if (entry.getIndex() > after) {
@@ -57,15 +53,24 @@ public final class OfflineLogReader {
         return to.finish();
     }
 
-    /** Returns the oldest snapshot that the log continues without a gap, or empty if there is none or the log starts at index 0. */
-    private static Optional<Path> stateBefore(long first, List<Path> newestFirst) {
-        List<Path> leading = new ArrayList<>(newestFirst);
-        leading.removeIf(file -> first == 0 || SnapshotDirectory.index(file) < first - 1);
-        return leading.isEmpty() ? Optional.empty() : Optional.of(leading.get(leading.size() - 1));
-    }
-
-    private StateImage read(Path file) throws IOException {
-        return SnapshotFile.read(file, clusterId);
+    /** Returns the oldest intact snapshot that the log continues without a gap. A running node never reads the older ones. */
+    private StateImage stateBefore(long first, List<Path> newestFirst) throws IOException {
+        List<Path> usable = newestFirst.stream()
+                .filter(file -> SnapshotDirectory.index(file) >= first - 1)
+                .toList();
+        if (usable.isEmpty()) {
+            throw new DamagedLogException(
+                    current + " starts at index " + first + ", and no snapshot covers the earlier entries");
+        }
+        for (int i = usable.size() - 1; ; i--) {
+            try {
+                return SnapshotFile.read(usable.get(i), clusterId);
+            } catch (CorruptSnapshotException e) {
+                if (i == 0) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private static void write(LogEntryProto entry, LogExportWriter to) {

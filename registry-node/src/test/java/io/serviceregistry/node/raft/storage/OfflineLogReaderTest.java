@@ -80,6 +80,21 @@ class OfflineLogReaderTest {
     }
 
     @Test
+    void skipsADamagedSnapshotIfANewerOneIsIntact() throws IOException {
+        long first = purge();
+        snapshotAt(first);
+        Path older = SnapshotDirectory.files(group.resolve("sm")).get(0);
+        Files.write(older, new byte[10]);
+        assertThatThrownBy(this::export).hasMessageContaining(older.getFileName() + ":");
+
+        snapshotAt(first + 3);
+        InputStream exported = export();
+        ExportHeader.parseDelimitedFrom(exported);
+        assertThat(SnapshotRecord.parseDelimitedFrom(exported).getHeader().getLogIndex())
+                .isEqualTo(first + 3);
+    }
+
+    @Test
     void rejectsALogThatNoSnapshotPrecedes() throws IOException {
         long first = purge();
         assertThatThrownBy(this::export)
