@@ -82,6 +82,9 @@ class GoldenFormatTest {
     private static final int FILE_HEADER_BYTES = 12;
     private static final int FILE_FOOTER_BYTES = 48;
 
+    /** The highest feature level that adds a field to snapshots. */
+    private static final int NEWEST_SNAPSHOT_LEVEL = FeatureLevel.FEDERATION;
+
     /** The commands of each feature level that adds a domain. */
     private static final Map<Integer, List<Command>> DOMAIN_COMMANDS = Map.of(
             FeatureLevel.LOCKS,
@@ -222,7 +225,7 @@ class GoldenFormatTest {
             addPresent(
                     io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(domainEntry(level))), present);
         }
-        for (int level = 2; level <= FeatureLevel.NEWEST; level++) {
+        for (int level = 2; level <= NEWEST_SNAPSHOT_LEVEL; level++) {
             records(snapshotFile("snapshot-level" + level + ".hex", SampleStateImages.withEverything(level))
                             .goldenBytes())
                     .forEach(record -> addPresent(record, present));

@@ -40,7 +40,7 @@ public final class FeatureLevel {
     public static final int FEDERATION = 9;
 
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
-    public static final int NEWEST = FEDERATION;
+    public static final int NEWEST = 10;
 
     private FeatureLevel() {}
 }
