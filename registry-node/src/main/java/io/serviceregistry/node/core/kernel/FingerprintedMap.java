@@ -1,6 +1,9 @@
 package io.serviceregistry.node.core.kernel;
 
 import io.serviceregistry.node.core.common.Fingerprint;
+import java.util.Collection;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -10,9 +13,15 @@ import org.pcollections.TreePMap;
  * <p>The map is persistent, so {@link #map()} returns an immutable copy at no cost. Values contain their own keys.
  */
 public final class FingerprintedMap<K extends Comparable<? super K>, V extends Fingerprint.Part> {
+    /** A batch rebuilds the map if it changes at least this many entries, and at least a quarter of the map. */
+    private static final int MIN_REBUILD_CHANGES = 64;
+
     private final int kind;
     private TreePMap<K, V> map;
     private long sum;
+
+    /** Replaces {@link #map} during a large batch. */
+    private @Nullable NavigableMap<K, V> mutable;
 
     /** Cache of the last lookup, because a command looks up the same key several times. */
     private @Nullable K lastKey;
@@ -23,13 +32,14 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
     public FingerprintedMap(int kind, TreePMap<K, V> map) {
         this.kind = kind;
         this.map = map;
-        for (V value : map.values()) {
-            sum += fingerprint(value);
-        }
+        this.sum = sumOf(map.values());
     }
 
     /** Returns the value for a key, or null if there is none. */
     public @Nullable V find(K key) {
+        if (mutable != null) {
+            return mutable.get(key);
+        }
         if (!key.equals(lastKey)) {
             lastKey = key;
             lastValue = map.get(key);
@@ -38,6 +48,10 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
     }
 
     public void put(K key, V value) {
+        if (mutable != null) {
+            mutable.put(key, value);
+            return;
+        }
         V previous = find(key);
         sum += fingerprint(value) - (previous == null ? 0 : fingerprint(previous));
         map = map.plus(key, value);
@@ -45,6 +59,10 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
     }
 
     public void remove(K key) {
+        if (mutable != null) {
+            mutable.remove(key);
+            return;
+        }
         V previous = find(key);
         if (previous != null) {
             sum -= fingerprint(previous);
@@ -53,8 +71,46 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
         }
     }
 
+    /** Removes the keys from {@code first} through {@code last}. Must not be called in a batch. */
+    public void removeRange(K first, K last) {
+        TreePMap<K, V> removed = map.subMap(first, true, last, true);
+        TreePMap<K, V> head = map.headMap(first, false);
+        TreePMap<K, V> tail = map.tailMap(last, false);
+        sum -= sumOf(removed.values());
+        lastKey = null;
+        // The library can split a tree but not join two, so only the smallest of the three parts is handled key by key.
+        if (removed.size() <= Math.min(head.size(), tail.size())) {
+            map = map.minusAll(removed.keySet());
+        } else {
+            map = head.size() < tail.size() ? tail.plusAll(head) : head.plusAll(tail);
+        }
+    }
+
+    /**
+     * Runs an action that makes about {@code changes} changes, and that calls neither {@link #map} nor {@link #sum}. Many changes are made
+     * on a mutable copy, because each change of the persistent map copies a path of its tree.
+     */
+    public void batch(int changes, Runnable action) {
+        if (changes < Math.max(MIN_REBUILD_CHANGES, map.size() / 4)) {
+            action.run();
+            return;
+        }
+        NavigableMap<K, V> copy = new TreeMap<>(map);
+        mutable = copy;
+        action.run();
+        mutable = null;
+        lastKey = null;
+        map = TreePMap.fromSortedMap(copy);
+        sum = sumOf(copy.values());
+    }
+
+    /** Returns the value of the lowest key. The map must not be empty. */
+    public V first() {
+        return (mutable != null ? mutable.firstEntry() : map.firstEntry()).getValue();
+    }
+
     public int size() {
-        return map.size();
+        return mutable != null ? mutable.size() : map.size();
     }
 
     /** Returns an immutable copy of the current entries, sorted by key. */
@@ -65,6 +121,14 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
     /** Returns the sum of the values' fingerprints, which is independent of insertion order. */
     public long sum() {
         return sum;
+    }
+
+    private long sumOf(Collection<V> values) {
+        long total = 0;
+        for (V value : values) {
+            total += fingerprint(value);
+        }
+        return total;
     }
 
     private long fingerprint(V value) {

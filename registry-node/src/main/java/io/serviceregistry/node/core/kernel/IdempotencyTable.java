@@ -20,6 +20,9 @@ public final class IdempotencyTable {
     private static final int CLIENT = 8;
     private static final int REQUEST = 9;
 
+    /** The number of outcomes that are discarded one by one. A client that never acknowledges can have a million, which form one range. */
+    private static final int MAX_SINGLE_EVICTIONS = 64;
+
     private final FingerprintedMap<String, DeduplicationSession> clients;
     private final FingerprintedMap<CompletedRequest.Key, CompletedRequest> requests;
     private final NavigableSet<DeduplicationSession> byCleanupTime = new TreeSet<>(
@@ -112,8 +115,16 @@ public final class IdempotencyTable {
     }
 
     private void evictWhile(String clientId, Predicate<CompletedRequest> old) {
+        int evicted = 0;
         for (CompletedRequest first = first(clientId); first != null && old.test(first); first = first(clientId)) {
-            requests.remove(first.key());
+            if (evicted++ < MAX_SINGLE_EVICTIONS) {
+                requests.remove(first.key());
+            } else {
+                CompletedRequest last = requests.map().tailMap(first.key()).values().stream()
+                        .takeWhile(stored -> stored.key().clientId().equals(clientId) && old.test(stored))
+                        .reduce(first, (earlier, later) -> later);
+                requests.removeRange(first.key(), last.key());
+            }
         }
     }
 
