@@ -4,21 +4,40 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.lock.LockImage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** Evaluates the operations of one key-value transaction on a private copy of the keys, so that a failed one changes nothing. */
+/**
+ * Evaluates the operations of one key-value transaction on a private copy of the keys, so that a failed one changes nothing. A deleted
+ * prefix only hides its keys, so the time to evaluate it does not depend on their number.
+ */
 public final class TransactionEvaluator {
+    /** The entries of a key before and after a transaction. Null means that the key is absent. */
+    public record KeyChange(
+            QualifiedName key,
+            @Nullable KeyValue before,
+            @Nullable KeyValue after) {}
+
     private final String namespace;
     private final KeyValueImage before;
     private final LockImage locks;
     private final long timeMillis;
     private final long revision;
     private final SortedSet<QualifiedName> touched = new TreeSet<>();
+
+    /** The deleted prefixes, of which none starts with another. */
+    private final NavigableSet<QualifiedName> deletedPrefixes = new TreeSet<>();
+
+    /** The entries after the operations on single keys. Below a deleted prefix, only the touched ones exist. */
     private TreePMap<QualifiedName, KeyValue> entries;
+
     private int index = -1;
 
     public TransactionEvaluator(String namespace, KeyValueImage before, LockImage locks, long timeMillis) {
@@ -43,23 +62,54 @@ public final class TransactionEvaluator {
             return new CommandOutcome.Rejected(RejectionReason.SESSION_NOT_FOUND, operation.argument());
         }
         QualifiedName key = new QualifiedName(namespace, operation.key());
-        if (!isAllowed(operation, key, entries.get(key))) {
+        KeyValue current = find(key);
+        if (!isAllowed(operation, key, current)) {
             return new CommandOutcome.Rejected(RejectionReason.CONDITION_FAILED, index);
         }
-        write(operation, key, entries.get(key));
+        write(operation, key, current);
         return null;
     }
 
-    /** Returns all entries of the store after the operations so far. */
-    public TreePMap<QualifiedName, KeyValue> entries() {
-        return entries;
+    /** Returns the entry of a key after the operations so far, or null if there is none. */
+    public @Nullable KeyValue find(QualifiedName key) {
+        return isHidden(key) ? null : entries.get(key);
     }
 
-    /** Returns the keys whose entries differ from those before the transaction, in order. */
-    public List<QualifiedName> changedKeys() {
-        return touched.stream()
-                .filter(key -> entries.containsKey(key) || before.entries().containsKey(key))
-                .toList();
+    /** Returns the entries with a prefix after the operations so far, sorted by key. Later operations do not affect the result. */
+    public Collection<KeyValue> withPrefix(QualifiedName prefix) {
+        Collection<KeyValue> all = entries.subMap(prefix, prefix.prefixEnd()).values();
+        boolean overlaps = isInDeletedPrefix(prefix)
+                || !deletedPrefixes.subSet(prefix, prefix.prefixEnd()).isEmpty();
+        return overlaps ? all.stream().filter(entry -> !isHidden(entry.key())).toList() : all;
+    }
+
+    /** Returns the changes of the operations so far, sorted by key. Reads each key of a deleted prefix once. */
+    public List<KeyChange> changes() {
+        List<KeyChange> changes = new ArrayList<>();
+        for (QualifiedName prefix : deletedPrefixes) {
+            for (KeyValue entry : before.withPrefix(prefix).values()) {
+                if (!touched.contains(entry.key())) {
+                    changes.add(new KeyChange(entry.key(), entry, null));
+                }
+            }
+        }
+        for (QualifiedName key : touched) {
+            KeyChange change = new KeyChange(key, before.entries().get(key), entries.get(key));
+            if (change.before() != null || change.after() != null) {
+                changes.add(change);
+            }
+        }
+        changes.sort(Comparator.comparing(KeyChange::key)); // merges two sorted runs
+        return changes;
+    }
+
+    private boolean isHidden(QualifiedName key) {
+        return isInDeletedPrefix(key) && !touched.contains(key);
+    }
+
+    private boolean isInDeletedPrefix(QualifiedName name) {
+        QualifiedName prefix = deletedPrefixes.floor(name);
+        return prefix != null && name.startsWith(prefix);
     }
 
     private boolean isAllowed(KeyOperation operation, QualifiedName key, @Nullable KeyValue current) {
@@ -93,13 +143,13 @@ public final class TransactionEvaluator {
             case ACQUIRE -> put(operation, key, operation.argument(), session == 0 ? lockIndex + 1 : lockIndex);
             case RELEASE -> put(operation, key, 0, lockIndex);
             case DELETE -> delete(key);
-            case DELETE_PREFIX -> entries.subMap(key, key.prefixEnd()).keySet().forEach(this::delete);
+            case DELETE_PREFIX -> deletePrefix(key);
             case CHECK_REVISION, CHECK_PREFIX_UNCHANGED, CHECK_LOCK, CHECK_SESSION -> {}
         }
     }
 
     private void put(KeyOperation operation, QualifiedName key, long sessionId, long lockIndex) {
-        KeyValue current = entries.get(key);
+        KeyValue current = find(key);
         // Consul skips a write that changes nothing, so it wakes no watch. A native write always takes a revision.
         boolean skipped = operation.type() != KeyOperation.Type.PUT
                 && current != null
@@ -113,6 +163,14 @@ public final class TransactionEvaluator {
                     key,
                     new KeyValue(key, operation.value(), operation.flags(), created, revision, sessionId, lockIndex));
             touched.add(key);
+        }
+    }
+
+    private void deletePrefix(QualifiedName prefix) {
+        entries = entries.minusAll(touched.subSet(prefix, prefix.prefixEnd()));
+        if (!isInDeletedPrefix(prefix)) {
+            deletedPrefixes.subSet(prefix, prefix.prefixEnd()).clear();
+            deletedPrefixes.add(prefix);
         }
     }
 

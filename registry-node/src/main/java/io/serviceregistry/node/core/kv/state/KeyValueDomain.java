@@ -18,9 +18,9 @@ import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.kv.KeyValueLimits;
 import io.serviceregistry.node.core.kv.SetKeyValueLimits;
 import io.serviceregistry.node.core.kv.TransactionEvaluator;
+import io.serviceregistry.node.core.kv.TransactionEvaluator.KeyChange;
 import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.state.LockDomain;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -31,7 +31,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
@@ -168,30 +167,33 @@ public final class KeyValueDomain implements Domain {
                 return rejected;
             }
         }
-        List<QualifiedName> changed = evaluator.changedKeys();
+        List<KeyChange> changed = evaluator.changes();
         if (changed.isEmpty()) {
             return new CommandOutcome.Updated(before.revision());
         }
-        CommandOutcome rejected = checkCapacity(changed, evaluator.entries());
+        CommandOutcome rejected = checkCapacity(changed);
         if (rejected != null) {
             return rejected;
         }
-        commit(changed, evaluator.entries()::get);
+        commit(changed);
         return new CommandOutcome.Updated(writtenRevision);
     }
 
     /** Returns a rejection if the changes would exceed a limit, otherwise null. Changes that free space are always allowed. */
-    private @Nullable CommandOutcome checkCapacity(List<QualifiedName> changed, Map<QualifiedName, KeyValue> after) {
+    private @Nullable CommandOutcome checkCapacity(List<KeyChange> changed) {
+        int addedKeys = 0;
         long addedBytes = 0;
         Map<Long, Integer> addedBySession = new TreeMap<>();
-        for (QualifiedName key : changed) {
-            KeyValue removed = entries.find(key);
+        for (KeyChange change : changed) {
+            KeyValue removed = change.before();
             if (removed != null) {
+                addedKeys--;
                 addedBytes -= removed.size();
                 addedBySession.merge(removed.sessionId(), -1, Integer::sum);
             }
-            KeyValue added = after.get(key);
+            KeyValue added = change.after();
             if (added != null) {
+                addedKeys++;
                 addedBytes += added.size();
                 addedBySession.merge(added.sessionId(), 1, Integer::sum);
             }
@@ -199,7 +201,7 @@ public final class KeyValueDomain implements Domain {
         if (addedBytes > 0 && bytes + addedBytes > limits.maxBytes()) {
             return new CommandOutcome.Rejected(RejectionReason.KV_STORE_FULL, limits.maxBytes());
         }
-        if (after.size() > Math.max(entries.size(), limits.maxKeys())) {
+        if (addedKeys > 0 && entries.size() + addedKeys > limits.maxKeys()) {
             return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_KEYS, limits.maxKeys());
         }
         addedBySession.remove(0L);
@@ -225,9 +227,12 @@ public final class KeyValueDomain implements Domain {
     private void onSessionEnd(LockSession session) {
         List<QualifiedName> keys = List.copyOf(keysOf(session.id()));
         if (!keys.isEmpty()) {
-            commit(
-                    keys,
-                    key -> session.spec().deleteKeys() ? null : detached(Objects.requireNonNull(entries.find(key))));
+            long revision = image().revision() + 1;
+            commit(keys.stream()
+                    .map(key -> Objects.requireNonNull(entries.find(key)))
+                    .map(entry -> new KeyChange(
+                            entry.key(), entry, session.spec().deleteKeys() ? null : detached(entry, revision)))
+                    .toList());
         }
         if (session.spec().lockDelayMillis() > 0) {
             for (QualifiedName key : keys) {
@@ -240,15 +245,9 @@ public final class KeyValueDomain implements Domain {
         }
     }
 
-    private KeyValue detached(KeyValue entry) {
+    private static KeyValue detached(KeyValue entry, long revision) {
         return new KeyValue(
-                entry.key(),
-                entry.value(),
-                entry.flags(),
-                entry.createdRevision(),
-                writtenRevision,
-                0,
-                entry.lockIndex());
+                entry.key(), entry.value(), entry.flags(), entry.createdRevision(), revision, 0, entry.lockIndex());
     }
 
     private void removeLockDelay(QualifiedName key) {
@@ -259,23 +258,26 @@ public final class KeyValueDomain implements Domain {
         }
     }
 
-    /** Changes keys, given in order, at the next revision. {@code newEntry} returns null for a key that is deleted. */
-    private void commit(List<QualifiedName> keys, Function<QualifiedName, @Nullable KeyValue> newEntry) {
+    /** Applies changes, which are sorted by key, at the next revision. */
+    private void commit(List<KeyChange> changed) {
         writtenRevision = image().revision() + 1;
-        List<QualifiedName> deleted = new ArrayList<>();
-        for (QualifiedName key : keys) {
-            KeyValue entry = newEntry.apply(key);
-            unindex(key);
-            if (entry == null) {
-                entries.remove(key);
-                deleted.add(key);
-            } else {
-                entries.put(key, entry);
-                index(entry);
-            }
-            topics.accept(ChangeTopic.key(key));
+        entries.batch(changed.size(), () -> changed.forEach(this::write));
+        addTombstones(changed.stream()
+                .filter(change -> change.after() == null)
+                .map(KeyChange::key)
+                .toList());
+    }
+
+    private void write(KeyChange change) {
+        KeyValue entry = change.after();
+        unindex(change.key(), change.before());
+        if (entry == null) {
+            entries.remove(change.key());
+        } else {
+            entries.put(change.key(), entry);
+            index(entry);
         }
-        addTombstones(deleted);
+        topics.accept(ChangeTopic.key(change.key()));
     }
 
     private void addTombstones(List<QualifiedName> deleted) {
@@ -307,8 +309,7 @@ public final class KeyValueDomain implements Domain {
     }
 
     /** Removes the current entry of a key from the derived fields, or removes its tombstone. */
-    private void unindex(QualifiedName key) {
-        KeyValue entry = entries.find(key);
+    private void unindex(QualifiedName key, @Nullable KeyValue entry) {
         KeyRevision last = entry == null ? tombstones.remove(key) : new KeyRevision(entry.modifiedRevision(), key);
         changes = last == null ? changes : changes.minus(last);
         if (entry != null) {

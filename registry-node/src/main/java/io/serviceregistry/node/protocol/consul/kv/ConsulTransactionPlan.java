@@ -131,7 +131,7 @@ final class ConsulTransactionPlan {
         if (key.name().isEmpty() && !verb.isOnPrefix()) {
             return "Must provide key";
         }
-        String error = check(operation, evaluator.entries().get(key));
+        String error = check(operation, evaluator.find(key));
         KeyOperation write = operation.findWrite().orElse(null);
         if (error == null && write != null) {
             error = write(operation, write);
@@ -141,8 +141,7 @@ final class ConsulTransactionPlan {
         }
         if (verb == Verb.GET_TREE) {
             conditions.add(KeyOperation.of(Type.CHECK_PREFIX_UNCHANGED, key.name(), before.revision()));
-            results.add(
-                    new Result(evaluator.entries().subMap(key, key.prefixEnd()).values(), true));
+            results.add(new Result(evaluator.withPrefix(key), true));
             return null;
         }
         // Unconditional writes get no condition, so that concurrent ones never conflict.
@@ -151,7 +150,7 @@ final class ConsulTransactionPlan {
             conditions.add(
                     KeyOperation.of(Type.CHECK_REVISION, key.name(), seen == null ? 0 : seen.modifiedRevision()));
         }
-        KeyValue entry = evaluator.entries().get(key);
+        KeyValue entry = evaluator.find(key);
         if (entry != null || verb == Verb.GET_OR_EMPTY) {
             results.add(new Result(
                     List.of(entry != null ? entry : new KeyValue(key, ByteValue.EMPTY, 0, 0, 0, 0, 0)),

@@ -127,6 +127,24 @@ class KeyValueDomainTest {
     }
 
     @Test
+    void operationsAfterAPrefixDeletionSeeOnlyLaterWrites() {
+        written(put("a/1", "old"), put("a/b/2", "old"), put("a/c", "old"), put("b", "old"));
+
+        long revision = written(
+                put("a/new", ""),
+                KeyOperation.of(Type.DELETE_PREFIX, "a/b/", 0),
+                KeyOperation.of(Type.DELETE_PREFIX, "a/", 0),
+                KeyOperation.of(Type.CHECK_REVISION, "a/c", 0),
+                put("a/1", "new"),
+                put("a/b/2", "new"),
+                KeyOperation.of(Type.DELETE_PREFIX, "a/b", 0));
+
+        assertThat(keys().entries()).containsOnlyKeys(name("a/1"), name("b"));
+        assertThat(keys().tombstones()).containsOnlyKeys(name("a/b/2"), name("a/c"));
+        assertThat(entry("a/1").createdRevision()).isEqualTo(revision);
+    }
+
+    @Test
     void aConsulWriteThatChangesNothingTakesNoRevision() {
         long revision = written(write(Type.SET, "k", 0));
 
