@@ -99,8 +99,12 @@ public record Instance(
 
     @Override
     public void addTo(Fingerprint fingerprint) {
-        fingerprint
-                .add(spec)
+        addStateTo(fingerprint.add(spec));
+    }
+
+    /** Adds every field but the spec to a fingerprint, and returns that fingerprint. */
+    public Fingerprint addStateTo(Fingerprint fingerprint) {
+        return fingerprint
                 .add(leaseId)
                 .add(registeredRevision)
                 .add(modifiedRevision)

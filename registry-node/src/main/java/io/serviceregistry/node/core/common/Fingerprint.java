@@ -53,6 +53,13 @@ public final class Fingerprint {
         return this;
     }
 
+    /** Returns an independent fingerprint of the values added so far. */
+    public Fingerprint copy() {
+        Fingerprint copy = new Fingerprint(0);
+        copy.hash = hash;
+        return copy;
+    }
+
     /** Returns the hash of the values added so far. */
     public long value() {
         return hash;

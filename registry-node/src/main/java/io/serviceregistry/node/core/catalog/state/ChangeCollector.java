@@ -18,6 +18,9 @@ final class ChangeCollector {
     private final SelfPreservation preservation;
     private final SortedMap<InstanceKey, Touched> touched = new TreeMap<>();
 
+    /** The complete changes, in key order. Empty unless {@link #touched} is. */
+    private List<InstanceChange> complete = new ArrayList<>();
+
     private record Touched(@Nullable InstanceView before, ChangeReason reason) {}
 
     ChangeCollector(InstanceCatalog catalog, OverrideTable overrides, SelfPreservation preservation) {
@@ -31,8 +34,21 @@ final class ChangeCollector {
         touch(key, find(key), reason);
     }
 
+    /** Records a change whose result is known. If a command makes only such changes, in key order, no instance is looked up again. */
+    void add(InstanceChange change) {
+        if (touched.isEmpty()
+                && (complete.isEmpty()
+                        || complete.get(complete.size() - 1).key().compareTo(change.key()) < 0)) {
+            complete.add(change);
+        } else {
+            touch(change.key(), change.before(), change.reason());
+        }
+    }
+
     /** Records a change with the given previous state, which is null if the instance did not exist. */
     void touch(InstanceKey key, @Nullable InstanceView before, ChangeReason reason) {
+        complete.forEach(change -> touched.put(change.key(), new Touched(change.before(), change.reason())));
+        complete.clear();
         Touched first = touched.get(key);
         if (first == null) {
             touched.put(key, new Touched(before, reason));
@@ -43,6 +59,11 @@ final class ChangeCollector {
 
     /** Returns the collected changes in key order, and resets the collector for the next command. */
     List<InstanceChange> drain() {
+        if (!complete.isEmpty()) {
+            List<InstanceChange> changes = complete;
+            complete = new ArrayList<>();
+            return changes;
+        }
         if (touched.isEmpty()) {
             return List.of();
         }

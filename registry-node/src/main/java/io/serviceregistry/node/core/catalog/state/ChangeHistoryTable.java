@@ -43,17 +43,19 @@ final class ChangeHistoryTable {
     void append(List<InstanceChange> changes, long revision, @Nullable CallerIdentity caller, long wallMillis) {
         String callerName = caller == null ? "" : caller.toString();
         String address = caller == null ? "" : caller.address();
-        for (InstanceChange change : changes) {
-            append(new ChangeHistoryRecord(
-                    lastNumber + 1,
-                    revision,
-                    wallMillis,
-                    change.key(),
-                    change.reason(),
-                    callerName,
-                    address,
-                    ChangeDescriptionBuilder.of(change)));
-        }
+        records.batch(changes.size(), () -> {
+            for (InstanceChange change : changes) {
+                append(new ChangeHistoryRecord(
+                        lastNumber + 1,
+                        revision,
+                        wallMillis,
+                        change.key(),
+                        change.reason(),
+                        callerName,
+                        address,
+                        ChangeDescriptionBuilder.of(change)));
+            }
+        });
     }
 
     private void append(ChangeHistoryRecord entry) {
@@ -62,7 +64,7 @@ final class ChangeHistoryTable {
             evictOldest(entry.key().service());
         }
         while (records.size() > MAX_RECORDS || (characters > MAX_CHARACTERS && records.size() > 1)) {
-            evictOldest(records.map().firstEntry().getValue().key().service());
+            evictOldest(records.first().key().service());
         }
     }
 

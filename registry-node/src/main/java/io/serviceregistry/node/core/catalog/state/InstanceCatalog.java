@@ -7,6 +7,13 @@ import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -72,23 +79,52 @@ final class InstanceCatalog {
         return instances;
     }
 
-    /** Returns the instances that are currently in the scope of a status override. */
-    List<Instance> within(OverrideScope scope) {
-        return scope.map(
-                key -> {
-                    Instance instance = find(key);
-                    return instance == null ? List.of() : List.of(instance);
-                },
-                this::instancesOf,
-                zone -> zones.services(zone).stream()
-                        .flatMap(service -> instancesOf(service).stream())
-                        .filter(instance -> instance.spec().zone().equals(zone.zone()))
-                        .toList());
+    /**
+     * Passes each instance that may be in one of the scopes to {@code touch}, once. That function returns null, or a {@linkplain
+     * Instance#touched touched} copy that replaces the instance.
+     */
+    void touchWithin(List<OverrideScope> scopes, Function<Instance, @Nullable Instance> touch) {
+        SortedSet<ServiceKey> whole = new TreeSet<>();
+        for (OverrideScope scope : scopes) {
+            whole.addAll(scope.<Set<ServiceKey>>map(instance -> Set.of(), Set::of, zones::services));
+        }
+        whole.forEach(service -> touchAll(service, touch));
+        for (OverrideScope scope : scopes) {
+            if (scope instanceof OverrideScope.InstanceScope one
+                    && !whole.contains(one.key().service())) {
+                Instance instance = find(one.key());
+                Instance touched = instance == null ? null : touch.apply(instance);
+                if (touched != null) {
+                    put(touched);
+                }
+            }
+        }
     }
 
-    private List<Instance> instancesOf(ServiceKey key) {
+    /** Rebuilds a service in one pass. A touched instance keeps its spec and its liveness, so no index changes. */
+    private void touchAll(ServiceKey key, Function<Instance, @Nullable Instance> touch) {
         Service service = find(key);
-        return service == null ? List.of() : List.copyOf(service.instances().values());
+        if (service == null) {
+            return;
+        }
+        SortedMap<String, Instance> members = new TreeMap<>(service.instances());
+        Instance last = null;
+        for (Map.Entry<String, Instance> member : members.entrySet()) {
+            Instance touched = touch.apply(member.getValue());
+            if (touched != null) {
+                Fingerprint spec = new Fingerprint(INSTANCE).add(touched.spec());
+                sum -= member.getValue().addStateTo(spec.copy()).value();
+                sum += touched.addStateTo(spec).value();
+                member.setValue(touched);
+                last = touched;
+            }
+        }
+        if (last != null) {
+            replace(
+                    service,
+                    new Service(
+                            service.key(), TreePMap.fromSortedMap(members), service.lapsed(), last.modifiedRevision()));
+        }
     }
 
     /** Returns an equal instance key that reuses the existing service's key object, to save memory. */

@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
@@ -11,6 +12,7 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.kernel.ApplyContext;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +43,7 @@ final class OverrideCommandHandler {
         StatusOverride override =
                 new StatusOverride(scope, command.status(), command.reason(), command.owner(), expiresAtMillis);
         if (!override.equals(overrides.find(scope))) {
-            changeOverride(scope, () -> overrides.put(override));
+            changeOverrides(List.of(scope), () -> overrides.put(override));
         }
         return CommandOutcome.DONE;
     }
@@ -62,27 +64,34 @@ final class OverrideCommandHandler {
         if (overrides.find(command.scope()) == null) {
             return CommandOutcome.rejected(RejectionReason.OVERRIDE_NOT_FOUND);
         }
-        changeOverride(command.scope(), () -> overrides.remove(command.scope()));
+        changeOverrides(List.of(command.scope()), () -> overrides.remove(command.scope()));
         return CommandOutcome.DONE;
     }
 
     void removeExpired() {
-        overrides
-                .expired(context.timeMillis())
-                .forEach(due -> changeOverride(due.scope(), () -> overrides.remove(due.scope())));
+        List<OverrideScope> due = overrides.expired(context.timeMillis()).stream()
+                .map(StatusOverride::scope)
+                .toList();
+        changeOverrides(due, () -> overrides.removeAll(due));
     }
 
     /** Runs a change to the status overrides, and records a change only for the instances whose effective override differs afterwards. */
-    private void changeOverride(OverrideScope scope, Runnable change) {
-        List<InstanceView> before =
-                catalog.within(scope).stream().map(changes::view).toList();
+    private void changeOverrides(List<OverrideScope> scopes, Runnable change) {
+        Map<OverrideScope, StatusOverride> before = overrides.map();
         change.run();
-        for (InstanceView view : before) {
-            Instance instance = view.instance();
-            if (!Objects.equals(view.override(), overrides.effectiveFor(instance.spec()))) {
-                changes.touch(instance.key(), view, ChangeReason.OVERRIDDEN);
-                catalog.put(instance.touched(context.stamp(), ChangeReason.OVERRIDDEN));
+        catalog.touchWithin(scopes, instance -> {
+            StatusOverride previous = StatusOverride.effectiveFor(before, instance.spec());
+            InstanceView now = changes.view(instance);
+            if (Objects.equals(previous, now.override())) {
+                return null;
             }
-        }
+            Instance touched = instance.touched(context.stamp(), ChangeReason.OVERRIDDEN);
+            changes.add(new InstanceChange(
+                    instance.key(),
+                    new InstanceView(instance, previous, now.preserved()),
+                    new InstanceView(touched, now.override(), now.preserved()),
+                    ChangeReason.OVERRIDDEN));
+            return touched;
+        });
     }
 }

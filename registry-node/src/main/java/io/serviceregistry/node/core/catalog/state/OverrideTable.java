@@ -52,6 +52,10 @@ final class OverrideTable {
         overrides.remove(scope);
     }
 
+    void removeAll(List<OverrideScope> scopes) {
+        overrides.batch(scopes.size(), () -> scopes.forEach(this::remove));
+    }
+
     /** Returns the number of overrides on single instances. */
     int instanceCount() {
         return overrides.size() - wideCount;
