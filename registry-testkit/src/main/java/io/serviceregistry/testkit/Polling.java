@@ -24,7 +24,8 @@ public final class Polling {
         return until(timeout, INTERVAL, condition);
     }
 
-    private static boolean until(Duration timeout, Duration interval, BooleanSupplier condition) {
+    /** Polls a condition at the given interval until it is true. Returns false on timeout. */
+    public static boolean until(Duration timeout, Duration interval, BooleanSupplier condition) {
         long endNanos = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             long leftNanos = endNanos - System.nanoTime();

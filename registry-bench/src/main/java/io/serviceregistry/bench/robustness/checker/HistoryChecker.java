@@ -64,6 +64,16 @@ public final class HistoryChecker {
         return check.report;
     }
 
+    /** Returns true if a history has the operations without which the checks of the counter and of revocations stay undecided. */
+    public static boolean hasRequiredOperations(OperationHistory history) {
+        RobustnessReport trial = new RobustnessReport();
+        FencedCounterChecker.check(history.operations(), trial);
+        if (!history.tokenUses().isEmpty()) {
+            new TokenRevocationChecker(history, trial).finish();
+        }
+        return trial.undecided().isEmpty();
+    }
+
     private void count(OperationHistory history) {
         Map<HistoryOp.Kind, Map<String, Integer>> kinds = new TreeMap<>();
         for (HistoryOp op : history.operations()) {

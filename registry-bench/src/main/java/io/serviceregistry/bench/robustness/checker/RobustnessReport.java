@@ -48,15 +48,12 @@ public final class RobustnessReport {
         undecided.add(what);
     }
 
-    /**
-     * Appends another report. Its inconclusive checks are not violations, but are listed as skipped so that they do not
-     * count as passed.
-     */
+    /** Appends another report, with a prefix before the names of its statistics. */
     public void append(String prefix, RobustnessReport other) {
         other.counts.forEach(line -> count(prefix + line.name(), line.value()));
         addAll(other.violations);
         skipped.addAll(other.skipped);
-        other.undecided.forEach(what -> skip("UNDECIDED " + what));
+        undecided.addAll(other.undecided);
     }
 
     public List<GuaranteeViolation> violations() {

@@ -96,6 +96,7 @@ public abstract class FaultScenario extends RobustnessScenario {
             // A lease whose renewal was lost in the last fault expires within one TTL.
             Polling.sleep(FaultTestWorkload.LONGEST_TTL.plusSeconds(1));
         }
+        load().awaitRequiredOperations();
         load().finish();
         // After this wait, every node has applied all acknowledged writes, so its local state must contain them.
         if (!awaitRecovery("at the end")) {

@@ -4,6 +4,7 @@ import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.DaemonThreadFactories;
 import io.serviceregistry.bench.robustness.checker.CheckHistoryCommand;
+import io.serviceregistry.bench.robustness.checker.HistoryChecker;
 import io.serviceregistry.bench.robustness.checker.ResponseOrderChecker;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
@@ -225,6 +226,21 @@ public final class RecordedWorkload implements AutoCloseable {
         return Polling.until(() -> goals.stream().allMatch(BooleanSupplier::getAsBoolean));
     }
 
+    /**
+     * Waits until the history has the operations that the checkers require, which a short run on a slow machine may lack. Stops the
+     * instance writers first, to leave the CPU to the other clients. After a timeout, the checkers report what is missing.
+     */
+    public void awaitRequiredOperations() {
+        clients.forEach(RandomOperationClient::stop);
+        Polling.until(
+                Polling.TIMEOUT, Duration.ofSeconds(1), () -> HistoryChecker.hasRequiredOperations(historySoFar()));
+    }
+
+    private OperationHistory historySoFar() {
+        Unchecked.run(history::flush);
+        return Unchecked.get(() -> OperationHistory.read(file));
+    }
+
     /** Stops the clients and readers, and waits for their in-flight requests. The watches keep running. */
     void finish() {
         stopClients();
@@ -250,9 +266,7 @@ public final class RecordedWorkload implements AutoCloseable {
 
     /** Returns the real-time order violations in the history so far, which can be checked while the nodes are running. */
     List<GuaranteeViolation> realTimeViolations() {
-        Unchecked.run(history::flush);
-        return ResponseOrderChecker.realTimeViolations(
-                Unchecked.get(() -> OperationHistory.read(file)).operations());
+        return ResponseOrderChecker.realTimeViolations(historySoFar().operations());
     }
 
     /**

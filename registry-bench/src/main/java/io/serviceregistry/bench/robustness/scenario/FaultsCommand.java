@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:clean",
-            "1:a guarantee was violated, or the run failed; logs, data and history are kept",
+            "1:a guarantee was violated, a check stayed undecided, or the run failed; logs, data and history are kept",
             "2:usage error"
         })
 public final class FaultsCommand implements Callable<Integer> {

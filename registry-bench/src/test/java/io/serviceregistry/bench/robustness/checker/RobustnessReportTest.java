@@ -22,7 +22,7 @@ class RobustnessReportTest {
     }
 
     @Test
-    void anUndecidedCheckIsNotCleanAndCountsAsSkippedInAFaultRun() {
+    void aFaultRunWithAnUndecidedCheckIsNotClean() {
         RobustnessReport history = new RobustnessReport();
         history.addUndecided("no logs");
         RobustnessReport run = new RobustnessReport();
@@ -30,6 +30,7 @@ class RobustnessReportTest {
         run.append("", history);
 
         assertThat(history.text()).isEqualTo("UNDECIDED no logs\nNOT CLEAN: 0 violations, 1 undecided\n");
-        assertThat(run.text()).isEqualTo("SKIPPED: UNDECIDED no logs\nCLEAN: 0 violations, 1 SKIPPED\n");
+        assertThat(run.text()).isEqualTo(history.text());
+        assertThat(run.isClean()).isFalse();
     }
 }
