@@ -43,6 +43,9 @@ membership:
   # Replaces a member that restarts with an empty data directory, if a majority of the members responds. Must be true on
   # that member and on the leader. See "Replace a lost disk" in docs/operations/members.md.
   auto-replace: false
+  # Lets nodes with empty data directories create a new cluster. Set it to false after the first start, so that a missing
+  # volume or a wrong path cannot create a second one. See "Bootstrap a cluster" in docs/operations/members.md.
+  allow-bootstrap: true
 
 raft:
   # A node without contact to a leader starts an election after a random time in this range. Shorter timeouts detect a

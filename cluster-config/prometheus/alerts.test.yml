@@ -470,6 +470,20 @@ tests:
         eval_time: 4m
         exp_samples: []
 
+  - name: a node runs on the wrong data directory
+    interval: 1m
+    input_series:
+      - series: 'registry_cluster_rejected_nodes{job="registry", instance="n1"}'
+        values: '0 1 1 1 0'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryWrongDataDirectory"})
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryWrongDataDirectory"})
+        eval_time: 4m
+        exp_samples: []
+
   - name: a node repairs its storage
     interval: 1m
     input_series:

@@ -81,6 +81,14 @@ groups:
           summary: The disk of {{ $labels.instance }} is slow
           description: See "A disk is slow or fails" in docs/operations/runbooks.md.
 
+      - alert: RegistryWrongDataDirectory
+        expr: registry_cluster_rejected_nodes > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} rejects a node that runs on a superseded, copied or foreign data directory"
+          description: See "A node runs on the wrong data directory" in docs/operations/runbooks.md.
+
       - alert: RegistryStorageRepairing
         expr: registry_storage_repairing == 1
         for: 2m

@@ -56,6 +56,7 @@ class ArchitectureTest {
         codec:       core
         storage:     fault
         config:      core storage
+        identity:    config
         net:         config fault
         metrics:     net
         auth:        core config fault net
@@ -67,15 +68,15 @@ class ArchitectureTest {
         watch:       core feed
         mirror:      core feed
         replica:     core feed replication lease consistency watch
-        raft:        core codec config fault net replication storage
+        raft:        core codec config fault identity net replication storage
         api:         core feed auth config consistency mirror net replica replication watch
         health:      core feed api config consistency net replica replication
-        membership:  core api config replication
+        membership:  core api config identity replication
         protocol:    core feed api auth codec config metrics mirror net replication watch
         link:        core api config mirror net protocol.common protocol.grpc storage
         sync:        core feed api config protocol
-        peer:        core api codec config health membership net protocol.common replication
-        datadir:     core codec config fault membership net peer raft replication storage
+        peer:        core api codec config health identity membership net protocol.common replication
+        datadir:     core codec config fault identity membership net peer raft replication storage
         """;
 
     /** Each package of the core, and all others that it may use. The kernel uses no domain, and only {@code state} assembles them. */

@@ -3,7 +3,7 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.RaftConfig;
 import io.serviceregistry.node.config.section.WatchConfig;
-import io.serviceregistry.node.membership.NodeMembershipPhase;
+import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.raft.RaftSettings;
 import io.serviceregistry.node.replica.ReplicaSettings;
@@ -22,13 +22,13 @@ final class ComponentSettingsMapper {
 
     private ComponentSettingsMapper() {}
 
-    static RaftSettings raft(NodeConfig config, NodeMembershipPhase phase, Path storage) {
+    static RaftSettings raft(NodeConfig config, LocalMembership membership, Path storage) {
         RaftConfig raft = config.raft();
         return new RaftSettings(
                 config.cluster().id(),
-                config.node().id(),
+                membership.voterId().toString(),
                 config.cluster().members(),
-                phase == NodeMembershipPhase.JOINED,
+                !membership.hasInitialVoters(),
                 config.bind(config.self().raft()).host(),
                 storage,
                 raft.electionTimeoutMin(),

@@ -15,12 +15,16 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
 /** Runs a node, or one of the {@link OfflineCommands}. On failure, prints one line to standard error and exits. */
 public final class Main {
+    /** See {@link ClusterJoiner#await}. An embedded node does not listen, because its cluster never grows. */
+    private static final Duration LISTEN_TIME = Duration.ofSeconds(1);
+
     private Main() {}
 
     /** Runs an offline command, or starts the node and runs until the process receives a termination signal. */
@@ -80,7 +84,7 @@ public final class Main {
         CompletableFuture<Node> started = new CompletableFuture<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(started, faults, uncaught), "stop"));
         try {
-            started.complete(Node.start(config, faults));
+            started.complete(new NodeStartup(config, faults, NodeTestHooks.STANDARD).run(LISTEN_TIME));
         } catch (StartException e) {
             if (!(e.getCause() instanceof RecoveredClusterException recovered)) {
                 throw e;

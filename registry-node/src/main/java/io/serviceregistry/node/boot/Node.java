@@ -11,6 +11,7 @@ import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public final class Node {
 
     /** Like {@link #start(NodeConfig, FaultHandler)}, with components that a test replaces. */
     static Node start(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) throws StartException {
-        return new NodeStartup(config, faults, hooks).run();
+        return new NodeStartup(config, faults, hooks).run(Duration.ZERO);
     }
 
     /**

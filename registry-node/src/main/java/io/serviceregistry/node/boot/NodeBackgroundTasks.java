@@ -38,6 +38,17 @@ final class NodeBackgroundTasks {
         long reloadNanos = node.config.tls().reloadEvery().toNanos();
         threads.certificates().scheduleWithFixedDelay(node.tls::reload, reloadNanos, reloadNanos, TimeUnit.NANOSECONDS);
         startWatchdog();
+        Runnable identities = new IdentityWatchdog(node);
+        threads.watchdog()
+                .scheduleWithFixedDelay(
+                        () -> {
+                            if (!stopping) {
+                                identities.run();
+                            }
+                        },
+                        0,
+                        IdentityWatchdog.PERIOD.toMillis(),
+                        TimeUnit.MILLISECONDS);
         if (node.membership.isReplacing()) {
             new DiskReplacementPoller(node.config, node.membership, node.raft.consensus(), node::isReady, node.threads)
                     .start(node.tls);

@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.cluster.ClusterEventLog;
 import io.serviceregistry.node.api.cluster.NodeStatusProvider;
+import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StaleReadPolicy;
 import io.serviceregistry.node.api.federation.FederationOperations;
 import io.serviceregistry.node.api.operation.AdminOperations;
@@ -38,6 +39,7 @@ import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.health.HealthCheckCoordinator;
+import io.serviceregistry.node.identity.IdentityMonitor;
 import io.serviceregistry.node.membership.DiskReplacementHandler;
 import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.membership.MemberRemovalDetector;
@@ -58,6 +60,7 @@ import io.serviceregistry.node.peer.HealthCheckGrpcClient;
 import io.serviceregistry.node.peer.HealthCheckGrpcService;
 import io.serviceregistry.node.peer.MembershipGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcService;
+import io.serviceregistry.node.peer.OriginSource;
 import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.node.peer.PeerGrpcService;
 import io.serviceregistry.node.peer.PeerServer;
@@ -77,11 +80,13 @@ import io.serviceregistry.node.time.SystemClock;
 import io.serviceregistry.node.watch.WatchHub;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 
 /** Creates the components of a node and connects them. Starts none of them, and creates no server for clients. */
 final class NodeComponents {
@@ -114,6 +119,7 @@ final class NodeComponents {
     final MirrorSet mirrors;
     private final MembershipChanger control;
     final LocalMembership membership;
+    final IdentityMonitor identities;
 
     NodeComponents(
             NodeConfig config,
@@ -122,6 +128,7 @@ final class NodeComponents {
             FaultHandler faults,
             DataDirectory directory,
             LocalMembership membership,
+            IdentityMonitor identities,
             SnapshotPreload preload,
             NodeTestHooks hooks)
             throws IOException, StartException {
@@ -131,6 +138,9 @@ final class NodeComponents {
         this.faults = faults;
         this.directory = directory;
         this.membership = membership;
+        this.identities = identities;
+        OriginSource origin =
+                new OriginSource(config.cluster().id(), config.node().id(), identities.identity());
         this.threads = NodeThreads.create(config.node().id(), faults);
         this.clock = new SystemClock();
         this.quotas = hooks.quotas(config, clock);
@@ -148,12 +158,13 @@ final class NodeComponents {
         this.addressBook = new AddressBook(config.node().id(), directory.addresses(threads.snapshot()));
         addressBook.announce(config.node().id(), config.self().addresses());
         this.raft = hooks.raft(
-                ComponentSettingsMapper.raft(config, membership.phase(), directory.raft()),
+                ComponentSettingsMapper.raft(config, membership, directory.raft()),
                 new RaftDependencies(
                         state.applier(),
                         faults,
                         this::raftAddressOf,
                         tls,
+                        identities.identity(),
                         quotas.raft(),
                         clock,
                         threads.timer(),
@@ -169,12 +180,11 @@ final class NodeComponents {
                 config.node().id(),
                 List.of(roster, logged, config.cluster()),
                 addressBook,
-                new AddressGossipGrpcClient(config.cluster().id(), config.node().id(), tls, clock),
+                new AddressGossipGrpcClient(origin, tls, clock),
                 raft::onAddressChange);
-        MembershipClient.Factory dialler = nodes ->
-                new MembershipGrpcClient(config.cluster().id(), config.node().id(), nodes, tls, clock);
+        MembershipClient.Factory dialler = nodes -> new MembershipGrpcClient(origin, nodes, tls, clock);
         this.removal = new MemberRemovalDetector(config.node().id(), roster, config.cluster(), membership, dialler);
-        this.peers = PeerGrpcClient.of(roster, config.node().id(), tls, clock);
+        this.peers = PeerGrpcClient.of(roster, origin, tls, clock);
         this.replica = new Replica(
                 settings, state, hooks.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads);
         this.repair = new LogRepairMonitor(raft, replica.writes(), views, threads.snapshot(), faults);
@@ -182,7 +192,7 @@ final class NodeComponents {
                 config,
                 roster,
                 replica,
-                new HealthCheckGrpcClient(roster, config.node().id(), tls, clock),
+                new HealthCheckGrpcClient(roster, origin, tls, clock),
                 hooks::probeAddressRule,
                 clock,
                 threads.checks());
@@ -212,7 +222,7 @@ final class NodeComponents {
         this.control =
                 new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
         this.peerServer = new PeerServer(
-                config.node().id(),
+                origin,
                 ListenerSettings.forPeers(config, tls, quotas),
                 List.of(
                         new PeerGrpcService(
@@ -228,7 +238,8 @@ final class NodeComponents {
                                 new DiskReplacementHandler(
                                         control, config.membership().autoReplace())),
                         new MembershipGrpcService(
-                                roster.id(),
+                                origin,
+                                false,
                                 membership,
                                 this::votersIfLeading,
                                 addresses::onRequest,
@@ -262,7 +273,7 @@ final class NodeComponents {
                         roster,
                         raft.consensus(),
                         self::status,
-                        peers,
+                        this::statusOf,
                         eventLog,
                         control,
                         submissions,
@@ -294,6 +305,15 @@ final class NodeComponents {
                         hub,
                         mirrors,
                         clock));
+    }
+
+    /** Returns the status of another member. A rejected node responds to no status request, so its status is only the rejection. */
+    private CompletableFuture<NodeStatusReport> statusOf(String nodeId, Duration timeout) {
+        return identities
+                .findRejectionOf(nodeId)
+                .map(reason -> CompletableFuture.completedFuture(
+                        NodeStatusReport.notJoined(nodeId, "", reason, 0, tls.status())))
+                .orElseGet(() -> peers.statusOf(nodeId, timeout));
     }
 
     private Collection<String> votersIfLeading() {

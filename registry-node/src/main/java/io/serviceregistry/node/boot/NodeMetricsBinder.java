@@ -51,6 +51,7 @@ final class NodeMetricsBinder {
     void bind(NodeComponents node) {
         ViewPublisher views = node.replica.state().views();
         bindStatus(node.self::status);
+        metrics.gauge(MetricDefinition.REJECTED_NODES, node.identities::rejectedNodes);
         bindTls(node.tls, node.clock);
         bindPorts(node.quotas);
         bindRaft(node.raft, views);

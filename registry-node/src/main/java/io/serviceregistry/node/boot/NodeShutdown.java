@@ -84,6 +84,7 @@ record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<Protoco
             server.close(SERVER_CLOSE_TIMEOUT);
         }
         node.addresses.close();
+        node.identities.close();
         node.peers.close();
         node.raft.close();
         node.auth.audit().flush();

@@ -5,19 +5,26 @@ import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.datadir.DataDirectory;
+import io.serviceregistry.node.datadir.KnownVotersFile;
 import io.serviceregistry.node.datadir.StartFailureMapper;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.identity.IdentityMonitor;
+import io.serviceregistry.node.identity.MemberIdentity;
 import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.peer.IdentityProbeGrpcClient;
+import io.serviceregistry.node.peer.OriginSource;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +33,8 @@ import org.slf4j.LoggerFactory;
 record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    /** See {@link Node#start}. */
-    Node run() throws StartException {
+    /** See {@link Node#start}, and {@link ClusterJoiner#await} for {@code listenTime}. */
+    Node run(Duration listenTime) throws StartException {
         config.warnings().forEach(LOG::warn);
         NodeTls tls = new NodeTls(config, new SystemClock());
         if (tls.status().plaintextBeyondLoopback()) {
@@ -48,14 +55,26 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
             AuthServices auth = AuthServices.of(config.auth(), config.budget(), config.audit(), new SystemClock());
             LocalMembership membership = membership(directory);
             requireFreePorts(tls);
-            ClusterJoiner joiner = new ClusterJoiner(config, tls, membership, hooks.supportedLevel());
+            WaitingNode waiting = new WaitingNode(config, tls, membership, hooks.supportedLevel());
+            IdentityMonitor identities = null;
             try {
-                if (membership.phase() == NodeMembershipPhase.NEW) {
-                    joiner.await();
+                boolean isNew = membership.phase() == NodeMembershipPhase.NEW;
+                if (isNew) {
+                    new ClusterJoiner(config, tls, membership, waiting).await(listenTime);
                 }
-                node = new Node(new NodeComponents(config, tls, auth, faults, directory, membership, preload, hooks));
+                identities = identityMonitor(directory, membership, tls);
+                if (!isNew) {
+                    new IdentityStartupCheck(config, identities, waiting)
+                            .await(directory.addresses(Runnable::run).load());
+                }
+                identities.onRunning();
+                node = new Node(new NodeComponents(
+                        config, tls, auth, faults, directory, membership, identities, preload, hooks));
             } finally {
-                joiner.close();
+                if (node == null && identities != null) {
+                    identities.close();
+                }
+                waiting.close();
             }
             node.startComponents();
             return node;
@@ -73,6 +92,21 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
             abort(node, directory);
             throw StartFailureMapper.explain(config, e);
         }
+    }
+
+    private IdentityMonitor identityMonitor(DataDirectory directory, LocalMembership membership, NodeTls tls)
+            throws StartException {
+        KnownVotersFile file = directory.voters(membership.voterId());
+        MemberIdentity identity = new MemberIdentity(
+                membership.voterId(),
+                hooks.bootstrapHash(membership.info().record()),
+                new SecureRandom().nextLong(),
+                config.self().peer(),
+                file.loaded(),
+                file);
+        OriginSource origin =
+                new OriginSource(config.cluster().id(), config.node().id(), identity);
+        return new IdentityMonitor(identity, new IdentityProbeGrpcClient(origin, tls, new SystemClock()));
     }
 
     private LocalMembership membership(DataDirectory directory) throws StartException, IOException {

@@ -5,6 +5,7 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.membership.MembershipRecord;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.raft.RaftDependencies;
 import io.serviceregistry.node.raft.RaftSettings;
@@ -30,6 +31,11 @@ interface NodeTestHooks {
     /** Returns the highest feature level that the node supports. */
     default int supportedLevel() {
         return FeatureLevel.NEWEST;
+    }
+
+    /** Returns the hash that identifies the bootstrap of the node's cluster. */
+    default String bootstrapHash(MembershipRecord record) {
+        return record.bootstrapHash();
     }
 
     /** Called whenever an API operation requests admission for an action. */

@@ -86,7 +86,8 @@ public final class NodeConfigLoader {
                         dataDir,
                         values.text(ConfigKeys.BIND_HOST),
                         values.text(LocalNodeConfig.ZONE)),
-                new MembershipConfig(values.flag(MembershipConfig.AUTO_REPLACE)),
+                new MembershipConfig(
+                        values.flag(MembershipConfig.AUTO_REPLACE), values.flag(MembershipConfig.ALLOW_BOOTSTRAP)),
                 new RaftConfig(
                         values.duration("raft.election-timeout-min"),
                         values.duration("raft.election-timeout-max"),

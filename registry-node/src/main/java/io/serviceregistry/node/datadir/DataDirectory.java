@@ -3,6 +3,7 @@ package io.serviceregistry.node.datadir;
 import io.serviceregistry.node.config.cluster.NodeIdentityFile;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.storage.file.ChecksummedProperties;
 import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.storage.file.RedundantFile;
@@ -32,7 +33,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final String FORMAT = "1";
 
     private static final Pattern MANAGED_FILE = Pattern.compile(
-            "log\\.created|raft(\\..*)?|damaged|mirrors|(node|membership|addresses)\\.properties(\\..*)?");
+            "log\\.created|raft(\\..*)?|damaged|mirrors|(node|membership|addresses|voters)\\.properties(\\..*)?");
 
     /** A marker file that exists for the whole duration of a restore. */
     private static final String RESTORE_MARKER = "restore.unfinished";
@@ -269,6 +270,15 @@ public final class DataDirectory implements AutoCloseable {
     public AddressBookFile addresses(Executor writer) throws StartException {
         try {
             return new AddressBookFile(root, writer, repairs);
+        } catch (IOException e) {
+            throw unusable(root, e);
+        }
+    }
+
+    /** Opens the file that stores the directory versions of the members. */
+    public KnownVotersFile voters(VoterId self) throws StartException {
+        try {
+            return new KnownVotersFile(root, self, repairs);
         } catch (IOException e) {
             throw unusable(root, e);
         }

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 public final class MembershipFile implements MembershipStore {
     private static final String RESTORED = "restored";
     private static final String REPLACING = "replacing";
+    private static final String JOIN_INDEX = "join-index";
     private static final String FOUNDER = "founder.";
     private static final String NAME = "membership.properties";
     private static final int INCARNATION_BYTES = 16;
@@ -73,6 +74,9 @@ public final class MembershipFile implements MembershipStore {
         if (record.isRestored()) {
             properties.setProperty(RESTORED, record.restored());
         }
+        if (record.joinIndex() > 0) {
+            properties.setProperty(JOIN_INDEX, Long.toString(record.joinIndex()));
+        }
         if (record.replacing()) {
             properties.setProperty(REPLACING, "true");
         }
@@ -95,7 +99,8 @@ public final class MembershipFile implements MembershipStore {
                     NodeMembershipPhase.valueOf(phase.toUpperCase(Locale.ROOT)),
                     founders,
                     found.getProperty(RESTORED, MembershipRecord.NOT_RESTORED),
-                    found.containsKey(REPLACING));
+                    found.containsKey(REPLACING),
+                    Long.parseLong(found.getProperty(JOIN_INDEX, "0")));
         } catch (IllegalArgumentException e) {
             throw new IOException(NAME + ": phase: " + phase + " (expected: new, founder, joined or removed)", e);
         }

@@ -31,7 +31,9 @@ public enum ExitCode {
     /** The node was removed from the cluster. If restarted with the same data directory, it exits immediately with this code again. */
     REMOVED(75),
     /** The cluster or the data directory is at a feature level that this version does not support. */
-    NEWER_LEVEL(76);
+    NEWER_LEVEL(76),
+    /** The running node found that the cluster rejects its data directory. After a restart, it waits and reports the cause. */
+    WRONG_DIRECTORY(77);
 
     private final int number;
 
@@ -49,6 +51,7 @@ public enum ExitCode {
             case NOT_LEADING -> NOT_LEADING;
             case REMOVED -> REMOVED;
             case NEWER_LEVEL -> NEWER_LEVEL;
+            case WRONG_DIRECTORY -> WRONG_DIRECTORY;
         };
     }
 

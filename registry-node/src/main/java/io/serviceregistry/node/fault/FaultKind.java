@@ -15,5 +15,7 @@ public enum FaultKind {
     /** This node was removed from the cluster. */
     REMOVED,
     /** The cluster uses a feature level or a command that this version does not support. */
-    NEWER_LEVEL
+    NEWER_LEVEL,
+    /** The data directory is superseded, is an outdated copy, or belongs to another bootstrap than most members. */
+    WRONG_DIRECTORY
 }

@@ -1,11 +1,13 @@
 package io.serviceregistry.node.membership;
 
+import io.serviceregistry.node.config.cluster.MembershipConfig;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Decides from the other nodes' membership states whether a node with an empty data directory may bootstrap the cluster.
@@ -19,7 +21,8 @@ import java.util.TreeSet;
  *       bootstraps too;
  *   <li>if a member lists another directory for this node, or none, the cluster was bootstrapped without it: it waits to be added;
  *   <li>nodes bootstrap together only if none was restored from a backup, or all were restored to the same state;
- *   <li>if no node has bootstrapped yet, all configured members must respond first, since a missing one may belong to an existing cluster.
+ *   <li>if no node has bootstrapped yet, all configured members must respond first, since a missing one may belong to an existing cluster;
+ *   <li>any one node can forbid the bootstrap of an empty cluster.
  * </ul>
  *
  * <p>Has no side effects.
@@ -74,6 +77,16 @@ public final class ClusterBootstrap {
     }
 
     private static Decision bootstrapTogether(MembershipInfo self, Collection<MembershipInfo> responses) {
+        List<String> forbidding = Stream.concat(Stream.of(self), responses.stream())
+                .filter(MembershipInfo::forbidsBootstrap)
+                .map(MembershipInfo::nodeId)
+                .sorted()
+                .toList();
+        if (!forbidding.isEmpty() && !self.record().isRestored()) {
+            return new Wait("the data directory is empty, and a bootstrap is forbidden on "
+                    + String.join(", ", forbidding) + ": check node.data-dir and its volume, or restart with "
+                    + MembershipConfig.ALLOW_BOOTSTRAP + ": true to create a new, empty cluster");
+        }
         SortedMap<String, String> all = new TreeMap<>();
         all.put(self.nodeId(), self.record().incarnation());
         for (MembershipInfo other : responses) {

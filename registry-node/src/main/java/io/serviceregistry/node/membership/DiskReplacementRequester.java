@@ -57,6 +57,11 @@ public final class DiskReplacementRequester {
         configured.members().forEach(member -> targets.put(member.id(), member.peer()));
     }
 
+    /** Adds a node that is not in the configuration. */
+    public void addTarget(String nodeId, HostPort address) {
+        targets.put(nodeId, address);
+    }
+
     /** Sends a replacement request to each other node that has none in flight, at most once a second. Only the leader acts on it. */
     public void poll() {
         MembershipInfo self = membership.info();

@@ -1,16 +1,20 @@
 package io.serviceregistry.node.membership;
 
+import io.serviceregistry.node.identity.VoterId;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 
 /** The membership state of this node. Each transition is persisted before it becomes visible. Thread-safe. */
 public final class LocalMembership {
     private final String nodeId;
     private final List<String> configured;
     private final MembershipStore store;
+    private volatile boolean forbidsBootstrap;
 
     /**
      * @param configured the ids of the configured members, including this node
@@ -23,7 +27,27 @@ public final class LocalMembership {
 
     /** Returns the identity and membership state that this node reports to other nodes. */
     public MembershipInfo info() {
-        return MembershipInfo.of(nodeId, configured, store.current());
+        return new MembershipInfo(nodeId, new TreeSet<>(configured), store.current(), forbidsBootstrap);
+    }
+
+    public VoterId voterId() {
+        MembershipRecord record = store.current();
+        return new VoterId(nodeId, record.joinIndex(), record.incarnation());
+    }
+
+    /** Prevents this node, and the nodes that query it, from bootstrapping an empty cluster. Not persisted. */
+    public void forbidBootstrap() {
+        forbidsBootstrap = true;
+    }
+
+    /**
+     * Returns true if the configured members are the nodes that bootstrapped the cluster, so that Raft may use them while its log has no
+     * configuration. A list that was edited since then could give this node a majority of its own.
+     */
+    public boolean hasInitialVoters() {
+        Set<String> founders = store.current().bootstrapNodes().keySet();
+        return phase() == NodeMembershipPhase.FOUNDER
+                && (founders.isEmpty() || founders.equals(Set.copyOf(configured)));
     }
 
     public NodeMembershipPhase phase() {
@@ -42,10 +66,12 @@ public final class LocalMembership {
      * Accepts an invitation to join the cluster. Idempotent. Blocks on disk I/O.
      *
      * @param replacement true if the invitation is part of replacing this node's lost disk
+     * @return the join index of this node's {@link VoterId}, which is that of the first invitation
      * @throws InviteRejectedException if the invitation is for another data directory, or the node is neither new nor already invited to
      *     this cluster
      */
-    public synchronized void accept(String incarnation, Map<String, String> bootstrapNodes, boolean replacement)
+    public synchronized long accept(
+            String incarnation, Map<String, String> bootstrapNodes, boolean replacement, long joinIndex)
             throws InviteRejectedException, IOException {
         MembershipRecord record = store.current();
         if (!record.incarnation().equals(incarnation)) {
@@ -58,7 +84,8 @@ public final class LocalMembership {
                     throw new InviteRejectedException(nodeId
                             + " was restored from a backup; to be added to a cluster it needs an empty data directory");
                 }
-                store.write(record.asJoined(bootstrapNodes).withReplacing(replacement || record.replacing()));
+                store.write(
+                        record.asJoined(bootstrapNodes, joinIndex).withReplacing(replacement || record.replacing()));
                 notifyAll();
             }
             case JOINED -> {
@@ -71,6 +98,7 @@ public final class LocalMembership {
                 throw new InviteRejectedException(
                         nodeId + " was removed; to be added again it needs an empty data directory");
         }
+        return store.current().joinIndex();
     }
 
     /** Returns true while this node's data directory is replacing a lost one. */
@@ -97,9 +125,9 @@ public final class LocalMembership {
         store.write(store.current().asRemoved());
     }
 
-    /** Waits until this node has bootstrapped or joined a cluster, or until the timeout elapses. */
-    public synchronized void awaitMembership(long millis) throws InterruptedException {
-        if (phase() == NodeMembershipPhase.NEW) {
+    /** Waits until this node has left the given phase, or until the timeout elapses. */
+    public synchronized void awaitChange(NodeMembershipPhase from, long millis) throws InterruptedException {
+        if (phase() == from) {
             wait(millis);
         }
     }

@@ -25,7 +25,10 @@ public final class LostDiskRecoveryHint {
         List<MembershipInfo> members = others.stream()
                 .filter(node -> node.record().phase() != NodeMembershipPhase.NEW)
                 .toList();
-        boolean noMajority = 2 * empty.size() >= self.configured().size();
+        long size = Stream.concat(self.configured().stream(), others.stream().map(MembershipInfo::nodeId))
+                .distinct()
+                .count();
+        boolean noMajority = 2L * empty.size() >= size;
         String lost = String.join(", ", empty);
         if (members.isEmpty()) {
             return noMajority && empty.size() < self.configured().size()

@@ -5,6 +5,8 @@ import io.serviceregistry.node.api.error.NoSuchMemberException;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.membership.address.AddressBook;
 import io.serviceregistry.node.replication.ConsensusControl;
 import io.serviceregistry.node.replication.ConsensusView;
@@ -15,7 +17,6 @@ import io.serviceregistry.node.replication.NotProposedException.Reason;
 import io.serviceregistry.node.replication.PeerTransport;
 import io.serviceregistry.node.replication.ViewPublisher;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Transfers leadership, and adds, removes and replaces voting members. Runs on the leader.
@@ -72,16 +74,20 @@ public record MembershipChanger(
         if (present.size() >= ClusterConfig.MAX_MEMBERS) {
             return rejected("the cluster has " + present.size() + " members, and may not have more");
         }
-        List<ClusterMember> voters = new ArrayList<>(present);
-        voters.add(member);
+        // Read after the members: the invitation supersedes the node's former directory, whose removal must be
+        // committed.
+        if (consensus.committedVoters().isEmpty()) {
+            return rejected("another membership change is in progress");
+        }
         return fetchCandidate(member, "")
                 .thenCompose(candidate -> {
                     requireAddable(candidate);
                     // Check the quorum before inviting: a deposed leader may be unaware that this id is a voter again.
-                    return requireQuorum(present, voters, 1)
+                    return requireQuorum(present, with(present, member), 1)
                             .thenCompose(able -> invite(member, candidate, replacement));
                 })
-                .thenCompose(invited -> {
+                .thenCompose(voter -> {
+                    List<ClusterMember> voters = with(present, new ClusterMember(voter.toString(), member.addresses()));
                     book.announce(member.id(), member.addresses());
                     electorate.onAddressChange();
                     return electorate.changeVoters(present, voters).exceptionallyCompose(failure -> {
@@ -91,6 +97,10 @@ public record MembershipChanger(
                                 busy ? unfinished(member.id(), reasonOf(failure)) : failure);
                     });
                 });
+    }
+
+    private static List<ClusterMember> with(List<ClusterMember> members, ClusterMember added) {
+        return Stream.concat(members.stream(), Stream.of(added)).toList();
     }
 
     @Override
@@ -153,11 +163,14 @@ public record MembershipChanger(
         }
     }
 
-    private CompletableFuture<Void> invite(ClusterMember member, Candidate candidate, boolean replacement) {
+    private CompletableFuture<VoterId> invite(ClusterMember member, Candidate candidate, boolean replacement) {
         MembershipClient node = clients.create(Map.of(member.id(), member.peer()));
         String incarnation = candidate.info().record().incarnation();
         var bootstrapNodes = membership.info().record().bootstrapNodes();
-        return node.invite(member.id(), incarnation, bootstrapNodes, replacement, REQUEST_TIMEOUT)
+        long joinIndex =
+                views.current().image().featureLevel() >= FeatureLevel.VOTER_IDENTITY ? consensus.commitIndex() : 0;
+        return node.invite(member.id(), incarnation, bootstrapNodes, replacement, joinIndex, REQUEST_TIMEOUT)
+                .thenApply(accepted -> new VoterId(member.id(), accepted, incarnation))
                 .whenComplete((done, failure) -> node.close())
                 .exceptionallyCompose(
                         failure -> rejected(member.id() + " did not accept the invitation: " + reasonOf(failure)));

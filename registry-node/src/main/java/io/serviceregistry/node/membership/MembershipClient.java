@@ -28,13 +28,15 @@ public interface MembershipClient extends AutoCloseable {
      * Invites a new node to join the cluster.
      *
      * @param replacement true if the node's data directory replaces a lost one
-     * @return a future that completes when the node has accepted and persisted the invitation
+     * @param joinIndex the proposed join index of the node's voter id
+     * @return a future that completes with the node's actual join index, when it has accepted and persisted the invitation
      */
-    CompletableFuture<Void> invite(
+    CompletableFuture<Long> invite(
             String nodeId,
             String incarnation,
             Map<String, String> bootstrapNodes,
             boolean replacement,
+            long joinIndex,
             Duration timeout);
 
     @Override

@@ -56,6 +56,10 @@ public enum MetricDefinition {
     ANONYMOUS_CALLS("registry.anonymous.calls", Kind.COUNTER, "Requests without a token or client certificate"),
     AUDIT_LOST("registry.audit.lost.lines", Kind.COUNTER, "Audit log lines that could not be written"),
 
+    REJECTED_NODES(
+            "registry.cluster.rejected.nodes",
+            Kind.GAUGE,
+            "Running nodes that are rejected because of their data directory"),
     STORAGE_REPAIRING(
             "registry.storage.repairing", Kind.GAUGE, "1 while the node restores a damaged log from the leader"),
     STORAGE_REPAIRS("registry.storage.repairs", Kind.COUNTER, "Repairs of the data directory at startup"),

@@ -22,14 +22,14 @@ public final class HealthCheckGrpcClient implements HealthCheckPeerClient {
     private final PeerGrpcClient links;
 
     /** Creates a client that connects lazily, on the first call. */
-    public HealthCheckGrpcClient(ClusterTopology cluster, String nodeId, NodeTls tls, Clock clock) {
-        this.links = PeerGrpcClient.of(cluster, nodeId, tls, clock);
+    public HealthCheckGrpcClient(ClusterTopology cluster, OriginSource origin, NodeTls tls, Clock clock) {
+        this.links = PeerGrpcClient.of(cluster, origin, tls, clock);
     }
 
     @Override
     public CompletableFuture<HealthCheckerNodeStatus> checkerStatus(String nodeId, Duration timeout) {
         PulseRequest request =
-                PulseRequest.newBuilder().setOrigin(links.origin()).build();
+                PulseRequest.newBuilder().setOrigin(links.origin(nodeId)).build();
         return links.call(nodeId, CheckerServiceGrpc.getPulseMethod(), request, timeout)
                 .thenApply(pulse -> new HealthCheckerNodeStatus(
                         pulse.getServing(), pulse.getZone(), Set.copyOf(pulse.getAddressesList())));
@@ -37,8 +37,9 @@ public final class HealthCheckGrpcClient implements HealthCheckPeerClient {
 
     @Override
     public CompletableFuture<ProbeResult> confirm(String nodeId, InstanceKey key, long check, Duration timeout) {
-        SecondOpinionRequest.Builder request =
-                SecondOpinionRequest.newBuilder().setOrigin(links.origin()).setCheck(check);
+        SecondOpinionRequest.Builder request = SecondOpinionRequest.newBuilder()
+                .setOrigin(links.origin(nodeId))
+                .setCheck(check);
         request.getKeyBuilder()
                 .setNamespace(key.service().namespace())
                 .setService(key.service().service())

@@ -11,8 +11,8 @@ import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.proto.peer.v1.IntroduceRequest;
 import io.serviceregistry.proto.peer.v1.IntroduceResponse;
 import io.serviceregistry.proto.peer.v1.InviteRequest;
+import io.serviceregistry.proto.peer.v1.InviteResponse;
 import io.serviceregistry.proto.peer.v1.MembershipServiceGrpc;
-import io.serviceregistry.proto.peer.v1.Origin;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.time.Duration;
@@ -26,22 +26,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Queries the membership state of other nodes, and invites new nodes, over gRPC. Thread-safe and non-blocking. */
 public final class MembershipGrpcClient implements MembershipClient {
-    private final Origin origin;
+    private final OriginSource origin;
     private final Map<String, PeerChannel> links = new TreeMap<>();
 
     /** Creates a client for the given peer addresses, keyed by node id. Connects lazily, on the first call. */
-    public MembershipGrpcClient(
-            String clusterId, String nodeId, Map<String, HostPort> nodes, NodeTls tls, Clock clock) {
-        this(clusterId, nodeId, nodes, (node, address) -> new PeerChannel(node, address, tls, clock));
+    public MembershipGrpcClient(OriginSource origin, Map<String, HostPort> nodes, NodeTls tls, Clock clock) {
+        this(origin, nodes, (node, address) -> new PeerChannel(node, address, tls, clock));
     }
 
     MembershipGrpcClient(
-            String clusterId,
-            String nodeId,
-            Map<String, HostPort> nodes,
-            BiFunction<String, HostPort, PeerChannel> link) {
-        this.origin =
-                Origin.newBuilder().setClusterId(clusterId).setNodeId(nodeId).build();
+            OriginSource origin, Map<String, HostPort> nodes, BiFunction<String, HostPort, PeerChannel> link) {
+        this.origin = origin;
         nodes.forEach((node, address) -> links.put(node, link.apply(node, address)));
     }
 
@@ -76,27 +71,37 @@ public final class MembershipGrpcClient implements MembershipClient {
     }
 
     @Override
-    public CompletableFuture<Void> invite(
+    public CompletableFuture<Long> invite(
             String nodeId,
             String incarnation,
             Map<String, String> bootstrapNodes,
             boolean replacement,
+            long joinIndex,
             Duration timeout) {
         InviteRequest request = InviteRequest.newBuilder()
-                .setOrigin(origin)
+                .setOrigin(origin.to(nodeId))
+                .setJoinIndex(joinIndex)
                 .setIncarnation(incarnation)
                 .putAllFounders(bootstrapNodes)
                 .setReplacement(replacement)
                 .build();
         return link(nodeId)
                 .call(MembershipServiceGrpc.getInviteMethod(), request, timeout)
-                .thenApply(response -> null);
+                .thenApply(InviteResponse::getJoinIndex);
     }
 
     private CompletableFuture<IntroduceResponse> introduce(String nodeId, Duration timeout) {
-        IntroduceRequest request =
-                IntroduceRequest.newBuilder().setOrigin(origin).build();
-        return link(nodeId).call(MembershipServiceGrpc.getIntroduceMethod(), request, timeout);
+        IntroduceRequest request = IntroduceRequest.newBuilder()
+                .setOrigin(origin.to(NodeTls.ANY_NODE))
+                .build();
+        return link(nodeId)
+                .call(MembershipServiceGrpc.getIntroduceMethod(), request, timeout)
+                .thenApply(response -> {
+                    if (!response.getIdentity().isEmpty() || response.getVotersCount() > 0) { // a new node has neither
+                        origin.requireAccepted(response.getStanding().getNodeId(), response.getIdentity());
+                    }
+                    return response;
+                });
     }
 
     private PeerChannel link(String nodeId) {

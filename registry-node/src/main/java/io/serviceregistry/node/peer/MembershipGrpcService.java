@@ -20,25 +20,29 @@ import java.util.function.UnaryOperator;
 /** The gRPC service for membership queries, invitations and address gossip from other nodes. Rejects calls from other clusters. */
 public final class MembershipGrpcService extends MembershipServiceGrpc.MembershipServiceImplBase {
 
-    private final String clusterId;
+    private final OriginSource self;
+    private final boolean waiting;
     private final LocalMembership membership;
     private final Supplier<? extends Collection<String>> voters;
     private final UnaryOperator<Collection<AddressBookEntry>> addresses;
     private final int supportedLevel;
 
     /**
+     * @param waiting true if this node does not run Raft
      * @param voters supplies the voters if this node is the leader and no membership change is in progress, and an empty collection
      *     otherwise
      * @param addresses merges received address entries, and returns this node's entries
      * @param supportedLevel the highest feature level that this node supports
      */
     public MembershipGrpcService(
-            String clusterId,
+            OriginSource self,
+            boolean waiting,
             LocalMembership membership,
             Supplier<? extends Collection<String>> voters,
             UnaryOperator<Collection<AddressBookEntry>> addresses,
             int supportedLevel) {
-        this.clusterId = clusterId;
+        this.self = self;
+        this.waiting = waiting;
         this.membership = membership;
         this.voters = voters;
         this.addresses = addresses;
@@ -47,23 +51,30 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
 
     @Override
     public void introduce(IntroduceRequest request, StreamObserver<IntroduceResponse> observer) {
-        if (PeerResponses.rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
+        if (PeerResponses.rejectIfOtherCluster(self.clusterId(), request.getOrigin(), observer)) {
             return;
         }
         var response = IntroduceResponse.newBuilder()
                 .setStanding(MembershipInfoMapper.toSchema(membership.info()))
                 .addAllVoters(voters.get())
+                .setIdentity(self.identity().headerFor(request.getOrigin().getNodeId()))
+                .setWaiting(waiting)
                 .setSupportedFeatureLevel(supportedLevel);
         PeerResponses.send(observer, response.build());
     }
 
     @Override
     public void invite(InviteRequest request, StreamObserver<InviteResponse> observer) {
-        if (PeerResponses.rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
+        if (PeerResponses.rejectIfOtherCluster(self.clusterId(), request.getOrigin(), observer)) {
             return;
         }
+        long joinIndex;
         try {
-            membership.accept(request.getIncarnation(), request.getFoundersMap(), request.getReplacement());
+            joinIndex = membership.accept(
+                    request.getIncarnation(),
+                    request.getFoundersMap(),
+                    request.getReplacement(),
+                    request.getJoinIndex());
         } catch (InviteRejectedException e) {
             observer.onError(
                     Status.FAILED_PRECONDITION.withDescription(e.getMessage()).asRuntimeException());
@@ -74,17 +85,20 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
                     .asRuntimeException());
             return;
         }
-        PeerResponses.send(observer, InviteResponse.getDefaultInstance());
+        PeerResponses.send(
+                observer, InviteResponse.newBuilder().setJoinIndex(joinIndex).build());
     }
 
     @Override
     public void exchangeAddresses(
             ExchangeAddressesRequest request, StreamObserver<ExchangeAddressesResponse> observer) {
-        if (PeerResponses.rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
+        if (PeerResponses.rejectIfOtherCluster(self.clusterId(), request.getOrigin(), observer)) {
             return;
         }
         Collection<AddressBookEntry> known = addresses.apply(AddressEntryMapper.fromSchema(request.getEntriesList()));
-        var response = ExchangeAddressesResponse.newBuilder().addAllEntries(AddressEntryMapper.toSchema(known));
+        var response = ExchangeAddressesResponse.newBuilder()
+                .setOrigin(self.to(request.getOrigin().getNodeId()))
+                .addAllEntries(AddressEntryMapper.toSchema(known));
         PeerResponses.send(observer, response.build());
     }
 }

@@ -8,6 +8,7 @@ import io.serviceregistry.proto.peer.v1.MembershipPhase;
 import io.serviceregistry.proto.peer.v1.Standing;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Converts a node's identity and membership state to and from the peer schema. */
 final class MembershipInfoMapper {
@@ -27,6 +28,7 @@ final class MembershipInfoMapper {
                 .putAllFounders(info.record().bootstrapNodes())
                 .addAllConfigured(info.configured())
                 .setRestored(info.record().restored())
+                .setForbidsBootstrap(info.forbidsBootstrap())
                 .build();
     }
 
@@ -35,6 +37,7 @@ final class MembershipInfoMapper {
         NodeMembershipPhase phase = ProtoEnumMapper.of(FROM_SCHEMA, info.getPhase());
         var record = new MembershipRecord(
                 info.getIncarnation(), phase, new TreeMap<>(info.getFoundersMap()), info.getRestored());
-        return MembershipInfo.of(info.getNodeId(), info.getConfiguredList(), record);
+        return new MembershipInfo(
+                info.getNodeId(), new TreeSet<>(info.getConfiguredList()), record, info.getForbidsBootstrap());
     }
 }

@@ -56,8 +56,7 @@ public final class OldClusterDetector {
         Map<String, HostPort> targets = targets(backup, config);
         // Use the full timeout for connecting too: the operating system takes seconds to report "no route to host".
         try (MembershipGrpcClient calls = new MembershipGrpcClient(
-                backup.clusterId(),
-                config.node().id(),
+                OriginSource.unidentified(backup.clusterId(), config.node().id()),
                 targets,
                 (target, address) -> new PeerChannel(NodeTls.ANY_NODE, address, tls, clock, timeout))) {
             OldClusterDetector cluster =

@@ -137,6 +137,10 @@ final class PeerChannel {
         }
     }
 
+    void closeWhenIdle() {
+        channel.shutdown();
+    }
+
     void close() {
         channel.shutdownNow();
     }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * substantial work to another executor.
  */
 public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, PeerFeatureLevels, AutoCloseable {
-    private final Origin origin;
+    private final OriginSource origin;
     private final Function<String, Optional<HostPort>> addresses;
     private final NodeTls tls;
     private final Clock clock;
@@ -43,16 +43,15 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
 
     /** Creates a client that resolves the peer address of a node on every call, and connects lazily. */
     public PeerGrpcClient(
-            String clusterId, String nodeId, Function<String, Optional<HostPort>> addresses, NodeTls tls, Clock clock) {
-        this.origin =
-                Origin.newBuilder().setClusterId(clusterId).setNodeId(nodeId).build();
+            OriginSource origin, Function<String, Optional<HostPort>> addresses, NodeTls tls, Clock clock) {
+        this.origin = origin;
         this.addresses = addresses;
         this.tls = tls;
         this.clock = clock;
     }
 
-    public static PeerGrpcClient of(ClusterTopology cluster, String nodeId, NodeTls tls, Clock clock) {
-        return new PeerGrpcClient(cluster.id(), nodeId, id -> cluster.find(id).map(ClusterMember::peer), tls, clock);
+    public static PeerGrpcClient of(ClusterTopology cluster, OriginSource origin, NodeTls tls, Clock clock) {
+        return new PeerGrpcClient(origin, id -> cluster.find(id).map(ClusterMember::peer), tls, clock);
     }
 
     @Override
@@ -83,7 +82,7 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
     @Override
     public CompletableFuture<OptionalLong> stateDigest(String nodeId, long logIndex, Duration timeout) {
         StateDigestRequest request = StateDigestRequest.newBuilder()
-                .setOrigin(origin)
+                .setOrigin(origin.to(nodeId))
                 .setLogIndex(logIndex)
                 .build();
         return call(nodeId, PeerServiceGrpc.getStateDigestMethod(), request, timeout)
@@ -94,7 +93,7 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
     @Override
     public CompletableFuture<NodeStatusReport> statusOf(String nodeId, Duration timeout) {
         PeerStatusRequest request =
-                PeerStatusRequest.newBuilder().setOrigin(origin).build();
+                PeerStatusRequest.newBuilder().setOrigin(origin.to(nodeId)).build();
         return call(nodeId, PeerServiceGrpc.getPeerStatusMethod(), request, timeout)
                 .thenApply(response -> NodeStatusMapper.fromSchema(response.getStatus()));
     }
@@ -109,8 +108,8 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
         links.values().forEach(link -> link.channel().close());
     }
 
-    Origin origin() {
-        return origin;
+    Origin origin(String recipient) {
+        return origin.to(recipient);
     }
 
     <Q, R> CompletableFuture<R> call(String nodeId, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
@@ -119,7 +118,7 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
 
     private CompletableFuture<ExchangeResponse> exchange(
             String nodeId, ExchangeRequest.Builder request, Duration timeout) {
-        return withLink(nodeId, link -> link.exchange(request.setOrigin(origin), timeout));
+        return withLink(nodeId, link -> link.exchange(request.setOrigin(origin.to(nodeId)), timeout));
     }
 
     private <R> CompletableFuture<R> withLink(String nodeId, Function<PeerChannel, CompletableFuture<R>> call) {

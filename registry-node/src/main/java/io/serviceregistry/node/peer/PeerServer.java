@@ -24,12 +24,12 @@ public final class PeerServer implements ProtocolServer {
     private final Server server;
 
     /** Creates the server without binding its port. */
-    public PeerServer(String nodeId, ListenerSettings listener, List<BindableService> services) {
+    public PeerServer(OriginSource self, ListenerSettings listener, List<BindableService> services) {
         this.listener = listener;
         var context = ReloadingSslContext.forNodes(listener.tls());
         this.server = GrpcTlsNegotiator.server(GrpcTransport.FOR_PEERS, listener, context, UnaryOperator.identity())
-                .intercept(new RecipientCheckInterceptor(nodeId))
-                .intercept(new SenderIdentityInterceptor(listener.tls()))
+                .intercept(new SenderIdentityInterceptor(listener.tls(), self))
+                .intercept(new RecipientCheckInterceptor(self.nodeId()))
                 .directExecutor() // no handler blocks, and every linearizable read waits for a term request
                 .maxInboundMessageSize(PeerChannel.MAX_MESSAGE_BYTES)
                 .addServices(services.stream().map(BindableService::bindService).toList())

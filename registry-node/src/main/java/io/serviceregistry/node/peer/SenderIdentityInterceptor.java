@@ -10,31 +10,36 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.proto.peer.v1.ExchangeRequest;
+import io.serviceregistry.proto.peer.v1.IntroduceRequest;
 import io.serviceregistry.proto.peer.v1.Origin;
+import io.serviceregistry.proto.peer.v1.ReplaceRequest;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
-/** Rejects a peer request whose {@link Origin} is missing, or names a node other than the one in the connection's TLS certificate. */
-record SenderIdentityInterceptor(NodeTls tls) implements ServerInterceptor {
+/**
+ * Rejects a peer request whose {@link Origin} does not name the node in the connection's TLS certificate, or has an identity that conflicts
+ * with this node's.
+ */
+record SenderIdentityInterceptor(NodeTls tls, OriginSource self) implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (!tls.mode().acceptsTls()) {
-            return next.startCall(call, headers);
-        }
+
         SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            private Optional<String> forgery = Optional.empty();
+            private Optional<Status> rejection = Optional.empty();
 
             @Override
             public void onMessage(Q request) {
-                if (forgery.isEmpty()) {
-                    forgery = tls.findSenderMismatch(session, sender((Message) request));
-                    if (forgery.isEmpty()) {
+                if (rejection.isEmpty()) {
+                    rejection = findRejection(session, (Message) request);
+                    if (rejection.isEmpty()) {
                         super.onMessage(request);
                     } else {
-                        call.close(Status.PERMISSION_DENIED.withDescription(forgery.get()), new Metadata());
+                        call.close(rejection.get(), new Metadata());
                         super.onCancel(); // stops a stream from responding to its earlier requests
                     }
                 }
@@ -42,15 +47,34 @@ record SenderIdentityInterceptor(NodeTls tls) implements ServerInterceptor {
 
             @Override
             public void onHalfClose() {
-                if (forgery.isEmpty()) {
+                if (rejection.isEmpty()) {
                     super.onHalfClose();
                 }
             }
         };
     }
 
-    private static String sender(Message request) {
+    private Optional<Status> findRejection(@Nullable SSLSession session, Message request) {
+        Origin origin = originOf(request);
+        Optional<String> forgery =
+                tls.mode().acceptsTls() ? tls.findSenderMismatch(session, origin.getNodeId()) : Optional.empty();
+        if (forgery.isPresent() || !origin.getClusterId().equals(self.clusterId())) {
+            return forgery.map(Status.PERMISSION_DENIED::withDescription); // the services reject another cluster id
+        }
+        // Any node may request an identity, which is how it finds out about a conflict. The leader queries a node
+        // before it replaces it.
+        boolean isExempt = request instanceof IntroduceRequest || request instanceof ReplaceRequest;
+        return self.identity()
+                .findRejection(origin.getNodeId(), origin.getIdentity())
+                .filter(reason -> !isExempt)
+                .map(Status.FAILED_PRECONDITION::withDescription);
+    }
+
+    private static Origin originOf(Message request) {
+        if (request instanceof ExchangeRequest frequent) {
+            return frequent.getOrigin();
+        }
         FieldDescriptor field = request.getDescriptorForType().findFieldByName("origin");
-        return field != null && request.getField(field) instanceof Origin origin ? origin.getNodeId() : "";
+        return field != null && request.getField(field) instanceof Origin origin ? origin : Origin.getDefaultInstance();
     }
 }

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.fault.FaultHandler;
+import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.net.limits.ConnectionQuota;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
@@ -19,6 +20,7 @@ import java.util.function.Function;
  * @param movedTo returns the "host:port" of a member whose address differs from the Raft configuration; {@link RatisNode#onAddressChange}
  *     signals changes
  * @param tls secures the Raft port and the calls to other members
+ * @param identity identifies this node in its requests, and checks those of other nodes
  * @param connections limits the connections of the Raft port
  * @param clock measures snapshot intervals and timeouts
  * @param timer runs short tasks
@@ -31,6 +33,7 @@ public record RaftDependencies(
         FaultHandler faults,
         Function<String, Optional<String>> movedTo,
         NodeTls tls,
+        IdentityCheck identity,
         ConnectionQuota connections,
         Clock clock,
         ScheduledExecutorService timer,

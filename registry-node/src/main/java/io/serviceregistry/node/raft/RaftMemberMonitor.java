@@ -52,8 +52,7 @@ public final class RaftMemberMonitor implements Runnable {
     @Override
     public void run() {
         RaftMemberStatus member = raft.memberStatus();
-        wasMember |= raft.members().stream()
-                .anyMatch(each -> each.id().equals(raft.consensus().nodeId()));
+        wasMember |= raft.isInConfiguration();
         boolean quorumReachable = 2 * (reachablePeers + 1) > others.get().size() + 1;
         RaftWatchdog.Verdict verdict = watchdog.check(member, quorumReachable);
         if (RaftWatchdog.needsPeerCheck(member)) {

@@ -3,9 +3,11 @@ package io.serviceregistry.node.raft;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.NodeAddresses;
 import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.identity.VoterId;
 import java.util.Collection;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Converts between members and Ratis peers. A peer has three address fields that Ratis does not use here. They store the member's other
@@ -30,8 +32,12 @@ final class RaftPeerMapper {
         return peer.build();
     }
 
+    static String nodeId(RaftPeerId voter) {
+        return VoterId.nodeIdOf(voter.toString());
+    }
+
     static ClusterMember member(RaftPeer peer) {
-        return new ClusterMember(peer.getId().toString(), NodeAddresses.parse(port -> switch (port) {
+        return new ClusterMember(nodeId(peer.getId()), NodeAddresses.parse(port -> switch (port) {
             case RAFT -> peer.getAddress();
             case GRPC -> peer.getClientAddress();
             case PEER -> peer.getAdminAddress();

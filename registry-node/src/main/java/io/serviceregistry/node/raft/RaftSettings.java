@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.identity.VoterId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.List;
 /**
  * The settings of this node's Raft member.
  *
+ * @param nodeId this node's {@link VoterId}
  * @param members the initial voters, including this node; the same on all bootstrap nodes
  * @param joins whether this node joins an existing cluster. It then starts without voters, so that it starts no election before a leader
  *     has sent it the membership.
@@ -42,7 +44,7 @@ public record RaftSettings(
 
     ClusterMember self() {
         return members.stream()
-                .filter(member -> member.id().equals(nodeId))
+                .filter(member -> member.id().equals(VoterId.nodeIdOf(nodeId)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("nodeId: " + nodeId + " (expected: one of members)"));
     }

@@ -15,7 +15,7 @@ record RatisConsensusView(RaftServer.Division division, RatisStateMachine stateM
 
     @Override
     public String nodeId() {
-        return division.getId().toString();
+        return RaftPeerMapper.nodeId(division.getId());
     }
 
     @Override
@@ -38,7 +38,9 @@ record RatisConsensusView(RaftServer.Division division, RatisStateMachine stateM
     @Override
     public Optional<String> leaderId() {
         RaftPeerId leader = division.getInfo().getLeaderId();
-        return leader == null || leader.toString().isEmpty() ? Optional.empty() : Optional.of(leader.toString());
+        return leader == null || leader.toString().isEmpty()
+                ? Optional.empty()
+                : Optional.of(RaftPeerMapper.nodeId(leader));
     }
 
     @Override
@@ -73,7 +75,7 @@ record RatisConsensusView(RaftServer.Division division, RatisStateMachine stateM
             return Optional.empty();
         }
         SortedSet<String> voters = new TreeSet<>();
-        configuration.getCurrentPeers().forEach(peer -> voters.add(peer.getId().toString()));
+        configuration.getCurrentPeers().forEach(peer -> voters.add(RaftPeerMapper.nodeId(peer.getId())));
         return Optional.of(voters);
     }
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft;
 
+import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.raft.storage.TermAndVoteFile;
 import io.serviceregistry.node.storage.disk.DiskProgress;
 import io.serviceregistry.node.storage.disk.MonitoredDisk;
@@ -50,7 +51,7 @@ record RatisDiskStatus(RatisNode node, RaftServer.Division division, RatisStateM
         }
         Map<String, Long> acknowledged = new HashMap<>();
         for (int i = 0; i < indexes.length; i++) {
-            acknowledged.put(followers.get(i).getId().getId().toStringUtf8(), indexes[i]);
+            acknowledged.put(VoterId.nodeIdOf(followers.get(i).getId().getId().toStringUtf8()), indexes[i]);
         }
         return acknowledged;
     }

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.raft.workaround.ReplicationProgress;
 import io.serviceregistry.node.replication.ConsensusView;
 import java.time.Duration;
@@ -38,7 +39,8 @@ final class RatisMemberInspector {
                 : role.getLeaderInfo().getFollowerInfoList();
         return contacts.stream()
                 .anyMatch(contact -> contact.getLastRpcElapsedTimeMs() < electionTimeoutMillis
-                        && contact.getId().getId().toStringUtf8().equals(nodeId));
+                        && VoterId.nodeIdOf(contact.getId().getId().toStringUtf8())
+                                .equals(nodeId));
     }
 
     RaftMemberStatus status(ReplicationProgress progress) {
@@ -64,6 +66,21 @@ final class RatisMemberInspector {
             members = known;
         }
         return known.list();
+    }
+
+    List<VoterId> voters() {
+        return division.getRaftConf().getAllPeers().stream()
+                .map(peer -> VoterId.parse(peer.getId().toString()))
+                .toList();
+    }
+
+    /** Returns the voter id of a current member, and any other id unchanged. */
+    String voterId(String nodeId) {
+        return voters().stream()
+                .filter(voter -> voter.nodeId().equals(nodeId))
+                .findFirst()
+                .map(VoterId::toString)
+                .orElse(nodeId);
     }
 
     /** Returns the follower with the highest match index. Any other successor would first have to catch up, while writes are rejected. */

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.raft.storage.AcknowledgedIndexFile;
 import io.serviceregistry.node.raft.storage.DurableLogIndexFile;
 import io.serviceregistry.node.raft.storage.DurableLogIndexUpdater;
@@ -9,6 +10,7 @@ import io.serviceregistry.node.raft.storage.StartupLogReader;
 import io.serviceregistry.node.raft.storage.StorageRecovery;
 import io.serviceregistry.node.raft.storage.VoteBlockAfterLogLoss;
 import io.serviceregistry.node.raft.transport.MemberResolverProvider;
+import io.serviceregistry.node.raft.transport.RaftIdentityGuard;
 import io.serviceregistry.node.raft.transport.RaftPortGuard;
 import io.serviceregistry.node.raft.transport.RaftPortLimits;
 import io.serviceregistry.node.raft.transport.RaftRecipientGuard;
@@ -124,7 +126,9 @@ public final class RatisNode implements ConsensusControl {
         RatisStateMachine stateMachine =
                 new RatisStateMachine(settings.clusterId(), deps, snapshots, recovered, transformer, order);
         this.names = new MemberResolverProvider(deps.movedTo());
-        Parameters parameters = PatchedRatisRpcType.parameters(names, deps.tls(), deps.clock(), fence::isActive);
+        RaftIdentityGuard identity = new RaftIdentityGuard(deps.identity());
+        Parameters parameters =
+                PatchedRatisRpcType.parameters(names, deps.tls(), deps.clock(), fence::isActive, identity);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             builder.intercept(new DuplicateAppendGuard(this::division));
             builder.intercept(new UnsyncedAckGuard(() -> division().getRaftLog()));
@@ -135,7 +139,9 @@ public final class RatisNode implements ConsensusControl {
                     () -> consensus().commitIndex(), recovered.configuration(), deps.faults()));
             builder.intercept(
                     new StaleSnapshotChunkGuard(() -> division().getInfo().getCurrentTerm()));
+
             interceptors.forEach(builder::intercept);
+            builder.intercept(identity);
             return RaftTlsNegotiator.secure(RaftPortLimits.limit(builder, deps.connections()), deps.tls());
         });
         this.server = RaftServer.newBuilder()
@@ -298,12 +304,29 @@ public final class RatisNode implements ConsensusControl {
 
     @Override
     public CompletableFuture<Void> transferLeadership(Optional<String> target, Duration timeout) {
-        return requests.transferLeadership(RaftPeerId.valueOf(target.orElseGet(inspector::bestFollower)), timeout);
+        return requests.transferLeadership(
+                RaftPeerId.valueOf(inspector.voterId(target.orElseGet(inspector::bestFollower))), timeout);
     }
 
     @Override
     public CompletableFuture<Void> changeVoters(Collection<ClusterMember> present, Collection<ClusterMember> voters) {
-        return requests.changeVoters(present, voters);
+        return requests.changeVoters(withVoterIds(present), withVoterIds(voters));
+    }
+
+    private List<ClusterMember> withVoterIds(Collection<ClusterMember> members) {
+        return members.stream()
+                .map(member -> new ClusterMember(inspector.voterId(member.id()), member.addresses()))
+                .toList();
+    }
+
+    /** Returns the voters in this node's latest configuration, including the previous ones during a change. */
+    public List<VoterId> voters() {
+        return inspector.voters();
+    }
+
+    /** Returns whether the latest configuration names this data directory, and not just an earlier one of the same node. */
+    public boolean isInConfiguration() {
+        return division.getRaftConf().getPeer(division.getId()) != null;
     }
 
     @Override

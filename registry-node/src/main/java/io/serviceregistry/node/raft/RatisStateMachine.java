@@ -295,7 +295,7 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
         if (self.getPeerId().equals(leaderId)) {
             requireElection();
         }
-        applier.listener().onLeaderChange(leaderId == null ? "" : leaderId.toString());
+        applier.listener().onLeaderChange(leaderId == null ? "" : RaftPeerMapper.nodeId(leaderId));
     }
 
     /**

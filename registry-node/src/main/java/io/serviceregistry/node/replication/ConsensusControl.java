@@ -22,6 +22,7 @@ public interface ConsensusControl {
      * Replaces the set of voters. Must be called on the leader. New voters must already be running, and are caught up first.
      *
      * @param expected the expected current voters; the change is rejected if the actual voters differ
+     * @param voters the next voters: a current one with its node id, and a new one with its full voter id
      * @return a future that completes when the change is committed. It fails with {@link NotProposedException} if this node is not the
      *     leader, with {@link MembershipRejectedException} if the change is rejected (for example, while another is in progress), and with
      *     {@link IndeterminateOutcomeException} if the change may still take effect

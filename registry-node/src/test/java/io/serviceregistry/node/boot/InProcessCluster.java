@@ -177,6 +177,10 @@ final class InProcessCluster implements AutoCloseable {
         return List.copyOf(ids);
     }
 
+    boolean isRunning(String id) {
+        return running.containsKey(id);
+    }
+
     List<String> others(String id) {
         return ids.stream().filter(other -> !other.equals(id)).toList();
     }
@@ -394,12 +398,17 @@ final class InProcessCluster implements AutoCloseable {
         return field.get(of);
     }
 
-    @Override
-    public void close() throws Exception {
+    /** Stops the nodes that are still waiting to start. */
+    void stopWaitingNodes() throws InterruptedException {
         for (Thread starter : starters) {
-            starter.interrupt(); // the node may still be waiting to join
+            starter.interrupt();
             starter.join();
         }
+    }
+
+    @Override
+    public void close() throws Exception {
+        stopWaitingNodes();
         channels.values().forEach(ManagedChannel::shutdownNow);
         stableLeader.ifPresent(StableLeaderElections::close);
         stopAll();

@@ -15,7 +15,8 @@ import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.net.tls.NodeTls;
-import io.serviceregistry.node.peer.PeerGrpcClient;
+import io.serviceregistry.node.peer.MembershipGrpcClient;
+import io.serviceregistry.node.peer.OriginSource;
 import io.serviceregistry.node.testkit.NodeTlsFiles;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import io.serviceregistry.node.time.SystemClock;
@@ -34,7 +35,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -194,10 +195,11 @@ class TlsPortsClusterTest {
     void aPeerClientVerifiesTheServersNodeId() throws Exception {
         NodeTls tls =
                 NodeTlsFiles.issued(directory, authority, "test", "n2").open(NodeTlsMode.PREFER, new SystemClock());
-        Optional<HostPort> n1 = Optional.of(nodes.config("n1").self().peer());
-        try (PeerGrpcClient n2 = new PeerGrpcClient("test", "n2", id -> n1, tls, new SystemClock())) {
-            assertThat(n2.statusOf("n1", TIMEOUT).join().tls().mode()).isEqualTo(mode);
-            assertThatThrownBy(n2.statusOf("n_3", TIMEOUT)::join)
+        HostPort n1 = nodes.config("n1").self().peer();
+        try (MembershipGrpcClient n2 = new MembershipGrpcClient(
+                OriginSource.unidentified("test", "n2"), Map.of("n1", n1, "n_3", n1), tls, new SystemClock())) {
+            assertThat(n2.fetchInfo("n1", TIMEOUT).join().nodeId()).isEqualTo("n1");
+            assertThatThrownBy(n2.fetchInfo("n_3", TIMEOUT)::join)
                     .hasRootCauseMessage(
                             "the certificate is issued for \"spiffe://test/node/n1\" (expected: spiffe://test/node/n_3)");
         }

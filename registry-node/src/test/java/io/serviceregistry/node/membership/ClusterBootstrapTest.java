@@ -59,7 +59,7 @@ class ClusterBootstrapTest {
     @Test
     void oneMemberThatDoesNotListTheNodePreventsBootstrap() {
         MembershipInfo invited =
-                MembershipInfo.of("n3", THREE, MembershipRecord.fresh("c").asJoined(Map.of("n2", "b")));
+                MembershipInfo.of("n3", THREE, MembershipRecord.fresh("c").asJoined(Map.of("n2", "b"), 0));
         assertThat(ClusterBootstrap.decide(fresh("n1", "a"), List.of(bootstrapNode("n2", "b"), invited)))
                 .isInstanceOf(AwaitInvitation.class);
     }
@@ -108,7 +108,7 @@ class ClusterBootstrapTest {
                 throw new AssertionError(record);
             }
         };
-        assertThatThrownBy(() -> new LocalMembership("n4", List.of("n4"), store).accept("d", BOOTSTRAP_NODES, false))
+        assertThatThrownBy(() -> new LocalMembership("n4", List.of("n4"), store).accept("d", BOOTSTRAP_NODES, false, 0))
                 .isInstanceOf(InviteRejectedException.class)
                 .hasMessage("n4 was restored from a backup; to be added to a cluster it needs an empty data directory");
     }

@@ -140,16 +140,21 @@ final class SimulatedMembers implements ConsensusControl, MembershipClient, Peer
     }
 
     @Override
-    public CompletableFuture<Void> invite(
-            String nodeId, String incarnation, Map<String, String> founders, boolean replacement, Duration timeout) {
+    public CompletableFuture<Long> invite(
+            String nodeId,
+            String incarnation,
+            Map<String, String> founders,
+            boolean replacement,
+            long joinIndex,
+            Duration timeout) {
         try {
-            node(nodeId).accept(incarnation, founders, replacement);
+            node(nodeId).accept(incarnation, founders, replacement, joinIndex);
         } catch (InviteRejectedException | IOException e) {
             return CompletableFuture.failedFuture(e);
         }
         steps.add("invite " + nodeId);
         terms.put(nodeId, TERM);
-        return CompletableFuture.completedFuture(null);
+        return CompletableFuture.completedFuture(node(nodeId).voterId().joinIndex());
     }
 
     @Override

@@ -53,8 +53,7 @@ class CallMultiplexerTest {
 
     /** The client's clock is frozen, because it would open further streams after {@link PeerChannel#UNRESPONSIVE_TIMEOUT} without a response. */
     private final PeerGrpcClient client = new PeerGrpcClient(
-            "local",
-            "n2",
+            OriginSource.unidentified("local", "n2"),
             id -> Optional.of(GrpcApiFixture.address("127.0.0.1", port)),
             PlaintextFixtures.TLS,
             new ManualClock());

@@ -97,7 +97,7 @@ class OldClusterTest {
         NodeTls ofOld = NodeTlsFiles.issued(directory, authority, "old", "n1").open(old, new SystemClock());
         NodeTls ofNew = NodeTlsFiles.issued(directory, authority, "new", "n1").open(restored, new SystemClock());
         PeerServer member = new PeerServer(
-                "n1",
+                OriginSource.unidentified("local", "n1"),
                 new ListenerSettings(
                         "peer",
                         new InetSocketAddress("127.0.0.1", 0),

@@ -186,7 +186,10 @@ class PeerGrpcTest {
     @Test
     void callForAnotherNodeIsRejected() {
         try (PeerGrpcClient misled = new PeerGrpcClient(
-                "local", "n2", id -> Optional.of(server.peerAddress()), PlaintextFixtures.TLS, clock)) {
+                OriginSource.unidentified("local", "n2"),
+                id -> Optional.of(server.peerAddress()),
+                PlaintextFixtures.TLS,
+                clock)) {
             for (CompletableFuture<?> call : List.of(
                     misled.forward("n3", List.of(barrier()), TIMEOUT),
                     misled.readIndex("n3", 7, TIMEOUT),
@@ -205,8 +208,7 @@ class PeerGrpcTest {
     void aConnectionToTheWrongNodeIsReplaced(String clusterId, String recipient) throws Exception {
         try (ThrottledLink link = ThrottledLink.to("127.0.0.1:" + server.peers.port());
                 PeerGrpcClient misled = new PeerGrpcClient(
-                        clusterId,
-                        "n2",
+                        OriginSource.unidentified(clusterId, "n2"),
                         id -> Optional.of(HostPort.parse("peer", link.address())),
                         PlaintextFixtures.TLS,
                         clock)) {
@@ -239,7 +241,7 @@ class PeerGrpcTest {
         }
 
         PeerServer restarted = new PeerServer(
-                "n1",
+                OriginSource.unidentified("local", "n1"),
                 GrpcApiFixture.loopback("peer", port),
                 List.of(new PeerGrpcService(
                         GrpcApiFixture.CLUSTER,
@@ -262,8 +264,7 @@ class PeerGrpcTest {
         Duration shortTimeout = Duration.ofMillis(100);
         try (ServerSocket blackHole = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 PeerGrpcClient caller = new PeerGrpcClient(
-                        "local",
-                        "n2",
+                        OriginSource.unidentified("local", "n2"),
                         id -> Optional.of(GrpcApiFixture.address("127.0.0.1", blackHole.getLocalPort())),
                         PlaintextFixtures.TLS,
                         clock)) {
@@ -296,8 +297,7 @@ class PeerGrpcTest {
     private PeerGrpcClient client(String clusterId) {
         HostPort n1 = server.peerAddress();
         return new PeerGrpcClient(
-                clusterId,
-                "n2",
+                OriginSource.unidentified(clusterId, "n2"),
                 id -> id.equals("n1") ? Optional.of(n1) : Optional.empty(),
                 PlaintextFixtures.TLS,
                 clock);

@@ -1,7 +1,9 @@
 package io.serviceregistry.node.raft;
 
+import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.raft.storage.RaftPaths;
 import io.serviceregistry.node.raft.transport.MemberResolverProvider;
+import io.serviceregistry.node.raft.transport.RaftIdentityGuard;
 import io.serviceregistry.node.raft.workaround.PatchedRatisRpcType;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
 import io.serviceregistry.node.time.SystemClock;
@@ -61,7 +63,8 @@ public final class InvalidLogEntryWriter {
                         new MemberResolverProvider(member -> Optional.empty()),
                         PlaintextFixtures.TLS,
                         new SystemClock(),
-                        () -> false))
+                        () -> false,
+                        new RaftIdentityGuard(IdentityCheck.NONE)))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build()) {
             server.start();

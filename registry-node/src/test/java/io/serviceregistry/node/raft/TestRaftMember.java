@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
 import io.serviceregistry.node.replication.ApplyListener;
 import io.serviceregistry.node.replication.ConsensusView;
@@ -97,6 +98,7 @@ final class TestRaftMember implements AutoCloseable {
                             (kind, what, cause) -> faults.add(settings.nodeId() + ": " + what + ": " + cause),
                             member -> Optional.ofNullable(moved.get(member)),
                             PlaintextFixtures.TLS,
+                            IdentityCheck.NONE,
                             PlaintextFixtures.quotas().raft(),
                             clock,
                             timer,

@@ -35,6 +35,7 @@ public final class ConfigKeys {
         keys.put(BIND_HOST, "");
         keys.put(LocalNodeConfig.ZONE, "");
         keys.put(MembershipConfig.AUTO_REPLACE, "false");
+        keys.put(MembershipConfig.ALLOW_BOOTSTRAP, "true");
         keys.put("raft.election-timeout-min", "500ms");
         keys.put("raft.election-timeout-max", "1000ms");
         keys.put("raft.request-timeout", "2s");

@@ -39,6 +39,9 @@ public final class FeatureLevel {
     /** The feature level that adds remote clusters and the homes of namespaces. */
     public static final int FEDERATION = 9;
 
+    /** The feature level from which members identify their data directories, and the Raft id of a new member names its directory. */
+    public static final int VOTER_IDENTITY = 10;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 10;
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft.transport;
 
+import io.serviceregistry.node.identity.VoterId;
 import java.net.URI;
 import java.util.Collection;
 import java.util.Map;
@@ -34,13 +35,13 @@ public final class MemberResolverProvider extends NameResolverProvider implement
         NameResolverRegistry.getDefaultRegistry().register(this);
     }
 
-    public String target(String memberId) {
-        return scheme + ":///" + memberId;
+    public String target(String voterId) {
+        return scheme + ":///" + VoterId.nodeIdOf(voterId);
     }
 
     /** Records the members' addresses from the Raft configuration. */
     public void configured(Collection<RaftPeer> peers) {
-        peers.forEach(peer -> configured.put(peer.getId().toString(), peer.getAddress()));
+        peers.forEach(peer -> configured.put(VoterId.nodeIdOf(peer.getId().toString()), peer.getAddress()));
         refreshAll();
     }
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft.transport;
 
+import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.net.tls.NodeTls;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -19,7 +20,7 @@ final class RaftSenderGuard extends RaftHeaderGuard {
     Optional<Status> findRejection(RaftRpcRequestProto header, Attributes connection) {
         return tls.findSenderMismatch(
                         connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
-                        header.getRequestorId().toStringUtf8())
+                        VoterId.nodeIdOf(header.getRequestorId().toStringUtf8()))
                 .map(Status.PERMISSION_DENIED::withDescription);
     }
 }

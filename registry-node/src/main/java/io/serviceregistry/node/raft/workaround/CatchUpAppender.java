@@ -123,7 +123,7 @@ class CatchUpAppender extends GrpcLogAppender {
                 < getServer().properties().minRpcTimeoutMs();
     }
 
-    private MemberIdTransport transport() {
+    final MemberIdTransport transport() {
         return (MemberIdTransport) getServer().getRaftServer().getServerRpc();
     }
 

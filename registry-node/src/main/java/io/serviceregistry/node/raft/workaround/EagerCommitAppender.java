@@ -50,7 +50,9 @@ final class EagerCommitAppender extends CatchUpAppender {
         }
         AppendEntriesRequestProto limited = CommitIndexGuard.limit(request);
         announced = Math.max(announced, limited.getLeaderCommit());
-        return limited;
+        return limited.toBuilder()
+                .setServerRequest(transport().identify(limited.getServerRequest()))
+                .build();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft.workaround;
 
 import io.serviceregistry.node.raft.transport.MemberResolverProvider;
+import io.serviceregistry.node.raft.transport.RaftIdentityGuard;
 import io.serviceregistry.node.raft.workaround.election.PreVoteEnforcer;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
@@ -48,6 +50,7 @@ public final class MemberIdTransport implements GrpcServices {
     private final UnresponsiveMemberMonitor silent;
     private final PreVoteEnforcer rounds;
     private final BooleanSupplier isFenced;
+    private final RaftIdentityGuard identity;
 
     MemberIdTransport(
             GrpcServicesImpl ratis,
@@ -55,12 +58,14 @@ public final class MemberIdTransport implements GrpcServices {
             @Nullable SslContext tls,
             PreVoteEnforcer rounds,
             BooleanSupplier isFenced,
+            RaftIdentityGuard identity,
             Clock clock,
             Duration requestTimeout,
             Duration electionTimeout) {
         this.ratis = ratis;
         this.rounds = rounds;
         this.isFenced = isFenced;
+        this.identity = identity;
         this.names = names;
         this.tls = tls;
         this.silent = new UnresponsiveMemberMonitor(clock, requestTimeout, electionTimeout, this::disconnect);
@@ -68,6 +73,10 @@ public final class MemberIdTransport implements GrpcServices {
 
     GrpcServicesImpl ratis() {
         return ratis;
+    }
+
+    RaftRpcRequestProto identify(RaftRpcRequestProto header) {
+        return identity.identify(header);
     }
 
     public ReplicationProgress progress() {
@@ -174,7 +183,9 @@ public final class MemberIdTransport implements GrpcServices {
         RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
         silent.onVoteRequest(voter);
         try {
-            RequestVoteReplyProto reply = ratis.requestVote(request);
+            RequestVoteReplyProto reply = ratis.requestVote(request.toBuilder()
+                    .setServerRequest(identify(request.getServerRequest()))
+                    .build());
             silent.onVoteResponse(voter);
             return reply;
         } catch (StatusRuntimeException e) {
@@ -204,7 +215,9 @@ public final class MemberIdTransport implements GrpcServices {
     @Override
     public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request) {
         try {
-            return ratis.startLeaderElection(request);
+            return ratis.startLeaderElection(request.toBuilder()
+                    .setServerRequest(identify(request.getServerRequest()))
+                    .build());
         } catch (IOException | RuntimeException e) {
             LOG.info(
                     "Failed to transfer leadership to {}: {}",

@@ -2,6 +2,7 @@ package io.serviceregistry.node.raft.workaround;
 
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.raft.transport.MemberResolverProvider;
+import io.serviceregistry.node.raft.transport.RaftIdentityGuard;
 import io.serviceregistry.node.raft.transport.RaftSslContext;
 import io.serviceregistry.node.raft.workaround.election.PreVoteEnforcer;
 import io.serviceregistry.node.time.Clock;
@@ -30,16 +31,22 @@ public final class PatchedRatisRpcType implements RpcType {
     private static final String NAMES = "service-registry.member-names";
     private static final String CLOCK = "service-registry.clock";
     private static final String FENCED = "service-registry.fenced";
+    private static final String IDENTITY = "service-registry.identity";
     private static final String TLS = "service-registry.tls";
 
     /** Returns the parameters that Ratis passes on to the transport factory. */
     public static Parameters parameters(
-            MemberResolverProvider names, NodeTls tls, Clock clock, BooleanSupplier isFenced) {
+            MemberResolverProvider names,
+            NodeTls tls,
+            Clock clock,
+            BooleanSupplier isFenced,
+            RaftIdentityGuard identity) {
         Parameters parameters = new Parameters();
         parameters.put(NAMES, names, MemberResolverProvider.class);
         parameters.put(CLOCK, clock, Clock.class);
         parameters.put(TLS, tls, NodeTls.class);
         parameters.put(FENCED, isFenced, BooleanSupplier.class);
+        parameters.put(IDENTITY, identity, RaftIdentityGuard.class);
         return parameters;
     }
 
@@ -58,6 +65,7 @@ public final class PatchedRatisRpcType implements RpcType {
         private final Clock clock;
         private final NodeTls tls;
         private final BooleanSupplier isFenced;
+        private final RaftIdentityGuard identity;
         private final GrpcServices.Customizer customizer;
 
         Factory(Parameters parameters) {
@@ -66,6 +74,7 @@ public final class PatchedRatisRpcType implements RpcType {
             this.clock = parameters.get(CLOCK, Clock.class);
             this.tls = parameters.get(TLS, NodeTls.class);
             this.isFenced = parameters.get(FENCED, BooleanSupplier.class);
+            this.identity = parameters.get(IDENTITY, RaftIdentityGuard.class);
             this.customizer = GrpcConfigKeys.Server.servicesCustomizer(parameters);
         }
 
@@ -82,6 +91,7 @@ public final class PatchedRatisRpcType implements RpcType {
                     toNodes,
                     new PreVoteEnforcer(server),
                     isFenced,
+                    identity,
                     clock,
                     duration(Rpc.requestTimeout(server.getProperties())),
                     duration(Rpc.timeoutMax(server.getProperties())));

@@ -11,6 +11,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.thirdparty.com.google.common.collect.Iterators;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,10 +70,9 @@ final class SnapshotSender {
         void run() throws IOException, InterruptedException {
             totalBytes = snapshot.getFiles().get(0).getFileSize();
             LOG.info("Sending snapshot {} ({} bytes) to {}", snapshot.getIndex(), totalBytes, follower.getId());
+            var chunks = appender.newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot);
             InstallSnapshotReplyProto reply = new SnapshotTransfer(
-                            appender.newInstallSnapshotRequests(
-                                            UUID.randomUUID().toString(), snapshot)
-                                    .iterator(),
+                            Iterators.transform(chunks.iterator(), this::identify),
                             () -> transport.connect(follower.getId()),
                             appender::isRunning,
                             this::acknowledged)
@@ -91,6 +91,12 @@ final class SnapshotSender {
             follower.updateLastRpcResponseTime();
             follower.setSnapshotIndex(snapshot.getIndex());
             follower.setAttemptedToInstallSnapshot();
+        }
+
+        private InstallSnapshotRequestProto identify(InstallSnapshotRequestProto chunk) {
+            return chunk.toBuilder()
+                    .setServerRequest(transport.identify(chunk.getServerRequest()))
+                    .build();
         }
 
         private void acknowledged(InstallSnapshotRequestProto chunk) {

@@ -58,6 +58,7 @@ import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
+import io.serviceregistry.node.peer.OriginSource;
 import io.serviceregistry.node.peer.PeerGrpcService;
 import io.serviceregistry.node.peer.PeerGrpcService.ForwardedWriteHandler;
 import io.serviceregistry.node.peer.PeerGrpcService.ReadIndexProvider;
@@ -248,7 +249,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 responseMemory,
                 new CallExecutorSelector(Runnable::run, Runnable::run, () -> 0));
         peers = new PeerServer(
-                "n1",
+                OriginSource.unidentified("local", "n1"),
                 loopback("cluster.members[0].peer", FreePorts.find(1).get(0)),
                 List.of(new PeerGrpcService(
                         CLUSTER,

@@ -1,0 +1,81 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.identity.IdentityMonitor;
+import io.serviceregistry.node.membership.address.AddressBookEntry;
+import io.serviceregistry.node.net.listener.PortInUseException;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Queries the other nodes before Raft opens an existing data directory, and waits for as long as they show that it is the wrong one. If no
+ * node responds, the node starts, and {@link IdentityWatchdog} continues the check.
+ */
+record IdentityStartupCheck(NodeConfig config, IdentityMonitor monitor, WaitingNode waiting) {
+    private static final Logger LOG = LoggerFactory.getLogger(IdentityStartupCheck.class);
+
+    /** How long the check waits for the remaining nodes after one has responded, so that an unresponsive node hardly delays a restart. */
+    private static final long STRAGGLER_MILLIS = 300;
+
+    /** @param book the stored addresses, including the one at which this directory ran last, where the original of a clone responds */
+    void await(Collection<AddressBookEntry> book) throws IOException, PortInUseException, InterruptedException {
+        Set<String> voters = new HashSet<>(monitor.identity().lastMembers());
+        if (voters.isEmpty()) {
+            config.cluster().members().forEach(member -> voters.add(member.id()));
+        }
+        List<ClusterMember> nodes = Stream.concat(
+                        config.cluster().members().stream(),
+                        book.stream()
+                                .filter(entry -> voters.contains(entry.nodeId()))
+                                .map(entry -> new ClusterMember(entry.nodeId(), entry.addresses())))
+                .toList();
+        Set<HostPort> addresses = nodes.stream().map(ClusterMember::peer).collect(Collectors.toSet());
+        // A single node that has not moved would only query its own port.
+        Map<HostPort, CompletableFuture<Boolean>> probes = monitor.poll(addresses.size() == 1 ? Set.of() : addresses);
+        awaitResponses(probes.values());
+        nodes.stream()
+                .filter(node -> node.id().equals(config.node().id()))
+                .flatMap(node -> Stream.ofNullable(probes.get(node.peer())))
+                .forEach(CompletableFuture::join);
+        if (!mayStart(voters)) {
+            waiting.await(monitor.identity(), waited -> {
+                var unused = monitor.poll(probes.keySet());
+                return mayStart(voters);
+            });
+        }
+    }
+
+    private static void awaitResponses(Collection<CompletableFuture<Boolean>> probes) {
+        CompletableFuture<Void> all = CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new));
+        for (CompletableFuture<Boolean> probe : probes) {
+            var unused = probe.thenApply(
+                    accepted -> accepted ? all.completeOnTimeout(null, STRAGGLER_MILLIS, TimeUnit.MILLISECONDS) : all);
+        }
+        all.join();
+    }
+
+    private boolean mayStart(Set<String> voters) {
+        Optional<String> refusal = monitor.findRefusal(voters);
+        if (refusal.isPresent() && waiting.setReason(refusal.get())) {
+            LOG.error(
+                    "Node {} does not start on {}: {}",
+                    config.node().id(),
+                    config.node().dataDir(),
+                    refusal.get());
+        }
+        return refusal.isEmpty();
+    }
+}

@@ -1,0 +1,52 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.fault.FaultKind;
+import io.serviceregistry.node.identity.IdentityMonitor;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Stops a running node whose data directory the cluster rejects, and otherwise stores the directory versions. Blocks on disk I/O. */
+record IdentityWatchdog(NodeComponents node) implements Runnable {
+    /** Short enough that a member with an empty directory gets several calls before it would bootstrap on its own. */
+    static final Duration PERIOD = Duration.ofMillis(250);
+
+    @Override
+    public void run() {
+        IdentityMonitor monitor = node.identities;
+        monitor.identity().onConfiguration(node.raft.voters());
+        List<ClusterMember> members = node.roster.members();
+        Set<HostPort> addresses = members.stream()
+                .filter(member -> !member.id().equals(node.config.node().id()))
+                .map(ClusterMember::peer)
+                .collect(Collectors.toSet());
+        Optional<String> refusal =
+                monitor.findRefusal(members.stream().map(ClusterMember::id).collect(Collectors.toSet()));
+        try {
+            if (refusal.isPresent()) {
+                monitor.rememberReporters(addresses);
+                node.faults.onFault(FaultKind.WRONG_DIRECTORY, refusal.get(), null);
+            } else {
+                monitor.identity().save(votersIfReady());
+                var unused = monitor.poll(addresses);
+            }
+        } catch (IOException e) {
+            node.faults.onDiskFailure("the directory versions of the members cannot be written", e);
+        }
+    }
+
+    private Set<String> votersIfReady() {
+        NodeStatusReport status = node.self.status();
+        return status.ready() && status.featureLevel() >= FeatureLevel.VOTER_IDENTITY && node.raft.isInConfiguration()
+                ? node.raft.consensus().committedVoters().orElse(Collections.emptySortedSet())
+                : Set.of();
+    }
+}

@@ -1,0 +1,148 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.identity.IdentityCheck;
+import io.serviceregistry.node.membership.LocalMembership;
+import io.serviceregistry.node.membership.NodeMembershipPhase;
+import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.net.listener.ListenerSettings;
+import io.serviceregistry.node.net.listener.PortInUseException;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.peer.MembershipGrpcService;
+import io.serviceregistry.node.peer.OriginSource;
+import io.serviceregistry.node.peer.PeerServer;
+import io.serviceregistry.node.protocol.common.ProtocolServer;
+import io.serviceregistry.node.protocol.dns.DnsServer;
+import io.serviceregistry.node.protocol.grpc.NotReadyGrpcServer;
+import io.serviceregistry.node.protocol.http.NodeHealthRoutes;
+import io.serviceregistry.node.protocol.http.NotReadyRoutes;
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.time.SystemClock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The servers of a node that may not start Raft yet. They respond to membership queries and health probes, and reject client requests of
+ * every protocol as not ready. Used by a single thread.
+ */
+final class WaitingNode {
+    private static final long POLL_MILLIS = 200;
+
+    /** Time within which nodes that start together usually find each other. During it, a node polls faster and opens no client ports. */
+    private static final Duration FAST_POLL_PERIOD = Duration.ofSeconds(1);
+
+    private static final long FAST_POLL_MILLIS = 25;
+
+    /** Timeout for closing a temporary server. Long enough for a slow machine, because the node binds the same ports right afterwards. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Checks whether the node may proceed. */
+    interface Condition {
+        boolean isMet(Duration waited) throws IOException;
+    }
+
+    private final NodeConfig config;
+    private final NodeTls tls;
+    private final LocalMembership membership;
+    private final int supportedLevel;
+    private final Clock clock = new SystemClock();
+    private final long createdAtNanos = clock.monotonicNanos();
+    private volatile String reason = "";
+    private @Nullable ProtocolServer peerServer;
+
+    WaitingNode(NodeConfig config, NodeTls tls, LocalMembership membership, int supportedLevel) {
+        this.config = config;
+        this.tls = tls;
+        this.membership = membership;
+        this.supportedLevel = supportedLevel;
+    }
+
+    /** Waits without a timeout. May be called once. The peer port stays open until {@link #close}. */
+    void await(IdentityCheck identity, Condition condition)
+            throws IOException, PortInUseException, InterruptedException {
+        PortQuotas quotas = PortQuotas.of(config, clock);
+        OriginSource self =
+                new OriginSource(config.cluster().id(), config.node().id(), identity);
+        peerServer = new PeerServer(
+                self,
+                ListenerSettings.forPeers(config, tls, quotas),
+                List.of(new MembershipGrpcService(
+                        self, true, membership, List::of, announced -> List.of(), supportedLevel)));
+        peerServer.start();
+        NodeMembershipPhase phase = membership.phase();
+        List<ProtocolServer> clientServers = List.of();
+        long startedAtNanos = clock.monotonicNanos();
+        try {
+            Duration waited = Duration.ZERO;
+            while (!condition.isMet(waited)) {
+                if (clientServers.isEmpty() && waited.compareTo(FAST_POLL_PERIOD) >= 0) {
+                    clientServers = clientServers(quotas);
+                    for (ProtocolServer server : clientServers) {
+                        server.start();
+                    }
+                }
+                membership.awaitChange(phase, clientServers.isEmpty() ? FAST_POLL_MILLIS : POLL_MILLIS);
+                tls.reload(); // the wait may outlast a certificate, or be caused by a missing CA
+                waited = Duration.ofNanos(clock.monotonicNanos() - startedAtNanos);
+            }
+        } finally {
+            for (ProtocolServer server : clientServers) {
+                server.close(CLOSE_TIMEOUT);
+            }
+        }
+    }
+
+    /** Sets the reason that health probes and rejections report, and returns true if it has changed. */
+    boolean setReason(String newReason) {
+        boolean changed = !newReason.equals(reason);
+        reason = newReason;
+        return changed;
+    }
+
+    /** Frees the peer port. Call this as late as possible, because the other bootstrap nodes may still need to reach this node. */
+    void close() throws InterruptedException {
+        if (peerServer != null) {
+            peerServer.close(CLOSE_TIMEOUT);
+            ListenerSettings.all(config, tls, PortQuotas.of(config, clock))
+                    .forEach(listener -> listener.awaitFree(CLOSE_TIMEOUT));
+        }
+    }
+
+    /** Returns a server for every client port, with HTTP last, so that all ports respond once a health probe succeeds. */
+    private List<ProtocolServer> clientServers(PortQuotas quotas) {
+        HttpServersBuilder http = new HttpServersBuilder(config, tls, quotas);
+        http.add(() -> List.of(new NodeHealthRoutes(this::status)));
+        http.add(config.consul().protocol(), () -> server -> {});
+        http.add(config.eureka().protocol(), () -> server -> {});
+        List<ProtocolServer> clientServers = new ArrayList<>();
+        clientServers.add(new NotReadyGrpcServer(ListenerSettings.forClients(config, tls, quotas), this::notReady));
+        if (config.dns().protocol().enabled()) {
+            clientServers.add(new DnsServer(
+                    ListenerSettings.forProtocol(config, config.dns().protocol(), tls, quotas),
+                    ComponentSettingsMapper.responseBudget(Runnable::run, clock),
+                    config.dns()));
+        }
+        clientServers.addAll(http.build(List.of(new NotReadyRoutes(this::notReady)), CallMetricsRecorder.NONE));
+        return clientServers;
+    }
+
+    private NotServingException notReady() {
+        return new NotServingException(NotServingException.Reason.NOT_READY, reason);
+    }
+
+    private NodeStatusReport status() {
+        return NodeStatusReport.notJoined(
+                config.node().id(),
+                NodeVersion.CURRENT,
+                reason,
+                TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - createdAtNanos),
+                tls.status());
+    }
+}

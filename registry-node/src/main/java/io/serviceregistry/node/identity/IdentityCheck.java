@@ -1,0 +1,17 @@
+package io.serviceregistry.node.identity;
+
+import java.util.Optional;
+
+/** Creates and checks the {@link IdentityHeader} of the messages between nodes. Thread-safe, and never blocks or throws. */
+public interface IdentityCheck {
+    /** For a caller that is not a member: sends no identity, and accepts every node. */
+    IdentityCheck NONE = (nodeId, header) -> Optional.empty();
+
+    /** Returns the header of a message to the given node, or an empty string if this node has no identity. */
+    default String headerFor(String nodeId) {
+        return "";
+    }
+
+    /** Returns why a message from the given node must be rejected, or empty to accept it. */
+    Optional<String> findRejection(String nodeId, String header);
+}

@@ -1,0 +1,36 @@
+package io.serviceregistry.node.identity;
+
+import java.util.Collection;
+
+/** The reasons why a data directory may not act as a member, although it has the member's cluster id and node id. */
+public enum IdentityConflict {
+    FOREIGN("belongs to another bootstrap of this cluster id"),
+    SUPERSEDED("was superseded when the member was replaced"),
+    OUTDATED_COPY("is an outdated copy: the member has since run on a newer one"),
+    CLONE("is a copy of one on which another process is running");
+
+    private final String cause;
+
+    IdentityConflict(String cause) {
+        this.cause = cause;
+    }
+
+    String describe(String nodeId) {
+        return "the data directory of " + nodeId + ' ' + cause;
+    }
+
+    /** Returns the cause and the remedy for the operator of the rejected node. */
+    String explain(String nodeId, Collection<String> reporters) {
+        String replace = "move this directory aside, start " + nodeId
+                + " with an empty one, and run registryctl members replace " + nodeId;
+        String remedy = switch (this) {
+            case FOREIGN ->
+                "Check node.data-dir and the volume of every node, and restart those that run on a wrong directory. If the other nodes have the right data, "
+                        + replace;
+            case SUPERSEDED, OUTDATED_COPY ->
+                "Stop this process, and run " + nodeId + " on its current directory. If that is lost, " + replace;
+            case CLONE -> "Stop this process. To move a node, stop it before you copy its directory";
+        };
+        return describe(nodeId) + " (reported by " + String.join(", ", reporters) + "). " + remedy;
+    }
+}

@@ -1,0 +1,174 @@
+package io.serviceregistry.node.identity;
+
+import io.serviceregistry.node.config.value.HostPort;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Queries the identities of the other nodes, and decides whether this node must stop. {@link MemberIdentity} already keeps conflicting
+ * nodes apart; this class determines which side is the stray one, so that it serves no stale or foreign data and tells its operator.
+ *
+ * <p>A node that this node rejects cannot stop it alone. Nodes of another bootstrap stop it only if they have taken the place of most of its
+ * voters, or if they outnumber its whole cluster. Thread-safe.
+ */
+public final class IdentityMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(IdentityMonitor.class);
+
+    /** Long enough for the first TLS handshake of a process on a busy machine. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    /** An address that has responded is queried in every fourth poll, and any other in every poll. */
+    private static final int POLLS_PER_REFRESH = 4;
+
+    /** The latest response from an address, and why its sender is rejected, if it is. */
+    private record Observation(
+            IdentityProbeClient.Response response, @Nullable IdentityConflict conflict) {}
+
+    private final MemberIdentity identity;
+    private final IdentityProbeClient client;
+    private final Map<HostPort, Observation> observations = new ConcurrentHashMap<>();
+    private final Map<HostPort, CompletableFuture<Boolean>> probes = new HashMap<>();
+    private long polls;
+    private volatile boolean running;
+
+    /** Set once, because an outdated directory does not become current when the node that reported it stops. */
+    private volatile @Nullable String permanentRefusal;
+
+    public IdentityMonitor(MemberIdentity identity, IdentityProbeClient client) {
+        this.identity = identity;
+        this.client = client;
+    }
+
+    public MemberIdentity identity() {
+        return identity;
+    }
+
+    /**
+     * Queries the given peer addresses and those of conflicting callers. Does not block.
+     *
+     * @return the latest probe of each address, which completes with true if an accepted node has responded, and never fails
+     */
+    public synchronized Map<HostPort, CompletableFuture<Boolean>> poll(Set<HostPort> addresses) {
+        Set<HostPort> targets = new HashSet<>(addresses);
+        targets.addAll(identity.conflictingCallers());
+        client.retainConnections(targets);
+        observations.keySet().retainAll(targets);
+        probes.keySet().retainAll(targets);
+        boolean refresh = polls++ % POLLS_PER_REFRESH == 0;
+        for (HostPort target : targets) {
+            CompletableFuture<Boolean> last = probes.get(target);
+            if (last == null || (last.isDone() && (refresh || !last.join()))) {
+                probes.put(
+                        target, client.probe(target, TIMEOUT).handle((response, failure) -> observe(target, response)));
+            }
+        }
+        return Map.copyOf(probes);
+    }
+
+    private boolean observe(HostPort address, IdentityProbeClient.@Nullable Response response) {
+        if (response == null) {
+            observations.remove(address);
+            identity.conflictingCallers().remove(address);
+            return false;
+        }
+        IdentityHeader header = response.header();
+        IdentityConflict conflict = header != null
+                ? identity.checkSender(response.nodeId(), header).orElse(null)
+                : identity.isForeign(response.bootstrap()) ? IdentityConflict.FOREIGN : null;
+        Observation before = observations.put(address, new Observation(response, conflict));
+        List<String> reporter = List.of(response.nodeId() + " at " + address);
+        if (conflict == IdentityConflict.CLONE && !running && !response.waiting()) {
+            permanentRefusal = conflict.explain(identity.nodeId(), reporter);
+        } else if (conflict == null && header != null && permanentRefusal == null) {
+            identity.checkSelf(header)
+                    .ifPresentOrElse(
+                            own -> permanentRefusal = own.explain(identity.nodeId(), reporter),
+                            () -> identity.conflictingCallers().remove(address));
+        } else if (conflict != null && running && (before == null || before.conflict() != conflict)) {
+            LOG.warn("Rejecting the node at {}: {}", address, conflict.describe(response.nodeId()));
+        }
+        return conflict == null;
+    }
+
+    /** Records that this node starts Raft. From now on, another process on a copy of its directory is the clone. */
+    public void onRunning() {
+        running = true;
+    }
+
+    /** Returns why this node must not serve and what its operator can do, or empty if it may serve. */
+    public Optional<String> findRefusal(Set<String> voters) {
+        if (permanentRefusal != null) {
+            return Optional.of(permanentRefusal);
+        }
+        Set<String> foreignVoters = new TreeSet<>();
+        Set<String> unknownNodes = new TreeSet<>();
+        for (Observation seen : observations.values()) {
+            String node = seen.response().nodeId();
+            IdentityHeader header = seen.response().header();
+            if (seen.conflict() != IdentityConflict.FOREIGN || isAccepted(node)) {
+                continue;
+            }
+            if (voters.contains(node)) {
+                foreignVoters.add(node);
+            } else if (identity.known(node) == null && header != null && header.recipient() != null) {
+                unknownNodes.add(node); // this node may have bootstrapped with an outdated member list
+            }
+        }
+        Set<String> reporters = 2 * foreignVoters.size() > voters.size()
+                ? foreignVoters
+                : unknownNodes.size() > voters.size() ? unknownNodes : Set.of();
+        return reporters.isEmpty()
+                ? Optional.empty()
+                : Optional.of(IdentityConflict.FOREIGN.explain(identity.nodeId(), reporters));
+    }
+
+    /** Makes the next start query the responding nodes that are not among the given addresses. Blocks on disk I/O if there are any. */
+    public void rememberReporters(Set<HostPort> addresses) throws IOException {
+        Set<HostPort> reporters = new HashSet<>(observations.keySet());
+        reporters.removeAll(addresses);
+        if (!reporters.isEmpty()) {
+            identity.saveReporters(reporters);
+        }
+    }
+
+    /** Returns the cause and the remedy if only rejected processes respond as the given member. */
+    public Optional<String> findRejectionOf(String nodeId) {
+        return observations.values().stream()
+                .filter(seen -> seen.response().nodeId().equals(nodeId) && !isAccepted(nodeId))
+                .flatMap(seen -> Stream.ofNullable(seen.conflict()))
+                .findFirst()
+                .map(conflict -> conflict.explain(nodeId, List.of(identity.nodeId())));
+    }
+
+    /** Returns the number of running nodes that this node rejects. */
+    public long rejectedNodes() {
+        return observations.values().stream()
+                .filter(seen -> seen.conflict() != null)
+                .count();
+    }
+
+    private boolean isAccepted(String nodeId) {
+        return nodeId.equals(identity.nodeId())
+                || observations.values().stream()
+                        .anyMatch(seen -> seen.conflict() == null
+                                && seen.response().nodeId().equals(nodeId));
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,169 @@
+package io.serviceregistry.node.identity;
+
+import io.serviceregistry.node.config.value.HostPort;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The identity of this member, and the latest directory version that it knows of each other member. Accepts a message only if both nodes
+ * come from one bootstrap, and neither knows a later directory of the other.
+ *
+ * <p>Thread-safe. Only {@link #save} and {@link #saveReporters} block, and only they write to the data directory.
+ */
+public final class MemberIdentity implements IdentityCheck {
+    /** Maximum number of current and former members that are remembered; many times the size of a cluster. */
+    private static final int MAX_KNOWN = 1024;
+
+    /** Maximum number of conflicting callers that are queried at a time. */
+    private static final int MAX_CALLERS = 16;
+
+    private final String nodeId;
+    private final String bootstrap;
+    private final long process;
+    private final String address;
+    private final KnownVoters.Store store;
+    private final Map<String, DirectoryVersion> others;
+    private final Set<HostPort> conflictingCallers = ConcurrentHashMap.newKeySet();
+    private volatile DirectoryVersion own;
+    private volatile KnownVoters stored;
+    private volatile @Nullable DirectoryVersion cloned;
+
+    /** @param process a random number that identifies this start of the node */
+    public MemberIdentity(
+            VoterId voter,
+            String bootstrap,
+            long process,
+            HostPort address,
+            KnownVoters stored,
+            KnownVoters.Store store) {
+        this.nodeId = voter.nodeId();
+        this.bootstrap = bootstrap;
+        this.process = process;
+        this.address = address.toString();
+        this.store = store;
+        this.stored = stored;
+        this.others = new ConcurrentHashMap<>(stored.directories());
+        this.own = Objects.requireNonNullElse(others.remove(nodeId), DirectoryVersion.initial(voter));
+        conflictingCallers.addAll(stored.reporters());
+    }
+
+    @Override
+    public String headerFor(String recipient) {
+        return new IdentityHeader(bootstrap, process, address, own, known(recipient)).toString();
+    }
+
+    @Override
+    public Optional<String> findRejection(String sender, String text) {
+        IdentityHeader header = IdentityHeader.parse(text).orElse(null);
+        if (header == null) {
+            return own.generation() == 0
+                    ? Optional.empty() // a rolling upgrade may be in progress
+                    : Optional.of(sender + " does not identify its data directory: it needs a newer version");
+        }
+        Optional<String> rejection = checkSender(sender, header)
+                .map(conflict -> conflict.describe(sender))
+                .or(() -> checkSelf(header).map(conflict -> conflict.describe(nodeId)));
+        if (rejection.isPresent() && conflictingCallers.size() < MAX_CALLERS) {
+            header.findAddress().ifPresent(conflictingCallers::add);
+        }
+        return rejection;
+    }
+
+    /** Returns why the sender may not act as a member. If it may, remembers its version. */
+    Optional<IdentityConflict> checkSender(String sender, IdentityHeader header) {
+        if (isForeign(header.bootstrap())) {
+            return Optional.of(IdentityConflict.FOREIGN);
+        }
+        if (sender.equals(nodeId)
+                && header.process() != process
+                && header.sender().equals(own)) {
+            cloned = header.sender();
+            return Optional.of(IdentityConflict.CLONE);
+        }
+        if (header.sender().generation() > 0) { // otherwise it may never become a voter
+            learn(sender, header.sender());
+        }
+        return header.sender().findConflict(known(sender), header.process());
+    }
+
+    /** Returns why this node may not act as a member, according to a sender that {@link #checkSender} has accepted. */
+    Optional<IdentityConflict> checkSelf(IdentityHeader header) {
+        return own.findConflict(header.recipient(), process);
+    }
+
+    /** Remembers the directories that a Raft configuration names. The removal of their predecessors is already committed. */
+    public void onConfiguration(Collection<VoterId> voters) {
+        voters.stream()
+                .filter(voter -> voter.joinIndex() > 0)
+                .forEach(voter -> learn(voter.nodeId(), DirectoryVersion.initial(voter)));
+    }
+
+    private void learn(String node, DirectoryVersion version) {
+        DirectoryVersion known = others.get(node);
+        if (!node.equals(nodeId) && (known == null ? others.size() < MAX_KNOWN : version.isNewerThan(known))) {
+            others.merge(node, version, (before, next) -> next.isNewerThan(before) ? next : before);
+        }
+    }
+
+    /**
+     * Stores what has changed. If this node is a ready voter, also increments its generation after a start, a membership change or a call
+     * from a clone, so that the other members reject all earlier copies. An outdated copy never becomes ready, so it cannot overtake.
+     *
+     * @param members the committed voters if this node is one of them and is ready at feature level 10; otherwise empty
+     */
+    public synchronized void save(Set<String> members) throws IOException {
+        boolean increments = !members.isEmpty()
+                && (own.writer() != process || !members.equals(stored.members()) || own.equals(cloned));
+        if (increments) {
+            write(own.next(process), members, Set.of());
+        } else if (!others.isEmpty()) {
+            write(own, stored.members(), stored.reporters());
+        }
+    }
+
+    /** Stores addresses that the next start must query. */
+    synchronized void saveReporters(Set<HostPort> reporters) throws IOException {
+        write(own, stored.members(), reporters);
+    }
+
+    private void write(DirectoryVersion version, Set<String> members, Set<HostPort> reporters) throws IOException {
+        Map<String, DirectoryVersion> all = new HashMap<>(others);
+        all.put(nodeId, version);
+        KnownVoters next = new KnownVoters(all, members, reporters);
+        if (!next.equals(stored)) {
+            store.write(next);
+            stored = next;
+            own = version; // only now, so that no other node knows a generation that a crash could lose
+        }
+    }
+
+    /** Returns the node ids of the voters when this node was last ready, or an empty set if they are unknown. */
+    public Set<String> lastMembers() {
+        return stored.members();
+    }
+
+    String nodeId() {
+        return nodeId;
+    }
+
+    boolean isForeign(String otherBootstrap) {
+        return !bootstrap.equals(otherBootstrap);
+    }
+
+    @Nullable
+    DirectoryVersion known(String node) {
+        return node.equals(nodeId) ? own : others.get(node);
+    }
+
+    /** Returns the live set of the peer addresses from which messages were rejected. */
+    Set<HostPort> conflictingCallers() {
+        return conflictingCallers;
+    }
+}

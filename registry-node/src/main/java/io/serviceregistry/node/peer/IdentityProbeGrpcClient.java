@@ -1,0 +1,54 @@
+package io.serviceregistry.node.peer;
+
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.identity.IdentityHeader;
+import io.serviceregistry.node.identity.IdentityProbeClient;
+import io.serviceregistry.node.membership.MembershipInfo;
+import io.serviceregistry.node.membership.NodeMembershipPhase;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.proto.peer.v1.IntroduceRequest;
+import io.serviceregistry.proto.peer.v1.MembershipServiceGrpc;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Requests the identities of other nodes over gRPC. */
+public final class IdentityProbeGrpcClient implements IdentityProbeClient {
+    private final OriginSource origin;
+    private final AnyNodeChannels channels;
+
+    public IdentityProbeGrpcClient(OriginSource origin, NodeTls tls, Clock clock) {
+        this.origin = origin;
+        this.channels = new AnyNodeChannels(tls, clock);
+    }
+
+    @Override
+    public void retainConnections(Set<HostPort> addresses) {
+        channels.retain(addresses);
+    }
+
+    @Override
+    public CompletableFuture<IdentityProbeClient.Response> probe(HostPort address, Duration timeout) {
+        IntroduceRequest request = IntroduceRequest.newBuilder()
+                .setOrigin(origin.to(NodeTls.ANY_NODE))
+                .build();
+        return channels.call(address, MembershipServiceGrpc.getIntroduceMethod(), request, timeout)
+                .thenApply(response -> {
+                    MembershipInfo info = MembershipInfoMapper.fromSchema(response.getStanding());
+                    if (info.record().phase() == NodeMembershipPhase.NEW) {
+                        throw new IllegalStateException(info.nodeId() + " has no identity yet");
+                    }
+                    return new IdentityProbeClient.Response(
+                            info.nodeId(),
+                            info.record().bootstrapHash(),
+                            IdentityHeader.parse(response.getIdentity()).orElse(null),
+                            response.getWaiting());
+                });
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+    }
+}

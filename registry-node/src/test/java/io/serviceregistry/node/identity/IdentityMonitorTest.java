@@ -1,0 +1,224 @@
+package io.serviceregistry.node.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.node.config.value.HostPort;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests which nodes accept each other, and which side of a conflict stops, on a simulated network. */
+class IdentityMonitorTest {
+    private static final Set<String> THREE = Set.of("n1", "n2", "n3");
+
+    private final Map<HostPort, SimNode> network = new HashMap<>();
+    private int processes;
+
+    @Test
+    void oneForeignNodeStopsItselfAndNoMember() throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE);
+        founder("n2", "real").ready(THREE);
+        SimNode stray = founder("n3", "other");
+
+        assertThat(stray.refusal(THREE)).contains("another bootstrap", "n1, n2", "members replace n3");
+        assertThat(n1.refusal(THREE)).isEmpty();
+        assertThat(n1.accepts(stray)).isFalse();
+        assertThat(stray.accepts(n1)).isFalse();
+        assertThat(n1.monitor.findRejectionOf("n3")).isPresent();
+    }
+
+    @Test
+    void aWholeForeignClusterAtOtherAddressesStopsNoMember() throws IOException {
+        for (String id : THREE) {
+            founder(id, "other").ready(THREE);
+        }
+        founder("n2", "real").ready(THREE);
+        SimNode n1 = founder("n1", "real").ready(THREE);
+
+        assertThat(n1.refusal(THREE)).isEmpty();
+        assertThat(n1.monitor.findRejectionOf("n2")).isEmpty();
+    }
+
+    @Test
+    void anOutnumberedNodeProceedsWhenASecondOneIsBackOnItsDirectory() {
+        SimNode n1 = founder("n1", "real");
+        SimNode wrong = founder("n2", "other");
+        founder("n3", "other");
+        assertThat(n1.refusal(THREE)).isNotEmpty();
+
+        wrong.stop();
+        founder("n2", "real");
+
+        assertThat(n1.refusal(THREE)).isEmpty();
+    }
+
+    @Test
+    void aNodeThatBootstrappedAloneStopsWhenItsClusterCallsAndAlsoAfterARestart() throws IOException {
+        SimNode lost = founder("n1", "real").ready(THREE).stop();
+        SimNode alone = founder("n1", "other").ready(Set.of("n1"));
+        for (String id : List.of("n2", "n3")) {
+            SimNode member = founder(id, "real").ready(THREE);
+            assertThat(member.accepts(lost)).isTrue();
+            assertThat(member.refusal(THREE)).isEmpty();
+        }
+        alone.monitor.poll(Set.of());
+        assertThat(alone.monitor.findRefusal(Set.of("n1"))).isPresent();
+
+        alone.monitor.rememberReporters(Set.of());
+        SimNode restarted = alone.stop().startCopy();
+        restarted.monitor.poll(Set.of());
+
+        assertThat(restarted.monitor.findRefusal(Set.of("n1"))).isPresent();
+    }
+
+    @Test
+    void aDirectoryIsSupersededByTheConfigurationAndNotByAnInvitation() throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE);
+        SimNode old = founder("n2", "real").ready(THREE);
+        VoterId successor = VoterId.parse("n2@40-abc");
+        SimNode invited = new SimNode(successor, "real", KnownVoters.NONE);
+        assertThat(n1.accepts(invited)).isTrue();
+        assertThat(n1.accepts(old)).isTrue();
+
+        n1.identity.onConfiguration(List.of(successor));
+        n1.identity.onConfiguration(List.of(VoterId.parse("n2@7-def"))); // a replayed configuration
+
+        assertThat(n1.accepts(old)).isFalse();
+        assertThat(old.accepts(n1)).isFalse();
+        assertThat(old.refusal(THREE)).contains("superseded");
+        assertThat(invited.refusal(THREE)).isEmpty();
+    }
+
+    @Test
+    void aCloneRefusesAndRemainsOutdatedAfterTheOriginalHasStopped() throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE);
+        SimNode original = founder("n2", "real").ready(THREE);
+        SimNode clone = original.startCopy();
+        assertThat(clone.refusal(THREE)).contains("another process is running");
+        assertThat(original.refusal(THREE)).isEmpty();
+
+        assertThat(n1.accepts(original.ready(THREE).stop())).isTrue();
+
+        assertThat(clone.stop().startCopy().refusal(THREE)).contains("outdated copy");
+        assertThat(original.startCopy().refusal(THREE)).isEmpty();
+    }
+
+    @Test
+    void onlyTheFirstOfTwoCopiesThatStartTogetherIsAccepted() throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE);
+        SimNode source = founder("n2", "real").ready(THREE).stop();
+
+        assertThat(n1.accepts(source.startCopy().ready(THREE))).isTrue();
+        assertThat(n1.accepts(source.startCopy().ready(THREE))).isFalse();
+    }
+
+    @Test
+    void aDelayedMessageOfTheCurrentProcessIsAccepted() throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE);
+        SimNode n2 = founder("n2", "real");
+        String delayed = n2.identity.headerFor("n1");
+
+        assertThat(n1.accepts(n2.ready(THREE))).isTrue();
+        assertThat(n1.identity.findRejection("n2", delayed)).isEmpty();
+    }
+
+    @Test
+    void aGenerationThatWasNotStoredIsNeverSent() {
+        MemberIdentity identity = new MemberIdentity(
+                new VoterId("n1", 0, "a"), "real", 1, new HostPort("n1", 1), KnownVoters.NONE, voters -> {
+                    throw new IOException("disk full");
+                });
+        String before = identity.headerFor("n2");
+
+        assertThatThrownBy(() -> identity.save(THREE)).hasMessage("disk full");
+        assertThat(identity.headerFor("n2")).isEqualTo(before);
+    }
+
+    @Test
+    void aCallWithoutAnIdentityIsAcceptedOnlyUntilTheUpgradeIsComplete() throws IOException {
+        SimNode n1 = founder("n1", "real");
+        n1.identity.save(Set.of());
+        assertThat(n1.identity.findRejection("n2", "")).isEmpty();
+        assertThat(n1.disk).isEqualTo(KnownVoters.NONE);
+
+        n1.ready(THREE);
+
+        assertThat(n1.identity.findRejection("n2", "")).isPresent();
+        assertThat(n1.identity.findRejection("n2", "real x y z -")).isPresent();
+    }
+
+    private SimNode founder(String id, String bootstrap) {
+        return new SimNode(new VoterId(id, 0, bootstrap + id), bootstrap, KnownVoters.NONE);
+    }
+
+    /** One process, at an address of its own. */
+    private final class SimNode implements IdentityProbeClient {
+        private final HostPort address = new HostPort("host", ++processes);
+        private final VoterId voter;
+        private final String bootstrap;
+        private final MemberIdentity identity;
+        private final IdentityMonitor monitor;
+        private KnownVoters disk;
+        private boolean waiting = true;
+
+        SimNode(VoterId voter, String bootstrap, KnownVoters stored) {
+            this.voter = voter;
+            this.bootstrap = bootstrap;
+            this.disk = stored;
+            this.identity = new MemberIdentity(voter, bootstrap, processes, address, stored, next -> disk = next);
+            this.monitor = new IdentityMonitor(identity, this);
+            network.put(address, this);
+        }
+
+        SimNode ready(Set<String> members) throws IOException {
+            waiting = false;
+            monitor.onRunning();
+            identity.save(members);
+            return this;
+        }
+
+        SimNode stop() {
+            network.remove(address);
+            return this;
+        }
+
+        SimNode startCopy() {
+            return new SimNode(voter, bootstrap, disk);
+        }
+
+        boolean accepts(SimNode sender) {
+            return identity.findRejection(sender.voter.nodeId(), sender.identity.headerFor(voter.nodeId()))
+                    .isEmpty();
+        }
+
+        String refusal(Set<String> voters) {
+            monitor.poll(network.keySet());
+            return monitor.findRefusal(voters).orElse("");
+        }
+
+        @Override
+        public CompletableFuture<IdentityProbeClient.Response> probe(HostPort target, Duration timeout) {
+            SimNode other = network.get(target);
+            if (other == null) {
+                return CompletableFuture.failedFuture(new IOException("connection refused"));
+            }
+            other.accepts(this);
+            IdentityHeader header = IdentityHeader.parse(other.identity.headerFor(voter.nodeId()))
+                    .orElseThrow();
+            return CompletableFuture.completedFuture(
+                    new IdentityProbeClient.Response(other.voter.nodeId(), other.bootstrap, header, other.waiting));
+        }
+
+        @Override
+        public void retainConnections(Set<HostPort> addresses) {}
+
+        @Override
+        public void close() {}
+    }
+}
