@@ -136,7 +136,7 @@ kv:
   # Cluster-wide: the maximum number of keys.
   max-keys: 50000                   # 1..200000
   # Cluster-wide: the maximum size of one value.
-  max-value-size: 128KB             # 1KB..512KB
+  max-value-size: 512KB             # 1KB..512KB
   # The rate limit of writes. The leader applies it to the whole cluster.
   max-writes-per-second: 200        # 1..1000000
   # The rate limit of written bytes. The leader applies it to the whole cluster.

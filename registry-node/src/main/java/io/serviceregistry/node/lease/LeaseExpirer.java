@@ -33,8 +33,11 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
      */
     static final int MAX_PER_ENTRY = ExpireLeases.MAX_LEASES;
 
-    /** Maximum number of sessions that one log entry ends. Each may have 100 locks and 100 keys, whose removal delays later renewals. */
+    /** Maximum number of sessions that one log entry ends. Each may have 100 locks, whose removal delays later renewals. */
     static final int MAX_SESSIONS_PER_ENTRY = 50;
+
+    /** A session counts as one more for each this many of its keys. */
+    static final int KEYS_PER_SESSION = 50;
 
     /**
      * Interval between checks of an instance under self-preservation, and so the longest delay of its removal if self-preservation ends
@@ -169,7 +172,8 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
         long nextMillis = nextCheckMillis(lease, view);
         if (nextMillis <= timeMillis) {
             due.add(new LeaseExpiryCandidate(leaseId, lease.renewals()));
-            dueSessions += lease.owner() instanceof SessionName ? 1 : 0;
+            dueSessions +=
+                    lease.owner() instanceof SessionName ? 1 + view.keys().countKeysOf(leaseId) / KEYS_PER_SESSION : 0;
             nextMillis = timeMillis + RETRY_MILLIS;
         }
         index.add(leaseId, nextMillis);

@@ -33,13 +33,18 @@ final class KeyValueLimitsProposer implements LeaderTask {
 
     @Override
     public List<Command> dueCommands(CatalogView view, long timeMillis) {
-        if (limits == null
-                || limits.equals(view.image().keys().scalars().limits())
-                || view.image().featureLevel() < FeatureLevel.KEY_VALUE
-                || timeMillis < notBeforeMillis) {
+        if (limits == null || !delaysWrites(view) || timeMillis < notBeforeMillis) {
             return List.of();
         }
         notBeforeMillis = timeMillis + RETRY_MILLIS;
         return List.of(new SetKeyValueLimits(limits));
+    }
+
+    /** Delays writes by one round, so that the first write of a new or upgraded cluster is not rejected by the former limits. */
+    @Override
+    public boolean delaysWrites(CatalogView view) {
+        return limits != null
+                && !limits.equals(view.keys().scalars().limits())
+                && view.image().featureLevel() >= FeatureLevel.KEY_VALUE;
     }
 }

@@ -20,6 +20,11 @@ import java.util.stream.IntStream;
 /** Models the key-value store, as specified in docs/internals/model.md. A transaction works on a copy of all keys. */
 record KeyValueModel(ModelState state) {
     static final int LEVEL = 8;
+
+    private static final int PROTECTED_LOCKS_LEVEL = 10;
+    private static final int LARGER_LIMITS_LEVEL = 10;
+    private static final int MAX_KEYS_PER_SESSION = 10_000;
+    private static final int MAX_OPERATIONS_AT_FIRST = 128;
     private static final int MAX_TOMBSTONES = 10_000;
     private static final int MAX_PREFIX_TOMBSTONES = 1_000;
     private static final int MAX_TOMBSTONES_PER_COMMIT = 1_000;
@@ -46,6 +51,10 @@ record KeyValueModel(ModelState state) {
         boolean isWrite() {
             return compareTo(PUT) >= 0;
         }
+    }
+
+    static int requiredLevel(KeyTransaction command) {
+        return command.getOperationsCount() > MAX_OPERATIONS_AT_FIRST ? LARGER_LIMITS_LEVEL : LEVEL;
     }
 
     long revision() {
@@ -94,8 +103,20 @@ record KeyValueModel(ModelState state) {
             case ACQUIRE ->
                 !state.lockDelays.containsKey(key) && (row.getSessionId() == 0 || row.getSessionId() == argument);
             case RELEASE -> argument != 0 && row.getSessionId() == argument;
-            case PUT, SET, DELETE, DELETE_PREFIX -> true;
+            case PUT ->
+                argument == 0
+                        || argument == row.getSessionId()
+                        || state.level < PROTECTED_LOCKS_LEVEL
+                        || (!isLocked(row) && !state.lockDelays.containsKey(key));
+            case SET, DELETE, DELETE_PREFIX -> true;
         };
+    }
+
+    private boolean isLocked(KeyValueRecord row) {
+        SessionRecord session = state.sessions.get(row.getSessionId());
+        return state.level >= PROTECTED_LOCKS_LEVEL
+                && session != null
+                && (row.getLockIndex() > 0 || !session.getSpec().getAttributes().isEmpty());
     }
 
     private void write(KeyOperation operation, ModelName key, Map<ModelName, KeyValueRecord> copy) {
@@ -104,8 +125,15 @@ record KeyValueModel(ModelState state) {
                 ? old.toBuilder()
                 : KeyValueRecord.newBuilder().setKey(key.toRecord()).setCreatedRevision(revision() + 1);
         OperationType type = OperationType.of(operation);
+        long flags = operation.getFlags();
         switch (type) {
-            case PUT -> row.setSessionId(operation.getArgument()).setLockIndex(0);
+            case PUT -> {
+                if (!isLocked(row.build())) {
+                    row.setSessionId(operation.getArgument()).setLockIndex(0);
+                } else if (flags == 0) {
+                    flags = row.getFlags();
+                }
+            }
             case SET -> row.setLockIndex(0);
             case ACQUIRE ->
                 row.setLockIndex(row.getLockIndex() + (row.getSessionId() == 0 ? 1 : 0))
@@ -119,7 +147,7 @@ record KeyValueModel(ModelState state) {
                 return;
             }
         }
-        row.setValue(operation.getValue()).setFlags(operation.getFlags());
+        row.setValue(operation.getValue()).setFlags(flags);
         if (type == OperationType.PUT || !row.build().equals(old)) {
             copy.put(key, row.setModifiedRevision(revision() + 1).build());
         }
@@ -145,8 +173,9 @@ record KeyValueModel(ModelState state) {
         if (addsDelayedKey && state.lockDelays.size() >= MAX_LOCK_DELAYS) {
             return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_LOCKS, MAX_LOCK_DELAYS));
         }
-        return attached.values().stream().anyMatch(count -> count > LockModel.MAX_PER_SESSION)
-                ? Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_SESSION_FULL, LockModel.MAX_PER_SESSION))
+        int maxKeys = state.level >= LARGER_LIMITS_LEVEL ? MAX_KEYS_PER_SESSION : LockModel.MAX_PER_SESSION;
+        return attached.values().stream().anyMatch(count -> count > maxKeys)
+                ? Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_SESSION_FULL, maxKeys))
                 : Optional.empty();
     }
 

@@ -104,7 +104,8 @@ public final class RegistryModel {
             case SET_GRANT -> levelOf(command.getSetGrant());
             case REVOKE_GRANT, SET_CLOSED -> ACCESS_CONTROL_LEVEL;
             case OPEN_SESSION, CLOSE_SESSION, ACQUIRE_LOCK, RELEASE_LOCK -> LockModel.LEVEL;
-            case KEY_TRANSACTION, SET_KEY_VALUE_LIMITS -> KeyValueModel.LEVEL;
+            case KEY_TRANSACTION -> KeyValueModel.requiredLevel(command.getKeyTransaction());
+            case SET_KEY_VALUE_LIMITS -> KeyValueModel.LEVEL;
             case SET_REMOTE, REMOVE_REMOTE -> FederationModel.LEVEL;
             case RENEW -> command.getRenew().getRightsBefore() == 0 ? ModelState.FIRST_LEVEL : ACCESS_CONTROL_LEVEL;
             case REPORT_CHECK, REMOVE_CRITICAL -> HealthCheckModel.LEVEL;

@@ -107,7 +107,7 @@ public final class KeyValueOperations {
     public CompletableFuture<KeyResult> get(
             ApiCaller caller, QualifiedName name, ReadConsistencyParameters read, BlockingReader.@Nullable Wait wait) {
         requireEnabled();
-        QualifiedName key = LockAndKeyValidator.name("key", name);
+        QualifiedName key = LockAndKeyValidator.key("key", name);
         return reads.view(caller, RequiredPermission.onName(AccessVerb.KV_READ, key), read, wait)
                 .thenApply(from -> new KeyResult(
                         from, Optional.ofNullable(from.view().keys().entries().get(key))));

@@ -11,6 +11,9 @@ import java.util.List;
 public final class LockAndKeyValidator {
     public static final int MAX_NAME_BYTES = 512;
 
+    /** Keys are often generated paths, so they may be longer than other names. */
+    public static final int MAX_KEY_BYTES = 1_024;
+
     /** Maximum total size of the values of a transaction, which must fit into one log entry. */
     public static final int MAX_TRANSACTION_BYTES = 512 << 10;
 
@@ -25,18 +28,19 @@ public final class LockAndKeyValidator {
 
     private LockAndKeyValidator() {}
 
-    /** Validates a lock name, session name or key, and applies the default namespace. */
+    /** Validates the name of a lock or session, and applies the default namespace. */
     public static QualifiedName name(String field, QualifiedName name) {
-        if (name.name().isEmpty()) {
-            throw FieldValidationException.describing(field, "empty", "1.." + MAX_NAME_BYTES + " bytes");
-        }
-        return prefix(field, name);
+        return nonEmpty(field, name, MAX_NAME_BYTES);
     }
 
-    /** Like {@link #name}, for a prefix, which may be empty. */
+    /** Validates a key, and applies the default namespace. */
+    public static QualifiedName key(String field, QualifiedName key) {
+        return nonEmpty(field, key, MAX_KEY_BYTES);
+    }
+
+    /** Validates a prefix of keys or names, which may be empty, and applies the default namespace. */
     public static QualifiedName prefix(String field, QualifiedName prefix) {
-        return new QualifiedName(
-                InstanceValidator.namespace("namespace", prefix.namespace()), text(field, prefix.name()));
+        return qualified(field, prefix, MAX_KEY_BYTES);
     }
 
     public static long sessionId(long id) {
@@ -62,7 +66,7 @@ public final class LockAndKeyValidator {
         for (KeyOperation operation : operations) {
             QualifiedName key = new QualifiedName(namespace, operation.key());
             String field = operation.type() == KeyOperation.Type.CHECK_LOCK ? "lock" : "key";
-            var unused = operation.type().isOnPrefix() ? prefix(field, key) : name(field, key);
+            var unused = operation.type().isOnPrefix() ? prefix(field, key) : key(field, key);
             bytes += operation.value().size();
         }
         if (bytes > MAX_TRANSACTION_BYTES) {
@@ -74,11 +78,27 @@ public final class LockAndKeyValidator {
 
     /** Validates the text of a name. Control characters and U+FFFF are reserved as separators and as the bound of a prefix. */
     static String text(String field, String name) {
-        FieldValidator.text(field, name, MAX_NAME_BYTES);
+        return text(field, name, MAX_NAME_BYTES);
+    }
+
+    private static String text(String field, String name, int maxBytes) {
+        FieldValidator.text(field, name, maxBytes);
         if (!FieldValidator.consistsOf(
                 name, character -> !Character.isISOControl(character) && character != Character.MAX_VALUE)) {
             throw new FieldValidationException(field, name, "text without control characters");
         }
         return name;
+    }
+
+    private static QualifiedName nonEmpty(String field, QualifiedName name, int maxBytes) {
+        if (name.name().isEmpty()) {
+            throw FieldValidationException.describing(field, "empty", "1.." + maxBytes + " bytes");
+        }
+        return qualified(field, name, maxBytes);
+    }
+
+    private static QualifiedName qualified(String field, QualifiedName name, int maxBytes) {
+        return new QualifiedName(
+                InstanceValidator.namespace("namespace", name.namespace()), text(field, name.name(), maxBytes));
     }
 }

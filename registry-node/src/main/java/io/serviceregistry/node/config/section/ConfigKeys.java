@@ -64,7 +64,7 @@ public final class ConfigKeys {
         keys.put("kv.enabled", "false");
         keys.put("kv.max-size", "32MB");
         keys.put("kv.max-keys", "50000");
-        keys.put("kv.max-value-size", "128KB");
+        keys.put("kv.max-value-size", "512KB");
         keys.put("kv.max-writes-per-second", "200");
         keys.put("kv.max-write-size-per-second", "256KB");
         keys.put("federation.stale-after", "30s");

@@ -42,6 +42,12 @@ public final class FeatureLevel {
     /** The feature level from which members identify their data directories, and the Raft id of a new member names its directory. */
     public static final int VOTER_IDENTITY = 10;
 
+    /** The feature level from which a native write neither frees nor takes over a key that a Consul client has locked. */
+    public static final int PROTECTED_KEY_LOCKS = 10;
+
+    /** The feature level that allows more keys per session, and more operations per key transaction. */
+    public static final int LARGER_KEY_LIMITS = 10;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 10;
 

@@ -20,7 +20,7 @@ public record KeyOperation(Type type, String key, ByteValue value, long flags, l
         CHECK_LOCK(3),
         /** Requires that the key exists and is attached to the given session. */
         CHECK_SESSION(4),
-        /** Writes the key, and attaches it to the given session, or to none if that is 0. */
+        /** Writes the key, and attaches it to the given session, or to none if that is 0. A locked key keeps its holder. */
         PUT(5),
         /** Consul's {@code set}: writes the key if that changes it, keeps its session, and resets its lock index. */
         SET(6),
@@ -54,6 +54,10 @@ public record KeyOperation(Type type, String key, ByteValue value, long flags, l
     /** Returns a condition or a deletion, which has no value. */
     public static KeyOperation of(Type type, String key, long argument) {
         return new KeyOperation(type, key, ByteValue.EMPTY, 0, argument);
+    }
+
+    KeyOperation withFlags(long newFlags) {
+        return new KeyOperation(type, key, value, newFlags, argument);
     }
 
     /** Returns the session on whose behalf this operation writes, or 0 if there is none. */

@@ -8,14 +8,20 @@ import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Applies conditions and writes to the key-value store in order, either all or none. All writes share one revision of the store,
  * which the outcome reports.
  */
 public record KeyTransaction(String namespace, List<KeyOperation> operations) implements SessionCommand {
-    /** Maximum number of operations in the log. A Consul transaction has up to 64, of which each may need a condition and a write. */
-    public static final int MAX_OPERATIONS = 128;
+    /** Maximum number of operations in the log. A Consul transaction has up to 128, of which each may need a condition and a write. */
+    public static final int MAX_OPERATIONS = 256;
+
+    /** Maximum number of operations that every version with a key-value store can decode. */
+    public static final int MAX_PORTABLE_OPERATIONS = 128;
 
     public KeyTransaction {
         operations = List.copyOf(operations);
@@ -27,7 +33,7 @@ public record KeyTransaction(String namespace, List<KeyOperation> operations) im
 
     @Override
     public int requiredLevel() {
-        return FeatureLevel.KEY_VALUE;
+        return operations.size() > MAX_PORTABLE_OPERATIONS ? FeatureLevel.LARGER_KEY_LIMITS : FeatureLevel.KEY_VALUE;
     }
 
     @Override
@@ -41,22 +47,32 @@ public record KeyTransaction(String namespace, List<KeyOperation> operations) im
 
     @Override
     public RequiredPermission requiredPermission() {
-        return permission(operations.get(0));
+        return permission(operations.get(0), writtenKeys());
     }
 
     @Override
     public List<RequiredPermission> additionalPermissions() {
-        return operations.stream().skip(1).map(this::permission).toList();
+        Set<String> writtenKeys = writtenKeys();
+        return operations.stream()
+                .skip(1)
+                .map(operation -> permission(operation, writtenKeys))
+                .toList();
+    }
+
+    private Set<String> writtenKeys() {
+        return operations.stream()
+                .filter(operation -> !operation.type().isCondition())
+                .map(KeyOperation::key)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** A condition on a key needs the permission to read it, unless the transaction also writes that key. */
-    private RequiredPermission permission(KeyOperation operation) {
+    private RequiredPermission permission(KeyOperation operation, Set<String> writtenKeys) {
         QualifiedName name = new QualifiedName(namespace, operation.key());
         if (operation.type() == KeyOperation.Type.CHECK_LOCK) {
             return RequiredPermission.onName(AccessVerb.LOCK, name);
         }
-        boolean written = operations.stream()
-                .anyMatch(other -> !other.type().isCondition() && other.key().equals(operation.key()));
+        boolean written = writtenKeys.contains(operation.key());
         return RequiredPermission.of(
                 written ? AccessVerb.KV_WRITE : AccessVerb.KV_READ,
                 operation.type().isOnPrefix() ? AccessScope.ofPrefix(name) : AccessScope.ofName(name));

@@ -12,6 +12,7 @@ import org.pcollections.TreePSet;
  * @param tombstones the most recently deleted keys
  * @param prefixTombstones prefixes that stand for the tombstones of older deletions below them
  * @param changes all keys and tombstones by revision; derived
+ * @param keysBySession the keys of each session that has any; derived
  * @param bytes the total {@linkplain KeyValue#size size} of all keys; derived
  * @param bootstrapId the cluster's bootstrap id, above which revisions start; derived
  */
@@ -22,6 +23,7 @@ public record KeyValueImage(
         TreePMap<QualifiedName, KeyRevision> prefixTombstones,
         TreePMap<QualifiedName, KeyLockDelay> lockDelays,
         TreePSet<KeyRevision> changes,
+        TreePMap<Long, TreePSet<QualifiedName>> keysBySession,
         long bytes,
         long bootstrapId) {
     public static final KeyValueImage EMPTY =
@@ -44,7 +46,8 @@ public record KeyValueImage(
             TreePMap<QualifiedName, KeyRevision> tombstones,
             TreePMap<QualifiedName, KeyRevision> prefixTombstones,
             TreePMap<QualifiedName, KeyLockDelay> lockDelays) {
-        return new KeyValueImage(scalars, entries, tombstones, prefixTombstones, lockDelays, TreePSet.empty(), 0, 0);
+        return new KeyValueImage(
+                scalars, entries, tombstones, prefixTombstones, lockDelays, TreePSet.empty(), TreePMap.empty(), 0, 0);
     }
 
     /** Returns the revision of the store, which is at least 1. It keeps rising if the cluster is restored or rebuilt. */
@@ -55,6 +58,11 @@ public record KeyValueImage(
     /** Returns the entries whose keys start with a prefix, sorted by key. */
     public TreePMap<QualifiedName, KeyValue> withPrefix(QualifiedName prefix) {
         return entries.subMap(prefix, prefix.prefixEnd());
+    }
+
+    /** Returns the number of keys that are attached to a session. */
+    public int countKeysOf(long sessionId) {
+        return keysBySession.getOrDefault(sessionId, TreePSet.empty()).size();
     }
 
     /** Returns the revision at which a key was last written or deleted. If that is no longer known, returns an upper bound. */

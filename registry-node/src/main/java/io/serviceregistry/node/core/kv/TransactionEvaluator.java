@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.kv;
 
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.lock.LockImage;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ public final class TransactionEvaluator {
     private final LockImage locks;
     private final long timeMillis;
     private final long revision;
+    private final boolean protectsLocks;
     private final SortedSet<QualifiedName> touched = new TreeSet<>();
 
     /** The deleted prefixes, of which none starts with another. */
@@ -40,7 +42,9 @@ public final class TransactionEvaluator {
 
     private int index = -1;
 
-    public TransactionEvaluator(String namespace, KeyValueImage before, LockImage locks, long timeMillis) {
+    public TransactionEvaluator(
+            String namespace, KeyValueImage before, LockImage locks, long timeMillis, int featureLevel) {
+        this.protectsLocks = featureLevel >= FeatureLevel.PROTECTED_KEY_LOCKS;
         this.namespace = namespace;
         this.before = before;
         this.locks = locks;
@@ -125,8 +129,25 @@ public final class TransactionEvaluator {
             case ACQUIRE ->
                 !isDelayed(key) && (current == null || current.sessionId() == 0 || current.sessionId() == argument);
             case RELEASE -> current != null && argument != 0 && current.sessionId() == argument;
-            case PUT, SET, DELETE, DELETE_PREFIX -> true;
+            case PUT ->
+                !protectsLocks
+                        || argument == 0
+                        || (current != null && current.sessionId() == argument)
+                        || !(isDelayed(key) || isLocked(current));
+            case SET, DELETE, DELETE_PREFIX -> true;
         };
+    }
+
+    /**
+     * Returns true if the session of a key holds it as a lock, and false if the key is merely ephemeral. Consul's {@code set} resets the lock
+     * index, so the session also counts: only those of the Consul API have attributes.
+     */
+    private boolean isLocked(@Nullable KeyValue entry) {
+        return entry != null
+                && locks.findSession(namespace, entry.sessionId())
+                        .filter(session -> entry.lockIndex() > 0
+                                || !session.spec().attributes().isEmpty())
+                        .isPresent();
     }
 
     private boolean isDelayed(QualifiedName key) {
@@ -138,7 +159,18 @@ public final class TransactionEvaluator {
         long session = current == null ? 0 : current.sessionId();
         long lockIndex = current == null ? 0 : current.lockIndex();
         switch (operation.type()) {
-            case PUT -> put(operation, key, operation.argument(), 0);
+            case PUT -> {
+                if (protectsLocks && current != null && isLocked(current)) {
+                    // Consul's clients recognize their locks by the flags, and fail if these change.
+                    put(
+                            operation.flags() == 0 ? operation.withFlags(current.flags()) : operation,
+                            key,
+                            session,
+                            lockIndex);
+                } else {
+                    put(operation, key, operation.argument(), 0);
+                }
+            }
             case SET -> put(operation, key, session, 0);
             case ACQUIRE -> put(operation, key, operation.argument(), session == 0 ? lockIndex + 1 : lockIndex);
             case RELEASE -> put(operation, key, 0, lockIndex);

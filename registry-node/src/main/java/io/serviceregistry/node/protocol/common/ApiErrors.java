@@ -267,10 +267,11 @@ public final class ApiErrors {
             case TOO_MANY_LOCK_WAITERS -> "the lock has reached its limit of " + rejected.detail() + " waiters";
             case TOO_MANY_LOCKS ->
                 "the cluster has reached its limit of " + rejected.detail() + " held and awaited locks";
-            case SESSION_FULL -> "a session can have at most " + rejected.detail() + " locks, and as many keys";
+            case SESSION_FULL -> "the session has reached its limit of " + rejected.detail() + " locks or keys";
             case LOCK_NOT_HELD -> "the session neither holds the lock nor waits for it";
             case CONDITION_FAILED ->
-                "condition " + rejected.detail() + " (counted from 0) does not hold: nothing was changed";
+                "condition " + rejected.detail() + " (counted from 0) does not hold, or that operation attaches a key"
+                        + " that a Consul client has locked: nothing was changed";
             case KV_STORE_FULL ->
                 "the key-value store would exceed its limit of " + rejected.detail()
                         + " bytes: delete keys, or raise kv.max-size";

@@ -20,7 +20,6 @@ final class RandomLogCoverage {
     /** The rejections that only a log at the feature level of the key-value store must reach. */
     private static final Set<RejectionReason> LOCK_AND_KEY_REJECTIONS = EnumSet.of(
             RejectionReason.SESSION_NOT_FOUND,
-            RejectionReason.SESSION_FULL,
             RejectionReason.LOCK_NOT_HELD,
             RejectionReason.CONDITION_FAILED,
             RejectionReason.KV_STORE_FULL,
@@ -87,6 +86,7 @@ final class RandomLogCoverage {
                 RejectionReason.TOO_MANY_GRANTS,
                 // LockAndKeyLimitsModelTest reaches these limits, which take thousands of commands.
                 RejectionReason.TOO_MANY_SESSIONS,
+                RejectionReason.SESSION_FULL,
                 RejectionReason.TOO_MANY_LOCK_WAITERS,
                 RejectionReason.TOO_MANY_LOCKS,
                 // FederationDomainTest reaches this limit.

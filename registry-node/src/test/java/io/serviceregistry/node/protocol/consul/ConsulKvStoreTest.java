@@ -74,7 +74,7 @@ class ConsulKvStoreTest {
                         Map.entry("DELETE kv/a?cas=1&recurse", "400 Conflicting flags"),
                         Map.entry("PUT kv/a?flags=18446744073709551616", "400 Invalid ?flags"),
                         Map.entry("PUT kv/a%FE", "400 Invalid key"),
-                        Map.entry("PUT kv/" + "k".repeat(513), "400 key"),
+                        Map.entry("PUT kv/" + "k".repeat(1_025), "400 key"),
                         Map.entry("PUT kv/a " + "v".repeat(129 << 10), "413 Value exceeds 131072 byte limit"),
                         Map.entry(
                                 "PUT txn [{'KV':{'Verb':'set','Key':'a','Value':'plain'}}]",
@@ -82,7 +82,8 @@ class ConsulKvStoreTest {
                         Map.entry("PUT txn [{'KV':{'Verb':'delete-tree','Prefix':'a'}}]", "400 The field 'Prefix'"),
                         Map.entry("PUT txn [{'Node':{'Verb':'set'}}]", "400 Only the KV operations"),
                         Map.entry(
-                                "PUT txn [" + "{},".repeat(64) + "{}]", "413 Transaction contains too many operations"),
+                                "PUT txn [" + "{},".repeat(128) + "{}]",
+                                "413 Transaction contains too many operations"),
                         Map.entry("PUT event/fire/a?tag=x", "500 Cannot provide tag filter"),
                         Map.entry("PUT event/fire/a?node=(", "400 Invalid node filter"),
                         Map.entry("PUT event/fire/a " + "v".repeat(512), "500 user event exceeds"))

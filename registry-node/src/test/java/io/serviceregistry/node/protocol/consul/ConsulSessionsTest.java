@@ -52,6 +52,12 @@ class ConsulSessionsTest {
     }
 
     @Test
+    void nullNodeChecksDisableTheDefaultCheck() throws Exception {
+        assertThat(agent.send("GET session/info/" + create("{'NodeChecks':null}")))
+                .contains("'NodeChecks':[]");
+    }
+
+    @Test
     void anInvalidSessionIsNotCreated() {
         agent.register("'Name':'web','Check':{'TTL':'9s'}");
         agent.put("catalog/register {'Node':'external','Address':'h'}");

@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.kv.state;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ChangeTopic;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.kernel.ApplyContext;
@@ -27,12 +28,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
@@ -55,6 +56,9 @@ public final class KeyValueDomain implements Domain {
 
     /** The number of keys under a lock delay at which sessions with a lock delay get no further keys. No other limit counts deleted keys. */
     static final int MAX_LOCK_DELAYS = 50_000;
+
+    /** Maximum number of keys of one session. Bounds the work of ending a session. */
+    static final int MAX_KEYS_PER_SESSION = 10_000;
 
     /** The eviction order of prefix tombstones. By age, the oldest one would be widened again and again until it covered every key. */
     private static final Comparator<KeyRevision> LONGEST_FIRST = Comparator.<KeyRevision>comparingInt(
@@ -80,7 +84,7 @@ public final class KeyValueDomain implements Domain {
     private KeyValueLimits limits;
 
     /** This field and the following ones are derived from the tables. */
-    private final Map<Long, SortedSet<QualifiedName>> keysBySession = new TreeMap<>();
+    private TreePMap<Long, TreePSet<QualifiedName>> keysBySession = TreePMap.empty();
 
     private final NavigableSet<KeyLockDelay> delaysByTime =
             new TreeSet<>(Comparator.comparingLong(KeyLockDelay::untilMillis).thenComparing(KeyLockDelay::key));
@@ -137,6 +141,7 @@ public final class KeyValueDomain implements Domain {
                 prefixTombstones.map(),
                 lockDelays.map(),
                 changes,
+                keysBySession,
                 bytes,
                 bootstrapId.getAsLong());
     }
@@ -159,8 +164,8 @@ public final class KeyValueDomain implements Domain {
 
     private CommandOutcome apply(KeyTransaction transaction) {
         KeyValueImage before = image();
-        TransactionEvaluator evaluator =
-                new TransactionEvaluator(transaction.namespace(), before, locks.image(), context.timeMillis());
+        TransactionEvaluator evaluator = new TransactionEvaluator(
+                transaction.namespace(), before, locks.image(), context.timeMillis(), context.featureLevel());
         for (KeyOperation operation : transaction.operations()) {
             CommandOutcome rejected = evaluator.evaluate(operation);
             if (rejected != null) {
@@ -210,11 +215,12 @@ public final class KeyValueDomain implements Domain {
                         .anyMatch(added -> added.getValue() > 0 && hasLockDelay(added.getKey()))) {
             return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_LOCKS, MAX_LOCK_DELAYS);
         }
+        int maxKeys = context.featureLevel() >= FeatureLevel.LARGER_KEY_LIMITS
+                ? MAX_KEYS_PER_SESSION
+                : LockDomain.MAX_PER_SESSION;
         boolean sessionFull = addedBySession.entrySet().stream()
-                .anyMatch(added -> keysOf(added.getKey()).size() + added.getValue() > LockDomain.MAX_PER_SESSION);
-        return sessionFull
-                ? new CommandOutcome.Rejected(RejectionReason.SESSION_FULL, LockDomain.MAX_PER_SESSION)
-                : null;
+                .anyMatch(added -> keysOf(added.getKey()).size() + added.getValue() > maxKeys);
+        return sessionFull ? new CommandOutcome.Rejected(RejectionReason.SESSION_FULL, maxKeys) : null;
     }
 
     private boolean hasLockDelay(long sessionId) {
@@ -302,9 +308,8 @@ public final class KeyValueDomain implements Domain {
         bytes += entry.size();
         changes = changes.plus(new KeyRevision(entry.modifiedRevision(), entry.key()));
         if (entry.sessionId() != 0) {
-            keysBySession
-                    .computeIfAbsent(entry.sessionId(), id -> new TreeSet<>())
-                    .add(entry.key());
+            keysBySession = keysBySession.plus(
+                    entry.sessionId(), keysOf(entry.sessionId()).plus(entry.key()));
         }
     }
 
@@ -314,13 +319,15 @@ public final class KeyValueDomain implements Domain {
         changes = last == null ? changes : changes.minus(last);
         if (entry != null) {
             bytes -= entry.size();
-            keysBySession.computeIfPresent(
-                    entry.sessionId(), (id, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
+            TreePSet<QualifiedName> rest = keysOf(entry.sessionId()).minus(key);
+            keysBySession = rest.isEmpty()
+                    ? keysBySession.minus(entry.sessionId())
+                    : keysBySession.plus(entry.sessionId(), rest);
         }
     }
 
-    private SortedSet<QualifiedName> keysOf(long sessionId) {
-        return keysBySession.getOrDefault(sessionId, new TreeSet<>());
+    private TreePSet<QualifiedName> keysOf(long sessionId) {
+        return keysBySession.getOrDefault(sessionId, TreePSet.empty());
     }
 
     private void onTombstoneEvicted(KeyRevision tombstone) {

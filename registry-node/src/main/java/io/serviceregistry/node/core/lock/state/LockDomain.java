@@ -46,7 +46,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
 
     public static final int MAX_WAITERS = 1_000;
 
-    /** Maximum number of locks, and of keys, of one session. Bounds the work of ending a session. */
+    /** Maximum number of locks of one session, and of its keys below feature level 10. Bounds the work of ending a session. */
     public static final int MAX_PER_SESSION = 100;
 
     /** Maximum total number of holders and waiters. Bounds their memory to about 60 MB with the longest names and values. */

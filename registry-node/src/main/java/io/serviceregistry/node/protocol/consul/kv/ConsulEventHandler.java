@@ -75,7 +75,7 @@ record ConsulEventHandler(
                             List<KeyOperation> writes = new ArrayList<>();
                             stored.stream()
                                     .limit(Math.min(
-                                            KeyTransaction.MAX_OPERATIONS - 1,
+                                            KeyTransaction.MAX_PORTABLE_OPERATIONS - 1,
                                             Math.max(0, stored.size() + 1 - MAX_EVENTS)))
                                     .forEach(old -> writes.add(KeyOperation.of(
                                             Type.DELETE, old.key().name(), 0)));

@@ -70,13 +70,15 @@ record ConsulSession(
     static ConsulSession parse(JsonNode json, String defaultNode) {
         ConsulJsonObject body = new ConsulJsonObject("body", json);
         List<String> checks = body.texts("Checks");
-        List<String> nodeChecks = body.isPresent("NodeChecks") ? body.texts("NodeChecks") : List.of(SERF_HEALTH);
-        // Clients disable the default check with an empty or null Checks.
-        boolean noChecks = checks.isEmpty()
-                && json.properties().stream().anyMatch(field -> field.getKey().equalsIgnoreCase("Checks"));
+        List<String> nodeChecks = body.isPresent("NodeChecks") || hasField(json, "NodeChecks")
+                ? body.texts("NodeChecks")
+                : List.of(SERF_HEALTH);
+        // Clients disable the default check with an empty or null Checks or NodeChecks.
+        boolean noChecks = checks.isEmpty() && hasField(json, "Checks");
+        String node = body.text("Node", defaultNode);
         ConsulSession session = new ConsulSession(
                 body.text("Name"),
-                body.text("Node", defaultNode),
+                node.equalsIgnoreCase(defaultNode) ? defaultNode : node,
                 body.text("TTL"),
                 lockDelayNanos(body),
                 checks.stream().filter(check -> !check.equals(SERF_HEALTH)).toList(),
@@ -240,6 +242,11 @@ record ConsulSession(
             json.putPOJO("Checks", fields.checks);
         }
         return json.put("CreateIndex", session.createdRevision()).put("ModifyIndex", session.createdRevision());
+    }
+
+    /** Returns true if a field is present, even with the value null. */
+    private static boolean hasField(JsonNode json, String name) {
+        return json.properties().stream().anyMatch(field -> field.getKey().equalsIgnoreCase(name));
     }
 
     private static String missingCheck(String check) {

@@ -96,7 +96,8 @@ record ConsulSessionHandler(ApiOperations operations, ConsulCatalogCache catalog
                         from -> {
                             CompletableFuture<Void> done = completedFuture(null);
                             for (LockSession session : visible(from)
-                                    .filter(each -> each.spec().name().equals(name))
+                                    .filter(each -> each.spec().name().equals(name)
+                                            && ConsulSession.of(each).node().equals(node))
                                     .toList()) {
                                 done = done.thenCompose(
                                         before -> close(operations.locks(), caller, name.namespace(), session.id()));

@@ -33,6 +33,7 @@ import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.SeededProperty;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
 class KeyValueDomainTest {
-    private final StateMachineDriver registry = StateMachineDriver.started();
+    private StateMachineDriver registry = StateMachineDriver.started();
 
     @BeforeEach
     void raiseLevel() {
@@ -166,15 +167,56 @@ class KeyValueDomainTest {
     }
 
     @Test
-    void aSessionHoldsAtMostAHundredKeys() {
+    void theKeysOfASessionAreLimited() {
         long session = open(SessionSpec.of(name("s"), 1_000));
-        written(IntStream.range(0, 100)
-                .mapToObj(i -> write(Type.PUT, "k" + i, session))
-                .toArray(KeyOperation[]::new));
+        for (int first = 0; first < KeyValueDomain.MAX_KEYS_PER_SESSION; first += 250) {
+            written(IntStream.range(first, first + 250)
+                    .mapToObj(i -> write(Type.PUT, "k" + i, session))
+                    .toArray(KeyOperation[]::new));
+        }
 
         written(write(Type.PUT, "k0", session));
         assertThat(apply(write(Type.PUT, "more", session)))
+                .isEqualTo(new CommandOutcome.Rejected(RejectionReason.SESSION_FULL, 10_000));
+    }
+
+    @Test
+    void aNativeWriteNeitherFreesNorTakesALockedKey() {
+        long holder = open(new SessionSpec(name("s"), 0, false, 2_000, "{}"));
+        long other = open(SessionSpec.of(name("s"), 0));
+        written(write(Type.ACQUIRE, "k", holder), new KeyOperation(Type.SET, "k", bytes("set"), 7, 0));
+
+        written(put("k", "edited"));
+
+        assertThat(entry("k"))
+                .extracting(KeyValue::value, KeyValue::sessionId, KeyValue::flags)
+                .containsExactly(bytes("edited"), holder, 7L);
+        assertThat(apply(write(Type.PUT, "k", other))).isEqualTo(conditionFailed(0));
+        registry.apply(new CloseSession("default", holder));
+        assertThat(apply(write(Type.PUT, "k", other)))
+                .as("during the lock delay")
+                .isEqualTo(conditionFailed(0));
+        registry.advance(2_000);
+        written(write(Type.PUT, "k", other));
+        written(put("k", "permanent"));
+        assertThat(entry("k").sessionId()).isZero();
+    }
+
+    @Test
+    void level9KeepsItsRulesForSessionsAndTransactions() {
+        registry = StateMachineDriver.started();
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.FEDERATION));
+        long session = open(SessionSpec.of(name("s"), 0));
+        KeyOperation[] many = IntStream.range(0, 129)
+                .mapToObj(i -> write(Type.PUT, "k" + i, session))
+                .toArray(KeyOperation[]::new);
+
+        written(write(Type.ACQUIRE, "k", session), put("k", "edited"));
+
+        assertThat(entry("k").sessionId()).isZero();
+        assertThat(apply(Arrays.copyOf(many, 101)))
                 .isEqualTo(new CommandOutcome.Rejected(RejectionReason.SESSION_FULL, 100));
+        assertThat(apply(many)).isEqualTo(new CommandOutcome.Rejected(RejectionReason.FEATURE_LEVEL_TOO_LOW, 10));
     }
 
     @Test
