@@ -139,8 +139,8 @@ kv:
   max-value-size: 512KB             # 1KB..512KB
   # The rate limit of writes. The leader applies it to the whole cluster.
   max-writes-per-second: 200        # 1..1000000
-  # The rate limit of written bytes. The leader applies it to the whole cluster.
-  max-write-size-per-second: 256KB  # 1KB..1GB
+  # The rate limit of the bytes of writes above 4KB. The leader applies it to the whole cluster.
+  max-write-size-per-second: 1MB    # 1KB..1GB
 
 # This node's mirrors of remote clusters. The links themselves are set with "registryctl federation connect".
 federation:

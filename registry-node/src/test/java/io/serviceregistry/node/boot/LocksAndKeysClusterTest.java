@@ -154,7 +154,11 @@ class LocksAndKeysClusterTest {
                 keys(nodes, "n1").listKeys(ListKeysRequest.getDefaultInstance()).getRevision();
         Map<String, Integer> outcomes = new ConcurrentHashMap<>();
         // Each round sends ten seconds' worth of the write limit at once, over all nodes.
-        for (int round = 0; !outcomes.containsKey("full") || outcomes.getOrDefault("written", 0) < 100; round++) {
+        for (int round = 0;
+                !outcomes.containsKey("full")
+                        || !outcomes.containsKey("rate limit")
+                        || outcomes.getOrDefault("written", 0) < 100;
+                round++) {
             assertThat(round).isLessThan(200);
             List<ListenableFuture<?>> writes = new ArrayList<>();
             for (int i = 0; i < 2_000; i++) {

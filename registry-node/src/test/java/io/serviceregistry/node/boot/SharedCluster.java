@@ -24,6 +24,7 @@ final class SharedCluster implements AutoCloseable {
     private static final String SETTINGS = """
             eureka: {enabled: true}
             consul: {enabled: true}
+            kv: {enabled: true}
             dns: {enabled: true, port: %d}
             """ + InProcessCluster.QUICK_STOP;
 

@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -54,7 +55,12 @@ public final class ManualReplicator implements Replicator {
 
     @Override
     public int sizeOf(LoggedCommand command) {
-        return commandBytes;
+        return commandBytes
+                + (command.command() instanceof KeyTransaction keys
+                        ? keys.operations().stream()
+                                .mapToInt(operation -> operation.value().size())
+                                .sum()
+                        : 0);
     }
 
     @Override

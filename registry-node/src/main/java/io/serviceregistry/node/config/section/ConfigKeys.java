@@ -66,7 +66,7 @@ public final class ConfigKeys {
         keys.put("kv.max-keys", "50000");
         keys.put("kv.max-value-size", "512KB");
         keys.put("kv.max-writes-per-second", "200");
-        keys.put("kv.max-write-size-per-second", "256KB");
+        keys.put("kv.max-write-size-per-second", "1MB");
         keys.put("federation.stale-after", "30s");
         keys.put("federation.max-instances", "250000");
         keys.put("federation.max-size", "512MB");

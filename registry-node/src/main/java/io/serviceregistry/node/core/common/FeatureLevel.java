@@ -48,6 +48,9 @@ public final class FeatureLevel {
     /** The feature level that allows more keys per session, and more operations per key transaction. */
     public static final int LARGER_KEY_LIMITS = 10;
 
+    /** The feature level from which every node forwards its renewals apart from the writes that the leader may delay. */
+    public static final int SEPARATE_FORWARDING = 10;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 10;
 

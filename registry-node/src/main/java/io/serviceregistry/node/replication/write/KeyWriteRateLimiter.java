@@ -1,36 +1,59 @@
 package io.serviceregistry.node.replication.write;
 
+import java.time.Duration;
+
 /**
- * Limits the commands and bytes per second that are written to the key-value store, with a burst of one second's worth. Every write
- * passes the leader's limiter, so the limit is cluster-wide. Thread-safe.
+ * Token buckets for the commands and bytes that are written to the key-value store. Every write passes the leader's limiter, so the limit
+ * is cluster-wide. Not thread-safe.
  */
 final class KeyWriteRateLimiter {
+    /** The burst of bytes, in seconds of their rate. Terraform writes its whole state at once, several times per run. */
+    static final int BURST_SECONDS = 8;
+
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final WriteQueueLimits limits;
+    private final double commandsPerSecond;
+    private final double bytesPerSecond;
     private double commands;
     private double bytes;
     private long refilledAtNanos;
 
     KeyWriteRateLimiter(WriteQueueLimits limits, long nowNanos) {
-        this.limits = limits;
-        this.commands = limits.keyWritesPerSecond();
-        this.bytes = (double) limits.keyBytesPerSecond();
+        this.commandsPerSecond = limits.keyWritesPerSecond();
+        this.bytesPerSecond = (double) limits.keyBytesPerSecond();
+        this.commands = commandsPerSecond;
+        this.bytes = BURST_SECONDS * bytesPerSecond;
         this.refilledAtNanos = nowNanos;
     }
 
-    /** Returns true if a write is within the limits. A write may exceed the remaining bytes, which then delays later writes. */
-    synchronized boolean tryAcquire(int size, long nowNanos) {
-        double seconds = (double) Math.max(0, nowNanos - refilledAtNanos) / NANOS_PER_SECOND;
-        refilledAtNanos += Math.max(0, nowNanos - refilledAtNanos);
-        double bytesPerSecond = (double) limits.keyBytesPerSecond();
-        commands = Math.min(limits.keyWritesPerSecond(), commands + seconds * limits.keyWritesPerSecond());
-        bytes = Math.min(bytesPerSecond, bytes + seconds * bytesPerSecond);
-        if (commands < 1 || bytes <= 0) {
+    /**
+     * Returns true if a write is within the limits. It may exceed the remaining bytes, which then delays later writes.
+     *
+     * @param size the bytes to charge, or 0 if the write is exempt from their limit
+     */
+    boolean tryAcquire(long size, long nowNanos) {
+        refill(nowNanos);
+        if (commands < 1 || (size > 0 && bytes <= 0)) {
             return false;
         }
         commands--;
-        bytes -= size;
+        bytes -= (double) size;
         return true;
+    }
+
+    /** Returns true if the limits let a backlog pass within the given time. */
+    boolean canDrain(int queuedCommands, long queuedBytes, Duration within, long nowNanos) {
+        refill(nowNanos);
+        double seconds = (double) within.toNanos() / NANOS_PER_SECOND;
+        return queuedCommands < commands + seconds * commandsPerSecond
+                && (queuedBytes == 0 || (double) queuedBytes < bytes + seconds * bytesPerSecond);
+    }
+
+    private void refill(long nowNanos) {
+        long elapsedNanos = Math.max(0, nowNanos - refilledAtNanos);
+        double seconds = (double) elapsedNanos / NANOS_PER_SECOND;
+        refilledAtNanos += elapsedNanos;
+        commands = Math.min(commandsPerSecond, commands + seconds * commandsPerSecond);
+        bytes = Math.min(BURST_SECONDS * bytesPerSecond, bytes + seconds * bytesPerSecond);
     }
 }

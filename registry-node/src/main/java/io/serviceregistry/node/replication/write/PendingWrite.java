@@ -23,6 +23,7 @@ final class PendingWrite {
     private final WritePriority priority;
     private final LoggedCommand command;
     private final int bytes;
+    private final WriteCost cost;
     private final boolean forwarded;
     private final long deadlineNanos;
     private final @Nullable Executor loop;
@@ -40,12 +41,14 @@ final class PendingWrite {
             WritePriority priority,
             LoggedCommand command,
             int bytes,
+            WriteCost cost,
             boolean forwarded,
             long deadlineNanos,
             @Nullable Executor loop) {
         this.priority = priority;
         this.command = command;
         this.bytes = bytes;
+        this.cost = cost;
         this.forwarded = forwarded;
         this.deadlineNanos = deadlineNanos;
         this.loop = loop;
@@ -61,6 +64,10 @@ final class PendingWrite {
 
     int bytes() {
         return bytes;
+    }
+
+    WriteCost cost() {
+        return cost;
     }
 
     long deadlineNanos() {
@@ -88,6 +95,20 @@ final class PendingWrite {
         }
         inFlight = true;
         return true;
+    }
+
+    /** Prevents all further attempts and returns true, unless one may reach or have reached the log. The caller must then fail the write. */
+    synchronized boolean tryCancel() {
+        if (failed || inFlight || mayBeInLog) {
+            return false;
+        }
+        failed = true;
+        return true;
+    }
+
+    /** Fails the write because its queue is full, or has been throttled for too long. */
+    void shed() {
+        fail(priority == WritePriority.KEY_VALUE && !cost.isHeavy() ? Reason.KEY_WRITE_RATE_LIMIT : Reason.OVERLOADED);
     }
 
     void complete(CommandResult result) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.replication.write;
 
 import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -14,6 +15,7 @@ import io.serviceregistry.node.replication.ViewPublisher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -56,6 +58,7 @@ final class Proposer {
     // Number of entries in flight. Replaced in each term, so that proposals of an old term that never complete do not
     // count against the limit.
     private AtomicInteger inFlight = new AtomicInteger();
+    private HeavyCommandPacer heavyCommands = new HeavyCommandPacer();
     private boolean isLeader;
     private boolean termStarted;
     private long term;
@@ -103,6 +106,7 @@ final class Proposer {
         CatalogView view = views.current();
         StateImage image = view.image();
         long timeMillis = clock.read(image.timeMillis(), nowNanos);
+        boolean allowsHeavy = heavyCommands.poll(nowNanos);
         boolean hasMore = hasMore();
         tasksWaiting = hasMore || nowNanos - tasksAtNanos >= config.tick().toNanos();
         if (inFlight.get() >= config.maxInFlight()) {
@@ -117,8 +121,10 @@ final class Proposer {
         }
         List<LoggedCommand> commands = termStartCommands(image, nowNanos);
         int own = commands.size();
-        List<PendingWrite> writes =
-                delaysWrites(view) ? List.of() : queues.take(config.maxEntryCommands(), config.maxEntryBytes());
+        List<PendingWrite> writes = delaysWrites(view)
+                ? List.of()
+                : queues.take(
+                        config.maxEntryCommands(), config.maxEntryBytes(), cost -> allowsHeavy || !cost.isHeavy());
         writes.forEach(write -> commands.add(write.command()));
         addTaskCommands(view, timeMillis, nowNanos, task -> true, commands);
         if (commands.isEmpty() && nowNanos - proposedAtNanos < timeEntryNanos(image)) {
@@ -216,6 +222,7 @@ final class Proposer {
         termStarted = false;
         lastEntryWasEmpty = false;
         term = newTerm;
+        heavyCommands = new HeavyCommandPacer();
         inFlight = new AtomicInteger();
         // The monotonic clock has an arbitrary origin, so 0 cannot mean "never": reset the timestamps here.
         proposedAtNanos = nowNanos;
@@ -281,10 +288,15 @@ final class Proposer {
         CompletionBatch<Integer> callers = CompletionBatch.ofWrites(writes, completions);
         AtomicInteger termInFlight = inFlight;
         termInFlight.incrementAndGet();
+        CompletableFuture<List<CommandResult>> applied = replicator.propose(entry);
+        boolean heavy = writes.stream().anyMatch(write -> write.cost().isHeavy());
+        if (heavy) {
+            heavyCommands.onProposed(applied, proposedAtNanos);
+        }
         // This callback runs on the apply thread or under a Raft lock, so it only hands work to other threads.
-        var unused = replicator.propose(entry).whenComplete((results, failure) -> {
+        var unused = applied.whenComplete((results, failure) -> {
             termInFlight.decrementAndGet();
-            if (tasksWaiting || !queues.isEmpty()) {
+            if (heavy || tasksWaiting || !queues.isEmpty()) {
                 queues.signal();
             }
             callers.complete(i -> {

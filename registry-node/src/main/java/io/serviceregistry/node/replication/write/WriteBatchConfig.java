@@ -7,7 +7,7 @@ import java.time.Duration;
  * Settings for batching writes into log entries.
  *
  * @param tick the interval of leader tasks; a process pause adds at most two ticks to registry time
- * @param maxEntryBytes maximum size of the commands in an entry; a larger command gets an entry of its own
+ * @param maxEntryBytes maximum size of the commands in an entry; one large command may exceed it
  * @param maxEntryCommands maximum number of commands in an entry
  * @param maxInFlight maximum number of entries proposed but not yet applied
  * @param forwardTimeout timeout of a forwarded batch while the leader is unchanged; long enough that a slow leader does not receive every
@@ -32,7 +32,7 @@ public record WriteBatchConfig(
 
     /** Returns the default write configuration with the given tick, queue limits and cluster settings. */
     public static WriteBatchConfig of(Duration tick, WriteQueueLimits queueLimits, ClusterSettings settings) {
-        // 512 KiB and 4,096 commands keep an entry far below the 1 MB limit. Four entries in flight keep the disk busy.
+        // 512 KiB and 4,096 commands keep an entry far below its size limit. Four entries in flight keep the disk busy.
         return new WriteBatchConfig(
                 tick, 512 << 10, 4_096, 4, Duration.ofSeconds(5), Duration.ofMillis(20), queueLimits, settings);
     }

@@ -9,8 +9,12 @@ import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -18,10 +22,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The follower's side of the write path: forwards all queued writes to the leader, in one batch per round. Confined to the proposer thread.
+ * The follower's side of the write path: forwards all queued writes to the leader, in one batch per round and {@link
+ * WriteCost.Kind}. The leader responds to a batch as a whole, so a write that it delays must not share one with renewals. Confined to the
+ * proposer thread.
  */
 final class WriteForwarder {
-    private record Batch(String leader, long sentAtNanos, CompletableFuture<List<ForwardedOutcome>> response) {}
+    private record Batch(
+            String leader, WriteCost.Kind kind, long sentAtNanos, CompletableFuture<List<ForwardedOutcome>> response) {}
 
     private final ConsensusView consensus;
     private final PeerTransport peers;
@@ -46,27 +53,33 @@ final class WriteForwarder {
         this.onFailure = onFailure;
     }
 
-    /** Forwards one batch. Returns false if nothing was sent, because no batch is ready or no leader is known. */
+    /** Runs one round. Returns false if nothing was sent, because no batch is ready or no leader is known. */
     boolean runOnce(long nowNanos) {
         String leader = consensus.leaderId().orElse(consensus.nodeId());
         if (leader.equals(consensus.nodeId())) {
             return false;
         }
         abandonStaleBatches(leader);
-        if (isBatching(nowNanos)) {
-            return false;
+        Set<WriteCost.Kind> batching = batchingKinds(nowNanos);
+        List<PendingWrite> writes =
+                queues.take(config.maxEntryCommands(), config.maxEntryBytes(), cost -> !batching.contains(cost.kind()));
+        Map<WriteCost.Kind, List<PendingWrite>> byKind = new EnumMap<>(WriteCost.Kind.class);
+        for (PendingWrite write : writes) {
+            byKind.computeIfAbsent(write.cost().kind(), kind -> new ArrayList<>())
+                    .add(write);
         }
-        List<PendingWrite> writes = queues.take(config.maxEntryCommands(), config.maxEntryBytes());
-        if (writes.isEmpty()) {
-            return false;
-        }
+        byKind.forEach((kind, batch) -> forward(leader, kind, batch, nowNanos));
+        return !writes.isEmpty();
+    }
+
+    private void forward(String leader, WriteCost.Kind kind, List<PendingWrite> writes, long nowNanos) {
         List<ForwardedCommand> commands = new ArrayList<>(writes.size());
         for (PendingWrite write : writes) {
             Duration remaining = Duration.ofNanos(Math.max(0, write.deadlineNanos() - nowNanos));
             commands.add(new ForwardedCommand(write.priority(), write.command(), remaining));
         }
         CompletableFuture<List<ForwardedOutcome>> response = peers.forward(leader, commands, config.forwardTimeout());
-        Batch batch = new Batch(leader, nowNanos, response);
+        Batch batch = new Batch(leader, kind, nowNanos, response);
         inFlight.add(batch);
         CompletionBatch<Integer> callers = CompletionBatch.ofWrites(writes, completions);
         var unused = response.whenComplete((outcomes, failure) -> {
@@ -77,8 +90,6 @@ final class WriteForwarder {
             callers.complete(
                     i -> complete(writes.get(i), failure == null && i < outcomes.size() ? outcomes.get(i) : null));
         });
-
-        return true;
     }
 
     /** Fails the batches that are in flight to a former leader without waiting for their timeout, because that node may hang. */
@@ -91,16 +102,17 @@ final class WriteForwarder {
     }
 
     /**
-     * Returns true while new writes should wait for a recently sent batch. The wait is short, because that batch may be lost in a partition
+     * Returns the kinds whose writes should wait for a recently sent batch. The wait is short, because that batch may be lost in a partition
      * and must not delay renewals once the leader is reachable again.
      */
-    private boolean isBatching(long nowNanos) {
+    private Set<WriteCost.Kind> batchingKinds(long nowNanos) {
+        Set<WriteCost.Kind> kinds = EnumSet.noneOf(WriteCost.Kind.class);
         for (Batch batch : inFlight) {
             if (!batch.response().isDone() && nowNanos - batch.sentAtNanos() < WriteBatchConfig.BATCH_DELAY_NANOS) {
-                return true;
+                kinds.add(batch.kind());
             }
         }
-        return false;
+        return kinds;
     }
 
     private void complete(PendingWrite write, @Nullable ForwardedOutcome outcome) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.replication.write;
 
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.DeadlineTracker;
 import io.serviceregistry.node.replication.EventLoopLookup;
@@ -37,8 +38,11 @@ public final class WritePath implements CommandSubmitter {
     /** Polling interval of an idle follower. Only a safety net, because writes and leader changes wake the thread. */
     private static final long FOLLOWER_SLEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** Maximum wait for a limit if the forwarding node may run an older version, which sends its renewals in the same call. */
+    private static final Duration MAX_THROTTLED_DURING_UPGRADE = Duration.ofMillis(100);
+
     private final WriteQueues queues;
-    private final KeyWriteRateLimiter keyWrites;
+    private final ViewPublisher views;
     private final Proposer proposer;
     private final WriteForwarder forwarder;
     private final Replicator replicator;
@@ -61,8 +65,8 @@ public final class WritePath implements CommandSubmitter {
             ScheduledExecutorService timer,
             Executor completions,
             EventLoopLookup loops) {
-        this.queues = new WriteQueues(config.queueLimits());
-        this.keyWrites = new KeyWriteRateLimiter(config.queueLimits(), clock.monotonicNanos());
+        this.queues = new WriteQueues(config.queueLimits(), clock::monotonicNanos);
+        this.views = views;
         this.proposer = new Proposer(
                 replicator, consensus, views, queues, tasks, config, clock::wallMillis, completions, this::onFailure);
         this.forwarder = new WriteForwarder(consensus, peers, queues, config, completions, this::onFailure);
@@ -151,22 +155,32 @@ public final class WritePath implements CommandSubmitter {
     private CompletableFuture<CommandResult> submit(
             WritePriority priority, LoggedCommand command, Duration timeout, boolean forwarded) {
         long deadlineNanos = clock.monotonicNanos() + timeout.toNanos();
-        PendingWrite write = new PendingWrite(
-                priority, command, replicator.sizeOf(command), forwarded, deadlineNanos, loops.current());
+        int bytes = replicator.sizeOf(command);
+        WriteCost cost =
+                WriteCost.of(priority, command.command(), bytes, views.current().image());
+        PendingWrite write =
+                new PendingWrite(priority, command, bytes, cost, forwarded, deadlineNanos, loops.current());
         if (stopping && !forwarded) {
             write.fail(Reason.STOPPING);
         } else if (timeout.isZero() || timeout.isNegative()) {
             write.fail(Reason.DEADLINE_PASSED);
-        } else if (priority == WritePriority.KEY_VALUE
-                && !keyWrites.tryAcquire(write.bytes(), clock.monotonicNanos())) {
-            queues.countShed(priority);
-            write.fail(Reason.KEY_WRITE_RATE_LIMIT);
         } else if (!queues.offer(write)) {
-            write.fail(Reason.OVERLOADED);
+            write.shed();
         } else {
             deadlines.add(write.done(), timeout, () -> write.fail(timeoutReason()));
+            if (priority == WritePriority.KEY_VALUE || cost.isHeavy()) {
+                deadlines.add(write.done(), maxThrottled(timeout, forwarded), () -> queues.shedIfThrottled(write));
+            }
         }
         return write.done();
+    }
+
+    /** Returns how long a write may wait for a limit. The rest of its timeout is left for the commit, so that its outcome is known. */
+    private Duration maxThrottled(Duration timeout, boolean forwarded) {
+        Duration limit = forwarded && views.current().image().featureLevel() < FeatureLevel.SEPARATE_FORWARDING
+                ? MAX_THROTTLED_DURING_UPGRADE
+                : WriteQueues.MAX_THROTTLED;
+        return Duration.ofNanos(Math.min(limit.toNanos(), timeout.toNanos() / 4 * 3));
     }
 
     private Reason timeoutReason() {
@@ -182,7 +196,7 @@ public final class WritePath implements CommandSubmitter {
             var unused = timer.schedule(
                     () -> {
                         if (!queues.offer(write)) {
-                            write.fail(Reason.OVERLOADED);
+                            write.shed();
                         }
                     },
                     config.retryDelay().toNanos(),

@@ -14,7 +14,7 @@ public record WriteQueueLimits(int commands, long bytes, int keyWritesPerSecond,
 
     /** Creates limits with the default rates for the key-value store. */
     public WriteQueueLimits(int commands, long bytes) {
-        this(commands, bytes, 200, 256 << 10);
+        this(commands, bytes, 200, 1 << 20);
     }
 
     public WriteQueueLimits {

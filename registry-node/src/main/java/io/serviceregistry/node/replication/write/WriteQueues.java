@@ -1,55 +1,88 @@
 package io.serviceregistry.node.replication.write;
 
 import io.serviceregistry.node.replication.WritePriority;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Bounded write queues, one per priority, drained in the order of {@link WritePriority}. Any thread may offer; one thread drains.
+ * Bounded write queues, drained in the order of {@link WritePriority}. Each priority has a queue for each {@link WriteCost.Kind}, and these
+ * take turns. A queue whose first write must wait for a limit is <em>throttled</em>, and is skipped. Any thread may offer; one thread drains.
  *
  * <p>Strict priority cannot starve a queue for long, because every queue is bounded and one round drains more than the higher priorities
  * receive under normal load. Under overload, the lower priorities fill up and are shed first, as intended.
  */
 final class WriteQueues {
+    /** Maximum time that a write waits in a throttled queue. Below the timeout of a forwarded batch. */
+    static final Duration MAX_THROTTLED = Duration.ofSeconds(4);
+
+    /** The estimated work at which a queue adds no more writes to a batch. */
+    static final int MAX_BATCH_ROWS = 4_096;
+
+    private static final Comparator<BoundedQueue> DRAIN_ORDER =
+            Comparator.comparing((BoundedQueue queue) -> queue.priority).thenComparingLong(queue -> queue.lastTurn);
+
     private static final class BoundedQueue {
+        private final WritePriority priority;
+        private final WriteCost.Kind kind;
         private final Queue<PendingWrite> writes = new ArrayDeque<>();
         private long bytes;
         private long shed;
+        private long lastTurn;
+        private boolean throttled;
+
+        private BoundedQueue(WritePriority priority, WriteCost.Kind kind) {
+            this.priority = priority;
+            this.kind = kind;
+        }
+
+        private boolean isLarge() {
+            return kind == WriteCost.Kind.LARGE_KEY_WRITE;
+        }
     }
 
-    private final Map<WritePriority, BoundedQueue> queues = new EnumMap<>(WritePriority.class);
+    /** The queues that have been used, about ten. Guards all mutable state. */
+    private final List<BoundedQueue> queues = new ArrayList<>();
+
+    private final KeyWriteRateLimiter keyWrites;
+    private final LongSupplier nanos;
     private final WriteQueueLimits limits;
     private final Semaphore work = new Semaphore(0);
 
     /** Total number of writes in all queues. Guarded by {@link #queues}. */
     private int waiting;
 
-    WriteQueues(WriteQueueLimits limits) {
+    private long turns;
+
+    WriteQueues(WriteQueueLimits limits, LongSupplier nanos) {
         this.limits = limits;
-        for (WritePriority priority : WritePriority.values()) {
-            queues.put(priority, new BoundedQueue());
-        }
+        this.nanos = nanos;
+        this.keyWrites = new KeyWriteRateLimiter(limits, nanos.getAsLong());
     }
 
     /**
-     * Enqueues a write, or returns false if its queue is full. Only the first queued write signals the proposer thread: if that thread
+     * Enqueues a write, or returns false if its queue is full. Only the first write of a queue signals the proposer thread: if that thread
      * leaves writes queued, it is signalled when its round completes, and polls meanwhile.
      */
     boolean offer(PendingWrite write) {
         boolean first;
         synchronized (queues) {
-            BoundedQueue queued = queue(write.priority());
-            if (queued.writes.size() >= limits.commands() || queued.bytes + write.bytes() > limits.bytes()) {
+            BoundedQueue queued = queueOf(write);
+            if (!hasRoom(queued, write)) {
                 queued.shed++;
                 return false;
             }
-            first = waiting++ == 0;
+            first = queued.writes.isEmpty();
+            waiting++;
             queued.writes.add(write);
             queued.bytes += write.bytes();
         }
@@ -60,38 +93,56 @@ final class WriteQueues {
     }
 
     /**
-     * Removes the next writes within the given limits, but at least one if any is queued. Completed writes are dropped. The returned writes
-     * are marked as in flight, and the caller must finish each attempt.
+     * Removes the next writes within the given limits, but at least one if any may be taken, and at most one that is heavy. Completed writes
+     * are dropped. The returned writes are marked as in flight, and the caller must finish each attempt.
+     *
+     * @param allowed selects the writes that may be taken now
      */
-    List<PendingWrite> take(int maxCommands, long maxBytes) {
+    List<PendingWrite> take(int maxCommands, long maxBytes, Predicate<WriteCost> allowed) {
         List<PendingWrite> taken = new ArrayList<>();
         long bytes = 0;
+        boolean hasHeavy = false;
         synchronized (queues) {
-            for (BoundedQueue queued : queues.values()) {
-                for (PendingWrite next = queued.writes.peek(); next != null; next = queued.writes.peek()) {
-                    if (!next.done().isDone()) {
-                        if (!taken.isEmpty() && (taken.size() >= maxCommands || bytes + next.bytes() > maxBytes)) {
-                            return taken;
-                        }
-                        if (next.tryStartAttempt()) {
-                            taken.add(next);
-                            bytes += next.bytes();
-                        }
+            queues.sort(DRAIN_ORDER);
+            for (BoundedQueue queued : queues) {
+                long rows = 0;
+                for (PendingWrite next = peek(queued); next != null && rows < MAX_BATCH_ROWS; next = peek(queued)) {
+                    // The largest value fills a batch alone. It may exceed the limit, or any steady load would starve
+                    // it.
+                    long needed = queued.isLarge() ? 1 : next.bytes();
+                    if (!taken.isEmpty() && (taken.size() >= maxCommands || bytes + needed > maxBytes)) {
+                        return taken;
                     }
-                    queued.writes.remove();
-                    waiting--;
-                    queued.bytes -= next.bytes();
+                    if (!allowed.test(next.cost())
+                            || (hasHeavy && next.cost().isHeavy())
+                            || !tryAcquire(queued, next)) {
+                        queued.throttled = true;
+                        break;
+                    }
+                    if (next.tryStartAttempt()) {
+                        taken.add(next);
+                        bytes += next.bytes();
+                        rows += next.cost().rows();
+                        hasHeavy |= next.cost().isHeavy();
+                        queued.lastTurn = ++turns;
+                    }
+                    removeFirst(queued);
                 }
             }
         }
         return taken;
     }
 
-    /** Counts a write that was rejected before it was offered. */
-    void countShed(WritePriority priority) {
+    /** Rejects a write if it is still waiting in a throttled queue. */
+    void shedIfThrottled(PendingWrite write) {
         synchronized (queues) {
-            queue(priority).shed++;
+            BoundedQueue queued = queueOf(write);
+            if (!queued.throttled || !write.tryCancel()) {
+                return;
+            }
+            queued.shed++;
         }
+        write.shed();
     }
 
     boolean isEmpty() {
@@ -100,17 +151,17 @@ final class WriteQueues {
         }
     }
 
-    /** Returns the number of writes in the queue of the given priority. */
+    /** Returns the number of writes in the queues of the given priority. */
     int depth(WritePriority priority) {
         synchronized (queues) {
-            return queue(priority).writes.size();
+            return queuesOf(priority).mapToInt(queue -> queue.writes.size()).sum();
         }
     }
 
-    /** Returns the number of writes of the given priority that were rejected because their queue was full. */
+    /** Returns the number of writes of the given priority that were rejected because their queue was full or throttled. */
     long shed(WritePriority priority) {
         synchronized (queues) {
-            return queue(priority).shed;
+            return queuesOf(priority).mapToLong(queue -> queue.shed).sum();
         }
     }
 
@@ -122,17 +173,52 @@ final class WriteQueues {
     }
 
     /** Blocks until a write is offered, {@link #signal} is called, or the timeout elapses. */
-    void awaitSignal(long nanos) throws InterruptedException {
-        if (work.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+    void awaitSignal(long timeoutNanos) throws InterruptedException {
+        if (work.tryAcquire(timeoutNanos, TimeUnit.NANOSECONDS)) {
             work.drainPermits();
         }
     }
 
-    private BoundedQueue queue(WritePriority priority) {
-        BoundedQueue queued = queues.get(priority);
-        if (queued == null) {
-            throw new IllegalStateException("no queue for " + priority);
+    private boolean hasRoom(BoundedQueue queued, PendingWrite write) {
+        if (queued.writes.size() >= limits.commands() || queued.bytes + write.bytes() > limits.bytes()) {
+            return false;
         }
-        return queued;
+        return queued.priority != WritePriority.KEY_VALUE
+                || keyWrites.canDrain(
+                        queued.writes.size(), queued.isLarge() ? queued.bytes : 0, MAX_THROTTLED, nanos.getAsLong());
+    }
+
+    private boolean tryAcquire(BoundedQueue queued, PendingWrite write) {
+        return queued.priority != WritePriority.KEY_VALUE
+                || keyWrites.tryAcquire(queued.isLarge() ? write.bytes() : 0, nanos.getAsLong());
+    }
+
+    /** Drops the completed writes at the head of a queue, and returns the next write, or null if there is none. */
+    private @Nullable PendingWrite peek(BoundedQueue queued) {
+        while (!queued.writes.isEmpty() && queued.writes.element().done().isDone()) {
+            removeFirst(queued);
+        }
+        return queued.writes.peek();
+    }
+
+    private void removeFirst(BoundedQueue queued) {
+        queued.bytes -= queued.writes.remove().bytes();
+        queued.throttled &= !queued.writes.isEmpty();
+        waiting--;
+    }
+
+    private Stream<BoundedQueue> queuesOf(WritePriority priority) {
+        return queues.stream().filter(queue -> queue.priority == priority);
+    }
+
+    private BoundedQueue queueOf(PendingWrite write) {
+        for (BoundedQueue queue : queues) {
+            if (queue.priority == write.priority() && queue.kind == write.cost().kind()) {
+                return queue;
+            }
+        }
+        BoundedQueue created = new BoundedQueue(write.priority(), write.cost().kind());
+        queues.add(created);
+        return created;
     }
 }

@@ -2,26 +2,37 @@ package io.serviceregistry.node.replication.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class KeyWriteRateLimiterTest {
-    private static final long SECOND = 1_000_000_000;
+    private static final long SECOND = 1_000_000_000L;
 
     private final KeyWriteRateLimiter limiter = new KeyWriteRateLimiter(new WriteQueueLimits(1, 1 << 20, 10, 1_000), 0);
 
     @Test
-    void admitsOneSecondsWorthOfWritesAfterAnyPause() {
-        assertThat(Stream.generate(() -> limiter.tryAcquire(1, 60 * SECOND))
-                        .limit(100)
-                        .filter(admitted -> admitted))
-                .hasSize(10);
+    void savesUpOneSecondOfCommands() {
+        assertThat(accepted(0, 100 * SECOND)).isEqualTo(10);
+        assertThat(accepted(0, 100 * SECOND + SECOND / 2)).isEqualTo(5);
     }
 
     @Test
-    void admitsAWriteLargerThanTheByteRateAndThenWaitsItOff() {
-        assertThat(limiter.tryAcquire(3_000, 0)).isTrue();
-        assertThat(limiter.tryAcquire(1, SECOND)).isFalse();
-        assertThat(limiter.tryAcquire(1, 3 * SECOND)).isTrue();
+    void savesUpEightSecondsOfBytes() {
+        assertThat(accepted(1_000, 100 * SECOND)).isEqualTo(8);
+    }
+
+    @Test
+    void aDebtOfBytesDelaysOnlyWritesThatAreChargedForBytes() {
+        assertThat(accepted(10_000, 0)).isOne();
+
+        assertThat(accepted(1, SECOND)).isZero();
+        assertThat(accepted(0, SECOND)).isEqualTo(10);
+        assertThat(accepted(1_000, 3 * SECOND)).isOne();
+    }
+
+    private long accepted(int size, long nowNanos) {
+        return IntStream.range(0, 100)
+                .filter(i -> limiter.tryAcquire(size, nowNanos))
+                .count();
     }
 }

@@ -169,7 +169,7 @@ class PendingWriteTest {
     }
 
     private static PendingWrite write(LoggedCommand command, boolean forwarded) {
-        return new PendingWrite(WritePriority.REGISTRATION, command, 10, forwarded, 0, null);
+        return new PendingWrite(WritePriority.REGISTRATION, command, 10, WriteCost.FIXED, forwarded, 0, null);
     }
 
     /** Returns the exception with which a write failed, or null if it has not failed. */

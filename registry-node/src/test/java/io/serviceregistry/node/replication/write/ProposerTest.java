@@ -40,7 +40,7 @@ class ProposerTest {
     private final ManualClock clock = new ManualClock();
     private final ManualConsensus consensus = new ManualConsensus("n1", "n1", "n2", "n3");
     private final ManualReplicator log = new ManualReplicator();
-    private final WriteQueues queues = new WriteQueues(WriteQueueLimits.DEFAULT);
+    private final WriteQueues queues = new WriteQueues(WriteQueueLimits.DEFAULT, () -> 0);
     private final RecordingTask task = new RecordingTask();
     private final List<PendingWrite> failed = new ArrayList<>();
     private Proposer proposer = proposer(ClusterSettings.DEFAULT);
@@ -478,7 +478,8 @@ class ProposerTest {
     }
 
     private PendingWrite offered(WritePriority priority, Command command) {
-        PendingWrite write = new PendingWrite(priority, LoggedCommand.internal(command), 10, false, 0, null);
+        PendingWrite write =
+                new PendingWrite(priority, LoggedCommand.internal(command), 10, WriteCost.FIXED, false, 0, null);
         assertThat(queues.offer(write)).isTrue();
         return write;
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WriteQueuesTest {
-    private final WriteQueues queues = new WriteQueues(new WriteQueueLimits(3, 1 << 20));
+    private final WriteQueues queues = new WriteQueues(new WriteQueueLimits(3, 1 << 20), () -> 0);
 
     @Test
     void drainsByPriorityThenInArrivalOrder() {
@@ -22,7 +22,8 @@ class WriteQueuesTest {
         PendingWrite leave = offered(WritePriority.LEAVE, 10);
         PendingWrite second = offered(WritePriority.RENEWAL, 10);
 
-        assertThat(queues.take(100, 1_000)).containsExactly(first, second, leave, read, registration, duty);
+        assertThat(queues.take(100, 1_000, cost -> true))
+                .containsExactly(first, second, leave, read, registration, duty);
     }
 
     @Test
@@ -51,7 +52,7 @@ class WriteQueuesTest {
         for (int i = 0; i < 3; i++) {
             offered(WritePriority.READ, 300_000);
         }
-        queues.take(100, 1 << 20);
+        queues.take(100, 1 << 20, cost -> true);
 
         for (int i = 0; i < 3; i++) {
             offered(WritePriority.READ, 300_000);
@@ -65,10 +66,10 @@ class WriteQueuesTest {
         PendingWrite big = offered(WritePriority.LEAVE, 500);
         PendingWrite small = offered(WritePriority.READ, 10);
 
-        assertThat(queues.take(100, 1_000)).containsExactly(renewal);
-        assertThat(queues.take(1, 1_000)).containsExactly(big);
-        assertThat(queues.take(100, 1_000)).containsExactly(small);
-        assertThat(queues.take(100, 1_000)).isEmpty();
+        assertThat(queues.take(100, 1_000, cost -> true)).containsExactly(renewal);
+        assertThat(queues.take(1, 1_000, cost -> true)).containsExactly(big);
+        assertThat(queues.take(100, 1_000, cost -> true)).containsExactly(small);
+        assertThat(queues.take(100, 1_000, cost -> true)).isEmpty();
     }
 
     @Test
@@ -76,8 +77,8 @@ class WriteQueuesTest {
         PendingWrite oversized = offered(WritePriority.RENEWAL, 5_000);
         PendingWrite next = offered(WritePriority.RENEWAL, 10);
 
-        assertThat(queues.take(100, 1_000)).containsExactly(oversized);
-        assertThat(queues.take(100, 1_000)).containsExactly(next);
+        assertThat(queues.take(100, 1_000, cost -> true)).containsExactly(oversized);
+        assertThat(queues.take(100, 1_000, cost -> true)).containsExactly(next);
     }
 
     @Test
@@ -86,14 +87,14 @@ class WriteQueuesTest {
         PendingWrite alive = offered(WritePriority.RENEWAL, 10);
         ended.fail(Reason.DEADLINE_PASSED);
 
-        assertThat(queues.take(1, 10)).containsExactly(alive);
+        assertThat(queues.take(1, 10, cost -> true)).containsExactly(alive);
         assertThat(queues.depth(WritePriority.RENEWAL)).isZero();
     }
 
     @Test
     void aDrainedWriteThatTimesOutIsIndeterminate() {
         PendingWrite write = offered(WritePriority.RENEWAL, 10);
-        List<PendingWrite> taken = queues.take(1, 10);
+        List<PendingWrite> taken = queues.take(1, 10, cost -> true);
 
         write.fail(Reason.DEADLINE_PASSED);
 
@@ -108,6 +109,7 @@ class WriteQueuesTest {
     }
 
     private static PendingWrite write(WritePriority priority, int bytes) {
-        return new PendingWrite(priority, LoggedCommand.internal(new Barrier()), bytes, false, 0, null);
+        return new PendingWrite(
+                priority, LoggedCommand.internal(new Barrier()), bytes, WriteCost.FIXED, false, 0, null);
     }
 }

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 record ConsulEventHandler(
         ApiOperations operations,
         ConsulCatalogCache catalogs,
-        PacedKeyWriter writer,
+        ConsulKeyWriter writer,
         ConsulKvResponses responses,
         Clock clock,
         RandomGenerator random) {

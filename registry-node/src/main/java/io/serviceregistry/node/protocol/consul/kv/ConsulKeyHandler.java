@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * elsewhere in the store neither wakes a blocking query nor changes its index. Thread-safe and non-blocking.
  */
 record ConsulKeyHandler(
-        KeyValueOperations keys, ConsulCatalogCache catalogs, PacedKeyWriter writer, ConsulKvResponses responses) {
+        KeyValueOperations keys, ConsulCatalogCache catalogs, ConsulKeyWriter writer, ConsulKvResponses responses) {
     private static final Pattern SLASHES = Pattern.compile("/{2,}");
     private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
@@ -228,7 +228,7 @@ record ConsulKeyHandler(
                                 flags,
                                 ConsulSession.id(session)))
                 .exceptionallyCompose(failure -> failedFuture(
-                        PacedKeyWriter.findRejection(failure, RejectionReason.SESSION_NOT_FOUND)
+                        ConsulKeyWriter.findRejection(failure, RejectionReason.SESSION_NOT_FOUND)
                                         .isPresent()
                                 ? new ConsulApiException(500, ConsulSession.invalidSession(session))
                                 : failure));
@@ -252,10 +252,11 @@ record ConsulKeyHandler(
     private CompletableFuture<Boolean> tryWrite(ConsulRequest call, KeyOperation... operations) {
         return writer.write(call, catalogs.namespace(), List.of(operations))
                 .thenApply(revision -> true)
-                .exceptionallyCompose(failure -> PacedKeyWriter.findRejection(failure, RejectionReason.CONDITION_FAILED)
-                                .isPresent()
-                        ? completedFuture(false)
-                        : failedFuture(failure));
+                .exceptionallyCompose(
+                        failure -> ConsulKeyWriter.findRejection(failure, RejectionReason.CONDITION_FAILED)
+                                        .isPresent()
+                                ? completedFuture(false)
+                                : failedFuture(failure));
     }
 
     /** Returns the requested key or prefix. Consul redirects a path with repeated slashes to the path with single ones. */

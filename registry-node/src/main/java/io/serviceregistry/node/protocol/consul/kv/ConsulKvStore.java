@@ -39,7 +39,7 @@ public final class ConsulKvStore {
             RandomGenerator random) {
         ConsulKvResponses responses = new ConsulKvResponses(
                 threads.lookups(), threads.lists(), () -> consensus.leaderId().isPresent(), random);
-        PacedKeyWriter writer = new PacedKeyWriter(operations.keys());
+        ConsulKeyWriter writer = new ConsulKeyWriter(operations.keys());
         this.keys = new ConsulKeyHandler(operations.keys(), catalogs, writer, responses);
         this.transactions =
                 new ConsulTransactionHandler(operations.discovery().catalog(), catalogs.namespace(), writer, responses);

@@ -133,7 +133,7 @@ record ConsulSessionHandler(ApiOperations operations, ConsulCatalogCache catalog
                 .thenCompose(closing -> locks.closeSession(caller, null, namespace, closing))
                 .thenRun(() -> {})
                 .exceptionallyCompose(
-                        failure -> PacedKeyWriter.findRejection(failure, RejectionReason.SESSION_NOT_FOUND)
+                        failure -> ConsulKeyWriter.findRejection(failure, RejectionReason.SESSION_NOT_FOUND)
                                         .isPresent()
                                 ? completedFuture(null)
                                 : failedFuture(failure));

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * the keys that it read are unchanged, and starts again otherwise. Thread-safe and non-blocking.
  */
 record ConsulTransactionHandler(
-        CatalogReadSource source, String namespace, PacedKeyWriter writer, ConsulKvResponses responses) {
+        CatalogReadSource source, String namespace, ConsulKeyWriter writer, ConsulKvResponses responses) {
     /** Each conflict means that another write succeeded. */
     private static final int MAX_RETRIES = 32;
 
@@ -94,9 +94,9 @@ record ConsulTransactionHandler(
             Throwable failure,
             int retries) {
         Optional<CommandRejectedException> condition =
-                PacedKeyWriter.findRejection(failure, RejectionReason.CONDITION_FAILED);
+                ConsulKeyWriter.findRejection(failure, RejectionReason.CONDITION_FAILED);
         if (condition.isEmpty()
-                && PacedKeyWriter.findRejection(failure, RejectionReason.SESSION_NOT_FOUND)
+                && ConsulKeyWriter.findRejection(failure, RejectionReason.SESSION_NOT_FOUND)
                         .isEmpty()) {
             return failedFuture(failure);
         }

@@ -1,0 +1,107 @@
+package io.serviceregistry.node.replication.write;
+
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.command.ClearOverride;
+import io.serviceregistry.node.core.catalog.command.ReleaseHold;
+import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.common.QualifiedName;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.federation.SetRemote;
+import io.serviceregistry.node.core.kv.KeyOperation;
+import io.serviceregistry.node.core.kv.KeyTransaction;
+import io.serviceregistry.node.core.kv.KeyValueImage;
+import io.serviceregistry.node.core.lock.CloseSession;
+import io.serviceregistry.node.core.lock.state.LockDomain;
+import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.replication.WritePriority;
+
+/**
+ * An estimate of the work that a command causes, made from this node's state when the command is submitted. It decides only when the
+ * command is proposed, never its result.
+ *
+ * @param rows an upper bound on the instances, keys and locks that apply visits
+ */
+record WriteCost(Kind kind, long rows) {
+    /** The cost of a command whose work does not depend on the stored data. */
+    static final WriteCost FIXED = new WriteCost(Kind.FIXED, 1);
+
+    /** The number of rows above which a command is heavy. Applying that many takes about ten milliseconds. */
+    static final int MAX_LIGHT_ROWS = 1_000;
+
+    /** Maximum size of a key write that is exempt from the rate limit of bytes. It fits the longest key and the description of a lock. */
+    static final int MAX_SMALL_BYTES = 4 << 10;
+
+    /** Each kind has its own queue, so that a write never waits behind one that a different limit delays. */
+    enum Kind {
+        FIXED,
+        /** A light command whose work depends on the stored data. */
+        VARIABLE,
+        HEAVY,
+        /** A small key write that only acquires, releases or deletes. */
+        KEY_LOCK,
+        SMALL_KEY_WRITE,
+        /** A key write that counts against the rate limit of bytes. It may also be heavy. */
+        LARGE_KEY_WRITE
+    }
+
+    static WriteCost of(WritePriority priority, Command command, int bytes, StateImage state) {
+        if (command instanceof KeyTransaction transaction) {
+            return priority == WritePriority.KEY_VALUE ? ofKeys(transaction, bytes, state.keys()) : FIXED;
+        }
+        if (command instanceof SetOverride set) {
+            return ofScope(set.scope(), state);
+        }
+        if (command instanceof ClearOverride clear) {
+            return ofScope(clear.scope(), state);
+        }
+        if (command instanceof ReleaseHold release) {
+            return ofService(release.service(), state);
+        }
+        if (command instanceof CloseSession close) {
+            return variable(state.keys().countKeysOf(close.sessionId())
+                    + Math.min(
+                            LockDomain.MAX_PER_SESSION, state.locks().claims().size()));
+        }
+        if (command instanceof SetRemote) {
+            return variable(state.overrides().size() + state.locks().sessions().size());
+        }
+        return FIXED;
+    }
+
+    boolean isHeavy() {
+        return rows > MAX_LIGHT_ROWS;
+    }
+
+    private static WriteCost ofKeys(KeyTransaction transaction, int bytes, KeyValueImage keys) {
+        long rows = 0;
+        boolean setsValues = false;
+        for (KeyOperation operation : transaction.operations()) {
+            rows++;
+            if (operation.type().isOnPrefix()) {
+                rows += keys.withPrefix(new QualifiedName(transaction.namespace(), operation.key()))
+                        .size();
+            }
+            setsValues |= operation.type() == KeyOperation.Type.PUT || operation.type() == KeyOperation.Type.SET;
+        }
+        if (bytes > MAX_SMALL_BYTES) {
+            return new WriteCost(Kind.LARGE_KEY_WRITE, rows);
+        }
+        Kind light = setsValues ? Kind.SMALL_KEY_WRITE : Kind.KEY_LOCK;
+        return new WriteCost(rows > MAX_LIGHT_ROWS ? Kind.HEAVY : light, rows);
+    }
+
+    private static WriteCost ofScope(OverrideScope scope, StateImage state) {
+        return scope.map(instance -> FIXED, service -> ofService(service, state), zone -> variable(state.instances()));
+    }
+
+    private static WriteCost ofService(ServiceKey key, StateImage state) {
+        Service service = state.services().get(key);
+        return variable(service == null ? 0 : service.instances().size());
+    }
+
+    private static WriteCost variable(int rows) {
+        return new WriteCost(rows > MAX_LIGHT_ROWS ? Kind.HEAVY : Kind.VARIABLE, Math.max(1, rows));
+    }
+}
