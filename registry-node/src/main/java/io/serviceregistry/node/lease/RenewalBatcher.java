@@ -9,32 +9,62 @@ import io.serviceregistry.node.replication.NotProposedException.Reason;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.replication.write.CommandSubmitter;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Batches the lease renewals from all connections of this node into one command per tick. Thread-safe.
  *
  * <p>Renewals are idempotent, so they are not deduplicated. A renewal that is not written within a second is dropped, because by then the
  * client has tried another node.
+ *
+ * <p>Apply time grows with the number of leases, so that number is limited for the commands in flight. Requests are queued and limited by
+ * their order of magnitude, so a flood of large ones neither builds a backlog in the log nor displaces smaller ones.
  */
 public final class RenewalBatcher {
-    /** Maximum number of queued lease renewals, equal to ten full commands per tick. Further renewals are rejected. */
+    /** Maximum number of leases in one queue. Further renewals are rejected. */
     static final int MAX_WAITING_LEASES = 1_000_000;
+
+    /** The number of leases in flight at which a queue waits. Allows a million renewals per second with the default tick. */
+    static final int MAX_LEASES_IN_FLIGHT = 50_000;
+
+    /** The number of ticks after which a queued renewal is rejected. */
+    static final int MAX_WAITING_TICKS = 10;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private record Waiter(long[] leaseIds, long accessRevision, CompletableFuture<CommandResult> done) {}
+    private record Waiter(long[] leaseIds, long accessRevision, long tick, CompletableFuture<CommandResult> done) {}
+
+    private static final class RenewalQueue {
+        private final Queue<Waiter> waiters = new ArrayDeque<>();
+        private int waitingLeases;
+        private int leasesInFlight;
+
+        private Waiter remove() {
+            Waiter first = waiters.remove();
+            waitingLeases -= first.leaseIds().length;
+            return first;
+        }
+    }
 
     private final CommandSubmitter writes;
     private final Object lock = new Object();
-    private List<Waiter> waiting = new ArrayList<>();
-    private int waitingLeases;
+
+    /** The queues of the requests with up to 10, 100 and 1,000 leases, and of larger ones. */
+    private final List<RenewalQueue> queues =
+            Stream.generate(RenewalQueue::new).limit(4).toList();
+
+    private boolean tickRequested;
+    private long ticks;
     private long rejected;
     private final LongAdder renewals = new LongAdder();
     private final LongAdder batches = new LongAdder();
@@ -45,8 +75,8 @@ public final class RenewalBatcher {
     }
 
     /**
-     * Sets a listener that runs when the first renewal is queued after a tick, so that it can schedule the next {@link #tick}. It must not
-     * block.
+     * Sets a listener that runs when the first renewal is queued after a tick, or a tick leaves some queued, so that it can schedule the
+     * next {@link #tick}. It must not block.
      */
     public void onFirstWaiting(Runnable listener) {
         onFirstWaiting = listener;
@@ -73,14 +103,16 @@ public final class RenewalBatcher {
         CompletableFuture<CommandResult> done = new CompletableFuture<>();
         boolean first;
         synchronized (lock) {
-            if (waitingLeases + leaseIds.length > MAX_WAITING_LEASES) {
+            RenewalQueue queue = queueOf(leaseIds);
+            if (queue.waitingLeases + leaseIds.length > MAX_WAITING_LEASES) {
                 rejected += leaseIds.length;
                 done.completeExceptionally(new NotProposedException(Reason.OVERLOADED));
                 return done;
             }
-            first = waiting.isEmpty();
-            waiting.add(new Waiter(leaseIds, accessRevision, done));
-            waitingLeases += leaseIds.length;
+            first = !tickRequested;
+            tickRequested = true;
+            queue.waiters.add(new Waiter(leaseIds, accessRevision, ticks, done));
+            queue.waitingLeases += leaseIds.length;
         }
         if (first) {
             onFirstWaiting.run();
@@ -90,16 +122,44 @@ public final class RenewalBatcher {
 
     /** Submits the queued renewals to the log. Called once per tick, by one thread. */
     public void tick() {
-        List<Waiter> batch;
+        List<Waiter> batch = new ArrayList<>();
+        List<Waiter> overdue = new ArrayList<>();
+        boolean more;
         synchronized (lock) {
-            batch = waiting;
-            waiting = new ArrayList<>();
-            waitingLeases = 0;
+            ticks++;
+            queues.forEach(queue -> drain(queue, batch, overdue));
+            more = queues.stream().anyMatch(queue -> !queue.waiters.isEmpty());
+            tickRequested = more;
         }
         batch.stream()
                 .collect(Collectors.groupingBy(Waiter::accessRevision, TreeMap::new, Collectors.toList()))
                 .values()
                 .forEach(this::writeInParts);
+        overdue.forEach(waiter -> waiter.done().completeExceptionally(new NotProposedException(Reason.OVERLOADED)));
+        if (more) {
+            onFirstWaiting.run();
+        }
+    }
+
+    private void drain(RenewalQueue queue, List<Waiter> batch, List<Waiter> overdue) {
+        while (!queue.waiters.isEmpty() && queue.leasesInFlight < MAX_LEASES_IN_FLIGHT) {
+            Waiter next = queue.remove();
+            queue.leasesInFlight += next.leaseIds().length;
+            batch.add(next);
+        }
+        while (!queue.waiters.isEmpty() && ticks - queue.waiters.element().tick() >= MAX_WAITING_TICKS) {
+            Waiter next = queue.remove();
+            rejected += next.leaseIds().length;
+            overdue.add(next);
+        }
+    }
+
+    private RenewalQueue queueOf(long[] leaseIds) {
+        int index = 0;
+        for (int limit = 10; leaseIds.length > limit && index < queues.size() - 1; limit *= 10) {
+            index++;
+        }
+        return queues.get(index);
     }
 
     private void writeInParts(List<Waiter> batch) {
@@ -147,6 +207,10 @@ public final class RenewalBatcher {
         batches.increment();
         var unused = writes.submit(WritePriority.RENEWAL, LoggedCommand.internal(command), TIMEOUT)
                 .whenComplete((result, failure) -> {
+                    synchronized (lock) {
+                        waiters.forEach(
+                                waiter -> queueOf(waiter.leaseIds()).leasesInFlight -= waiter.leaseIds().length);
+                    }
                     for (Waiter waiter : waiters) {
                         if (failure != null) {
                             waiter.done().completeExceptionally(failure);
@@ -180,11 +244,13 @@ public final class RenewalBatcher {
                         filterFor(renewed.unknown(), leaseIds)));
     }
 
+    /** Searches the outcome, which is sorted like the command, so that the unknown leases of one caller cost the others no time. */
     private static List<Long> filterFor(List<Long> all, long[] leaseIds) {
         return all.isEmpty()
                 ? all
-                : all.stream()
-                        .filter(leaseId -> Arrays.binarySearch(leaseIds, leaseId) >= 0)
+                : Arrays.stream(leaseIds)
+                        .filter(leaseId -> Collections.binarySearch(all, leaseId) >= 0)
+                        .boxed()
                         .toList();
     }
 }

@@ -17,10 +17,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RenewalBatcherTest {
+    private static final Renewed ALL_RENEWED = new Renewed(List.of(), List.of(), List.of());
+
     private final RecordingWrites writes = new RecordingWrites();
     private final RenewalBatcher batcher = new RenewalBatcher(writes);
 
@@ -74,21 +78,41 @@ class RenewalBatcherTest {
 
     @Test
     void splitsALargeBatchIntoCommandsOfBoundedSize() {
-        List<CompletableFuture<CommandResult>> renewals = new ArrayList<>();
-        for (int i = 0; i < 5; i++) {
-            renewals.add(batcher.renew(
-                    LongStream.range(i * 60_000L, (i + 1) * 60_000L).toArray()));
-        }
+        var renewals = List.of(renew(45_000), renew(60_000));
+
         batcher.tick();
 
         assertThat(writes.commands)
-                .hasSize(5)
-                .allSatisfy(
-                        command -> assertThat(((RenewLeases) command).size()).isEqualTo(60_000));
-        for (int i = 0; i < 5; i++) {
-            writes.complete(i, new Renewed(List.of(), List.of(), List.of()));
-        }
+                .extracting(command -> ((RenewLeases) command).size())
+                .containsExactly(45_000, 60_000);
+        writes.complete(0, ALL_RENEWED);
+        writes.complete(1, ALL_RENEWED);
         assertThat(renewals).allSatisfy(renewal -> assertThat(renewal).isCompleted());
+    }
+
+    @Test
+    void largeRequestsWaitForThoseInFlightWhileSmallOnesPass() {
+        AtomicInteger requestedTicks = new AtomicInteger();
+        batcher.onFirstWaiting(requestedTicks::incrementAndGet);
+        var large = Stream.generate(() -> renew(RenewalBatcher.MAX_LEASES_IN_FLIGHT))
+                .limit(3)
+                .toList();
+        batcher.tick();
+        assertThat(requestedTicks).hasValue(2);
+
+        var small = renew(1);
+        batcher.tick();
+        writes.complete(1, ALL_RENEWED);
+        assertThat(small).isCompleted();
+        assertThat(large).noneMatch(CompletableFuture::isDone);
+
+        writes.complete(0, ALL_RENEWED);
+        for (int i = 2; i < RenewalBatcher.MAX_WAITING_TICKS; i++) {
+            batcher.tick();
+        }
+        writes.complete(2, ALL_RENEWED);
+        assertThat(large.get(1)).isCompleted();
+        assertThat(large.get(2)).as("waited too long").isCompletedExceptionally();
     }
 
     @Test
@@ -110,7 +134,8 @@ class RenewalBatcherTest {
             batcher.renew(LongStream.range(0, 100_000).toArray());
         }
 
-        CompletableFuture<CommandResult> shed = batcher.renew(new long[] {1});
+        CompletableFuture<CommandResult> shed = renew(10_000);
+        assertThat(renew(1)).as("a small request").isNotDone();
 
         assertThatThrownBy(shed::join)
                 .cause()
@@ -118,7 +143,11 @@ class RenewalBatcherTest {
                         NotProposedException.class,
                         failure -> assertThat(failure.reason()).isEqualTo(Reason.OVERLOADED));
         batcher.tick();
-        assertThat(batcher.renew(new long[] {1})).as("room again").isNotDone();
+        assertThat(renew(10_000)).as("room again").isNotDone();
+    }
+
+    private CompletableFuture<CommandResult> renew(int leases) {
+        return batcher.renew(LongStream.range(0, leases).toArray());
     }
 
     private static final class RecordingWrites implements CommandSubmitter {
