@@ -98,7 +98,8 @@ final class HttpErrorHandler implements ServerErrorHandler {
             case 404 -> "no such path";
             case 405 -> "the method is not allowed for this path";
             case 408 -> "timed out reading the body";
-            case 413 -> "the body is larger than this node accepts (limits.max-request-size)";
+            // Terraform splits its state into chunks only if the error contains the words "too large".
+            case 413 -> "the body is too large for this node (limits.max-request-size)";
             case 414 -> "its request line is longer than 32 KiB";
             case 415 -> "the content type is not supported for this path";
             case 431 -> "its headers are larger than 16 KiB";

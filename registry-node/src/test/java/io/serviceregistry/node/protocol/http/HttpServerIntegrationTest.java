@@ -115,7 +115,7 @@ class HttpServerIntegrationTest {
                 send(request("/echo").POST(tooLarge)),
                 413,
                 "REQUEST_ENTITY_TOO_LARGE",
-                "POST /echo: the body is larger than this node accepts (limits.max-request-size)");
+                "POST /echo: the body is too large for this node (limits.max-request-size)");
         var fits = HttpRequest.BodyPublishers.ofString("x".repeat(60 << 10));
         assertThat(send(request("/echo").POST(fits)).statusCode()).isEqualTo(200);
     }
