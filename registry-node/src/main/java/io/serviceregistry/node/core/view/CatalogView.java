@@ -185,6 +185,10 @@ public record CatalogView(StateImage image) {
         return image.locks();
     }
 
+    public int featureLevel() {
+        return image.featureLevel();
+    }
+
     /** Returns the key-value store. */
     public KeyValueImage keys() {
         return image.keys();

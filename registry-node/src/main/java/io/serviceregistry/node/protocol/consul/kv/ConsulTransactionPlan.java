@@ -48,8 +48,8 @@ final class ConsulTransactionPlan {
         this.before = state.keys();
         this.operations = transaction.operations();
         // Only apply decides about lock delays, because the time of a view does not advance while the log is idle.
-        this.evaluator = new TransactionEvaluator(
-                namespace, before, state.locks(), Long.MAX_VALUE, state.image().featureLevel());
+        this.evaluator =
+                new TransactionEvaluator(namespace, before, state.locks(), Long.MAX_VALUE, state.featureLevel());
         for (int index = 0; index < operations.size(); index++) {
             String error = evaluate(operations.get(index));
             if (error != null) {
