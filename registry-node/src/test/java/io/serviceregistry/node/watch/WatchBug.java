@@ -85,7 +85,7 @@ enum WatchBug {
             };
         }
     },
-    REMOVAL_NOT_RETAINED("the history keeps no removals", "Atomic", "Reliable", "Unique", "Bookmarkable") {
+    REMOVAL_NOT_RETAINED("the history keeps no removals", "Atomic", "Resumable", "Reliable", "Unique", "Bookmarkable") {
         @Override
         ChangeSet alterChanges(ChangeSet changes) {
             return new ChangeSet(
