@@ -39,7 +39,7 @@ ENTRYPOINT ["/opt/registry/registry-client/examples/bin/example"]
 
 FROM runtime AS registryctl
 COPY registry-node/bin/ registry-node/bin/
-COPY registry-cli/bin/registryctl registry-cli/bin/registryctl
+COPY registry-cli/bin/ registry-cli/bin/
 COPY --from=build /src/registry-cli/target/dist/ registry-cli/target/dist/
 # Create the class archive at build time, because a container's file system may be read-only.
 RUN ln -s /opt/registry/registry-cli/bin/registryctl /usr/local/bin/registryctl \

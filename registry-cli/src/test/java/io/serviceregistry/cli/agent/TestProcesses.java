@@ -34,7 +34,12 @@ public final class TestProcesses {
     }
 
     static void signal(String name, Process process) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("bash", "-c", "kill -" + name + ' ' + process.pid())
+        signal(name, process.pid());
+    }
+
+    /** Sends a signal to a process, or to a process group if the id is negative. */
+    public static void signal(String name, long id) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("bash", "-c", "kill -" + name + " -- " + id)
                         .start()
                         .waitFor())
                 .isZero();

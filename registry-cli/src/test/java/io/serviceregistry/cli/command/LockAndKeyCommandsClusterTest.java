@@ -1,6 +1,5 @@
 package io.serviceregistry.cli.command;
 
-import static io.serviceregistry.cli.agent.TestProcesses.awaitExit;
 import static io.serviceregistry.cli.agent.TestProcesses.awaitPid;
 import static io.serviceregistry.cli.agent.TestProcesses.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,11 +22,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands for locks and keys against a real node. {@code lock} runs as a process, because it handles signals. */
+/** Runs the commands for locks and keys against a real node. {@code lock} runs in a JVM of its own, without the launcher. */
 class LockAndKeyCommandsClusterTest {
-    /** Starts an orphan that ignores SIGTERM, and waits. */
-    private static final String STUBBORN = "(trap '' TERM; sleep 300 & echo $! >orphan); echo $$ >child; sleep 300";
-
     private static EmbeddedRegistry registry;
 
     @TempDir
@@ -71,30 +67,6 @@ class LockAndKeyCommandsClusterTest {
         assertThat(run(1, "kv put existing 2 --if-revision 0")).contains("the key existing already exists");
         assertThat(run(1, "kv delete existing --if-revision 1")).contains("--if-revision 1: the key existing has");
         assertThat(run(1, "kv put absent 1 --if-revision 0 --if-held free=1")).contains("--if-held free=1: the lock");
-    }
-
-    @Test
-    void lostLockEndsTheWholeProcessTree() throws Exception {
-        Process holder = lock("lost", STUBBORN, "--ttl=9s");
-        long child = awaitPid(folder.resolve("child"));
-        run(
-                0,
-                "session close "
-                        + new ObjectMapper()
-                                .readTree(run(0, "locks lost -o json"))
-                                .at("/locks/0/session_id"));
-        assertThat(exitCode(holder)).isEqualTo(6);
-        awaitExit(child);
-        awaitExit(awaitPid(folder.resolve("orphan")));
-    }
-
-    @Test
-    void killedHolderLeavesNoProcessRunning() throws Exception {
-        Process holder = lock("killed", STUBBORN);
-        long child = awaitPid(folder.resolve("child"));
-        holder.destroyForcibly();
-        awaitExit(child);
-        awaitExit(awaitPid(folder.resolve("orphan")));
     }
 
     @Test

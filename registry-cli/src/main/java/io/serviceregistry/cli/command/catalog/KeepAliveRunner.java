@@ -1,6 +1,9 @@
 package io.serviceregistry.cli.command.catalog;
 
 import io.serviceregistry.cli.command.common.CliInvocationContext;
+import io.serviceregistry.cli.command.job.GuardedProcessTree;
+import io.serviceregistry.cli.command.job.JobSignal;
+import io.serviceregistry.cli.command.job.WrappedJob;
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
@@ -13,10 +16,12 @@ import io.serviceregistry.client.RegistrationListener;
 import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -24,19 +29,18 @@ import org.jspecify.annotations.Nullable;
  * Implements {@code register --keep-alive}: keeps an instance registered until this process or its child command exits.
  *
  * <p>The run ends if the child command exits, if the registration is permanently lost (replaced by a newer one, or rejected), or if this
- * process receives a signal. In the last two cases the child gets SIGTERM and a grace period. The instance is deregistered last, by lease
- * id, so a newer registration is not affected.
+ * process receives SIGTERM, SIGINT or SIGHUP. In the last two cases the child gets SIGTERM and a grace period. Other signals are forwarded.
+ * The instance is deregistered last, by lease id, so a newer registration is not affected.
  */
 final class KeepAliveRunner {
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10); // the usual grace period of container runtimes
-
     private final CliInvocationContext session;
     private final InstanceSpec spec;
     private final boolean ifAbsent;
     private final CompletableFuture<RegistrationState> finalState = new CompletableFuture<>();
+    private final CompletableFuture<JobSignal> stopSignal = new CompletableFuture<>();
 
-    private volatile @Nullable Process command;
-    private volatile boolean shuttingDown;
+    /** The last stop signal that the child has received from another sender, or null. */
+    private volatile @Nullable JobSignal deliveredSignal;
 
     KeepAliveRunner(CliInvocationContext session, InstanceSpec spec, boolean ifAbsent) {
         this.session = session;
@@ -45,63 +49,81 @@ final class KeepAliveRunner {
     }
 
     /** Registers the instance, runs the child command if there is one, waits until the run ends, and returns the exit code. */
-    int run(List<String> program) {
-        // the shutdown hook below deregisters instead
+    int run(List<String> program) throws IOException {
+        // Closing the registration deregisters, so the client's shutdown hook is not needed.
         RegistrationOptions options = new RegistrationOptions(ifAbsent, true, new LoggingListener()).keptOnExit();
-        try (RegistryClient client = session.connectLongLived();
-                Registration registration = client.keepRegistered(spec, options)) {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> onShutdown(registration), "leave"));
+        try (RegistryClient client = session.connectLongLived()) {
+            WrappedJob job = WrappedJob.prepare(session, this::onSignal);
+            try (Registration registration = client.keepRegistered(spec, options)) {
+                return runRegistered(registration, job, program);
+            } finally {
+                // Wait until the listener has printed the final state of the registration.
+                CompletableFuture.anyOf(finalState)
+                        .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                        .join();
+            }
+        }
+    }
+
+    private int runRegistered(Registration registration, WrappedJob job, List<String> program) throws IOException {
+        try {
             printRegistered(registration.awaitRegistered(session.options().timeout()));
-            if (program.isEmpty()) {
-                return exitCodeOf(finalState.join());
-            }
-            Process started = start(program);
-            command = started;
-            if (shuttingDown) {
-                stop(started); // the signal arrived before the child had started
-            }
-            CompletableFuture.anyOf(started.onExit(), finalState).join();
-            if (started.isAlive()) {
-                stop(started);
-                return exitCodeOf(finalState.join());
-            }
-            return started.exitValue();
+            return program.isEmpty() ? exitCodeOf(finalState.get()) : supervise(job, program);
+        } catch (RegistryException e) {
+            return job.findExitSignal().orElseThrow(() -> e).exitCode(); // a signal interrupts the wait
+        } catch (InterruptedException | ExecutionException e) {
+            return job.findExitSignal()
+                    .orElseThrow(() -> new IllegalStateException(e))
+                    .exitCode();
         }
     }
 
-    /** Shutdown hook. Stops the child command first, so that it can finish its work while it is still registered. */
-    private void onShutdown(Registration registration) {
-        shuttingDown = true;
-        Process running = command;
-        if (running != null) {
-            stop(running);
-        }
-        registration.close();
-        // Wait until the listener has printed the final state of the registration.
-        finalState.completeOnTimeout(registration.state(), 1, TimeUnit.SECONDS).join();
-    }
-
-    private Process start(List<String> program) {
-        ProcessBuilder command = new ProcessBuilder(program).inheritIO();
-        command.environment().remove("LC_ALL"); // the launcher may have set it for this JVM only
-        session.locale().ifPresent(locale -> command.environment().put("LC_ALL", locale));
-        try {
-            return command.start();
-        } catch (IOException e) {
-            throw new CliException(CliExitCode.FAILED, "COMMAND_NOT_STARTED", String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static void stop(Process process) {
-        process.destroy();
-        try {
-            if (!process.waitFor(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                process.destroyForcibly();
+    private int supervise(WrappedJob job, List<String> program) throws IOException {
+        try (GuardedProcessTree processes = new GuardedProcessTree(session.terminal())) {
+            CompletableFuture<Integer> exitCode = job.start(processes, program, Map.of());
+            CompletableFuture.anyOf(exitCode, finalState, stopSignal).join();
+            boolean exitedByItself = exitCode.isDone();
+            if (!exitedByItself) {
+                stop(processes, exitCode);
             }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
+            processes.detach();
+            if (stopSignal.isDone()) {
+                return stopSignal.join().exitCode();
+            }
+            return exitedByItself ? exitCode.join() : exitCodeOf(finalState.join());
         }
+    }
+
+    private void onSignal(GuardedProcessTree processes, JobSignal signal, boolean delivered) {
+        if (signal == JobSignal.TERM || signal == JobSignal.INT || signal == JobSignal.HUP) {
+            if (delivered) {
+                deliveredSignal = signal;
+            }
+            stopSignal.complete(signal);
+        } else if (!delivered) {
+            processes.signalChild(signal);
+        }
+    }
+
+    /** Stops the child. It gets a grace period after each signal, because many programs skip their clean-up at a second one. */
+    private void stop(GuardedProcessTree processes, CompletableFuture<Integer> exitCode) {
+        JobSignal delivered = deliveredSignal;
+        if (delivered != null && awaitExit(exitCode)) {
+            return;
+        }
+        if (delivered != JobSignal.TERM) {
+            processes.signalChild(JobSignal.TERM);
+            if (awaitExit(exitCode)) {
+                return;
+            }
+        }
+        processes.kill("the command did not exit within " + WrappedJob.STOP_TIMEOUT.toSeconds() + "s of SIGTERM");
+    }
+
+    private static boolean awaitExit(CompletableFuture<Integer> exitCode) {
+        return exitCode.thenApply(code -> true)
+                .completeOnTimeout(false, WrappedJob.STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private int exitCodeOf(RegistrationState state) {

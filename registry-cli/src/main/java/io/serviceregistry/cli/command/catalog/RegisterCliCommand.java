@@ -8,6 +8,7 @@ import io.serviceregistry.cli.output.text.InstanceFormatter;
 import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.RegisterCondition;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -56,7 +57,7 @@ public final class RegisterCliCommand extends CliCommand {
     private List<String> program = new ArrayList<>();
 
     @Override
-    protected void execute() {
+    protected void execute() throws IOException {
         if (!keepAlive && !program.isEmpty()) {
             throw new ParameterException(
                     Objects.requireNonNull(command).commandLine(),
