@@ -2,7 +2,7 @@
 # others may be omitted or left empty. An unknown key or an invalid value is an error: the node reports it and does not
 # start.
 #
-# Durations are integers with units: 500ms, 5s, 10m, 1h30m, 7d. So are sizes: 512KB, 64MB, 1GB, in powers of 1,024.
+# Durations are integers with units: 500ms, 5s, 10m, 1h30m, 7d. Sizes are in powers of 1,024: 512KB, 1.5MB, 1Gi.
 # The file is one YAML document in UTF-8. Every value is read literally: 010 is the name 010 or the number ten. Only
 # null and ~ mean unset, and variables are not expanded. A multi-valued key accepts a list, [a, b], or a comma-separated
 # string. At startup the node logs a warning for each ambiguous or suspicious value.

@@ -1,17 +1,18 @@
 package io.serviceregistry.node.config.value;
 
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses and formats byte sizes such as {@code 64MB}: an integer with a unit. Units are powers of 1,024. */
+/** Parses and formats byte sizes such as {@code 64MB}: a number with a unit. Units are powers of 1,024, and a fraction of a byte is dropped. */
 public final class ByteSizeFormat {
     static final String SYNTAX = "a size such as 512KB, 64MB or 1GB";
 
-    /** Also accepts MiB, and M as in JVM options. All of them mean the same as MB. */
-    private static final Pattern PATTERN =
-            Pattern.compile("([0-9]{1,9}) ?(?:([KMG])(?:i?B)?|B)", Pattern.CASE_INSENSITIVE);
+    /** Also accepts MiB, Mi as in Kubernetes, and M as in JVM options. All of them mean the same as MB. */
+    private static final Pattern PATTERN = Pattern.compile(
+            "([0-9]{1,9}(?:\\.[0-9]{1,9})?)\\h*([KMG])i?B?|([0-9]{1,18})\\h*B", Pattern.CASE_INSENSITIVE);
 
     private static final String UNITS = "KMG";
 
@@ -26,7 +27,11 @@ public final class ByteSizeFormat {
             throw new ConfigException(key, text, SYNTAX);
         }
         String unit = form.group(2);
-        return Long.parseLong(form.group(1)) << (unit == null ? 0 : shift(unit.toUpperCase(Locale.ROOT)));
+        return unit == null
+                ? Long.parseLong(form.group(3))
+                : new BigDecimal(form.group(1))
+                        .multiply(BigDecimal.valueOf(1L << shift(unit.toUpperCase(Locale.ROOT))))
+                        .longValue();
     }
 
     static String format(long bytes) {

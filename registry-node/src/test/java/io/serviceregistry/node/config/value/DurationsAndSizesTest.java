@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the accepted syntax of durations and sizes. */
 class DurationsAndSizesTest {
@@ -20,6 +21,18 @@ class DurationsAndSizesTest {
         } else {
             assertThat(DurationFormat.parse("lease.grace", text)).isEqualTo(Duration.ofMillis(millis));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"64Mi, 67108864", "1.5MB, 1572864", "0.5 Gi, 536870912", "1.1k, 1126", "1073741824B, 1073741824"})
+    void parsesFractionsAndKubernetesUnits(String text, long bytes) {
+        assertThat(ByteSizeFormat.parse("kv.max-size", text)).isEqualTo(bytes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1,5MB", "1,024KB", "1.024B", "1.5", "64i", "-1MB"})
+    void rejectsAmbiguousSizes(String text) {
+        assertThatThrownBy(() -> ByteSizeFormat.parse("kv.max-size", text)).hasMessageContaining("expected: a size");
     }
 
     @ParameterizedTest
