@@ -61,7 +61,8 @@ final class FieldValueParser {
     }
 
     private static FieldValidationException notBase64(String path) {
-        return FieldValidationException.describing(path, "not Base64", "bytes encoded in Base64");
+        return FieldValidationException.describing(
+                path, "not Base64", "bytes encoded in Base64, or plain text in the field text");
     }
 
     static Boolean bool(String path, String text) {

@@ -32,6 +32,9 @@ final class OpenApiSchemas {
             describe(schema, message.getFullName());
             ObjectNode properties = schema.putObject("properties");
             message.getFields().forEach(field -> properties.set(field.getName(), property(field)));
+            if (KeyTextField.appliesTo(message)) {
+                properties.set(KeyTextField.NAME, type("string").put("description", KeyTextField.DESCRIPTION));
+            }
         }
         return reference(name);
     }

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +31,11 @@ final class ProtoJsonReader {
 
     private static void fill(Message.Builder message, String prefix, JsonNode object) {
         Set<FieldDescriptor> seen = new HashSet<>();
+        boolean acceptsText = KeyTextField.appliesTo(message.getDescriptorForType());
         for (Map.Entry<String, JsonNode> entry : object.properties()) {
+            if (acceptsText && entry.getKey().equals(KeyTextField.NAME)) {
+                continue;
+            }
             String path = prefix + entry.getKey();
             FieldDescriptor field = field(message.getDescriptorForType(), path, entry.getKey(), entry.getValue());
             if (!seen.add(field)) {
@@ -40,6 +45,9 @@ final class ProtoJsonReader {
                 OneofChecks.requireUnset(message, field, path);
                 set(message, field, path, entry.getValue());
             }
+        }
+        if (acceptsText && object.hasNonNull(KeyTextField.NAME)) {
+            KeyTextField.read(message, prefix + KeyTextField.NAME, object.get(KeyTextField.NAME));
         }
     }
 
@@ -53,7 +61,11 @@ final class ProtoJsonReader {
                 return each;
             }
         }
-        var names = message.getFields().stream().map(FieldDescriptor::getName).toList();
+        var names = new ArrayList<>(
+                message.getFields().stream().map(FieldDescriptor::getName).toList());
+        if (KeyTextField.appliesTo(message)) {
+            names.add(KeyTextField.NAME);
+        }
         throw FieldValidationException.describing(path, describe(path, value), "a known field: one of " + names);
     }
 
@@ -100,7 +112,7 @@ final class ProtoJsonReader {
     private static String rule(FieldDescriptor field) {
         return switch (field.getJavaType()) {
             case STRING -> "a string";
-            case BYTE_STRING -> "a string in Base64";
+            case BYTE_STRING -> "a string in Base64, or plain text in the field text";
             case BOOLEAN -> "true or false";
             case ENUM -> "one of " + FieldValueParser.shortNames(field.getEnumType());
             default -> "a whole number";

@@ -70,7 +70,11 @@ record UnaryRestHandler(
                         // other responses.
                         result -> ctx.log().isComplete()
                                 ? HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE)
-                                : response(ctx, request.headers(), result.get(), withLeaseState),
+                                : response(
+                                        ctx,
+                                        request.headers(),
+                                        KeyTextField.addTo(result.get(), message),
+                                        withLeaseState),
                         executor)
                 .exceptionally(failure -> problem(failure, conditional));
     }

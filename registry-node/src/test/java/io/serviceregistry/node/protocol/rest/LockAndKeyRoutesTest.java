@@ -44,6 +44,31 @@ class LockAndKeyRoutesTest {
     }
 
     @Test
+    void textIsStoredAsTypedAndReturnedByEveryRead() throws Exception {
+        String before = rest.ok(put("/w==")).get("revision").asText();
+        rest.ok(rest.send("PUT", NAMESPACE + "/keys/value", "{\"key\": \"b\", \"text\": \"true\"}"));
+        rest.ok(rest.send("POST", NAMESPACE + "/keys/transaction", """
+            {"writes": [{"key": "c", "text": "ä", "value": "w6Q="}, {"key": "d", "text": ""}]}"""));
+
+        assertThat(rest.get(NAMESPACE + "/keys/value?key=b").body()).contains("\"dHJ1ZQ", "\"text\":\"true\"");
+        for (String read : List.of("/keys", "/keys/watch?after_revision=" + before)) {
+            assertThat(rest.ok(rest.get(NAMESPACE + read)).findValuesAsText("text"))
+                    .containsExactly("true", "ä", "");
+        }
+        assertThat(rest.get(NAMESPACE + "/keys?keys_only=true").body())
+                .contains("\"b\"")
+                .doesNotContain("text");
+    }
+
+    @Test
+    void rejectsTextThatIsNoStringOrContradictsTheValue() throws Exception {
+        for (String text : List.of("1.10", "\"\\ud800\"", "\"8s\", \"value\": \"NXM=\"")) {
+            var response = rest.send("PUT", NAMESPACE + "/keys/value", "{\"key\": \"a\", \"text\": " + text + "}");
+            assertThat(rest.problem(response, 400, "INVALID_FIELD").toString()).contains("\"text\"");
+        }
+    }
+
+    @Test
     void aRequestThatJoinedTheQueueButCannotWaitIsNotReportedAsNotApplied() throws Exception {
         rest.ok(acquire());
         for (int i = 0; i < TopicWaiters.MAX_WAITERS; i++) {
