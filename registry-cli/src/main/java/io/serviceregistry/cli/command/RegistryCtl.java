@@ -106,7 +106,7 @@ public final class RegistryCtl extends CommandGroup {
         program.registerConverter(Duration.class, new DurationConverter())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false) // a tag or an argument of a COMMAND may start with @
-                .setExecutionStrategy(RegistryCtl::runIfValidUtf8)
+                .setExecutionStrategy(RegistryCtl::runIfValid)
                 .setParameterExceptionHandler(
                         (thrown, given) -> session.fail(UsageErrors.report(thrown), thrown, wantsJson(given)))
                 .setExecutionExceptionHandler((thrown, commandLine, parsed) ->
@@ -216,9 +216,9 @@ public final class RegistryCtl extends CommandGroup {
 
     /**
      * Runs the command unless an argument contains U+FFFD, the JVM's substitute for invalid UTF-8, which must not end up in the registry or
-     * in a file name.
+     * in a file name, or an argument was mistaken for a request for help.
      */
-    private static int runIfValidUtf8(ParseResult parsed) {
+    private static int runIfValid(ParseResult parsed) {
         for (String argument : parsed.originalArgs()) {
             if (argument.indexOf(REPLACEMENT_CHARACTER) >= 0) {
                 throw new ParameterException(
@@ -226,6 +226,7 @@ public final class RegistryCtl extends CommandGroup {
                         "'" + argument + "' is not UTF-8, or the locale C.UTF-8 is not installed");
             }
         }
+        UsageErrors.rejectAccidentalHelp(parsed);
         return new RunLast().execute(parsed);
     }
 

@@ -4,7 +4,6 @@ import static io.serviceregistry.cli.agent.TestProcesses.awaitPid;
 import static io.serviceregistry.cli.agent.TestProcesses.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.cli.Main;
 import io.serviceregistry.cli.testkit.RunningCommand;
 import io.serviceregistry.cli.time.SystemCliClock;
@@ -21,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the commands for locks and keys against a real node. {@code lock} runs in a JVM of its own, without the launcher. */
 class LockAndKeyCommandsClusterTest {
@@ -61,6 +62,18 @@ class LockAndKeyCommandsClusterTest {
         assertThat(folder.resolve("ran")).doesNotExist();
     }
 
+    @ParameterizedTest
+    @CsvSource({"dash, -, --file -", "at, @file, --file FILE", "/lead, -h db1, Consul clients cannot read"})
+    void putStoresItsArgumentsLiterallyAndWarnsIfConsulDiffers(String key, String value, String warning) {
+        try (RunningCommand put = new RunningCommand(
+                new SystemCliClock(),
+                List.of("kv", "put", "--timeout=60s", "--address=" + registry.address(), "--", key, value))) {
+            assertThat(put.awaitExit()).isZero();
+            assertThat(put.printed().err()).contains(warning);
+        }
+        assertThat(run(0, "kv get " + key)).isEqualTo(value);
+    }
+
     @Test
     void failedConditionIsReportedByItsOption() {
         run(0, "kv put existing 1");
@@ -75,7 +88,7 @@ class LockAndKeyCommandsClusterTest {
                 .mapToObj(
                         number -> "  {\"key\":\"k/" + number + "\",\"flags\":18446744073709551615,\"value\":\"b2s=\"}")
                 .collect(Collectors.joining(",\n", "[\n", "\n]\n"));
-        assertThat(run(0, "kv import -n moved " + Files.writeString(folder.resolve("in"), export)))
+        assertThat(run(0, "kv import -n moved @" + Files.writeString(folder.resolve("in"), export)))
                 .contains("Imported 1100 keys");
         assertThat(run(0, "kv export -n moved")).isEqualTo(export);
         assertThat(run(0, "kv get -n moved k/1000")).isEqualTo("ok");

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -117,6 +119,22 @@ class RegistryCtlTest {
             assertThat(run("register", "payments", "--id", "p1", "--weight", "5\r"))
                     .isEqualTo(2);
             assertThat(terminal.err()).contains("'5\\r' is not an int (see");
+        }
+
+        @ParameterizedTest
+        @ValueSource(
+                strings = {
+                    "kv,put,k,-h db1",
+                    "kv,put,k,-h",
+                    "kv,put,k,-Verbose",
+                    "kv,put,k,--version",
+                    "kv,put,k,-Xmx2g",
+                    "kv,delete,-hidden",
+                    "register,db,--keep-alive,psql,-h,db1"
+                })
+        void includeDataThatLooksLikeAnOption(String words) {
+            assertThat(run(words.split(","))).isEqualTo(2);
+            assertThat(terminal.err()).contains("put -- before");
         }
 
         @Test

@@ -68,6 +68,7 @@ public final class RegisterCliCommand extends CliCommand {
             session.terminal().notice("warning: --tag has a comma, and is read as one tag (for several, repeat --tag)");
         }
         if (keepAlive) {
+            warnIfOptionsFollowProgram();
             exitWith(new KeepAliveRunner(session, spec, ifAbsent).run(program));
             return;
         }
@@ -77,5 +78,19 @@ public final class RegisterCliCommand extends CliCommand {
                 WriteResultJson.registered(spec, lease.leaseId(), lease.revision()),
                 "Registered " + spec.key() + ": lease " + lease.leaseId() + ", revision " + lease.revision() + "; "
                         + InstanceFormatter.ttl(spec.lease()));
+    }
+
+    /** Warns because the {@code -n 5} of a program selects a namespace, unless {@code --} precedes the program. */
+    private void warnIfOptionsFollowProgram() {
+        List<String> words = Objects.requireNonNull(command)
+                .root()
+                .commandLine()
+                .getParseResult()
+                .originalArgs();
+        if (!words.subList(words.size() - program.size(), words.size()).equals(program)) {
+            session.terminal()
+                    .notice(
+                            "warning: options after COMMAND are read by registryctl (to pass them on, put -- before COMMAND)");
+        }
     }
 }

@@ -7,6 +7,8 @@ import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.kv.KeyValueTransaction;
 import io.serviceregistry.client.kv.StoredKey;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +42,9 @@ public final class ImportKeysCommand extends KeyValueCliCommand.Subcommand {
 
     @Override
     protected void execute() {
-        List<StoredKey> entries = new ArrayList<>(InputFile.read(file, in -> ConsulExportFile.read(in, prefix)));
+        // 'consul kv import' names its file as @FILE.
+        String name = file.startsWith("@") && !Files.exists(Path.of(file)) ? file.substring(1) : file;
+        List<StoredKey> entries = new ArrayList<>(InputFile.read(name, in -> ConsulExportFile.read(in, prefix)));
         // Only the registry knows its kv.max-value-size. The largest value goes first, so that it is rejected before
         // anything is written.
         entries.stream()

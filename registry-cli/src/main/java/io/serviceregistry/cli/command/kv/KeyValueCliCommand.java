@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -143,7 +144,13 @@ public final class KeyValueCliCommand extends CommandGroup {
 
     @Command(name = "put", description = "Write a key.")
     public static final class Put extends ConditionalWrite {
-        @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "The value, as text.")
+        private static final Pattern UNREACHABLE_BY_URL = Pattern.compile("(^|/)(/|\\.\\.?(/|$))");
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "VALUE",
+                description = "The value, as text. If it starts with -, put -- before it.")
         private @Nullable String value;
 
         @Option(
@@ -165,6 +172,19 @@ public final class KeyValueCliCommand extends CommandGroup {
             }
             byte[] bytes = bytes();
             commit("Wrote", transaction -> transaction.put(key, bytes, flags.longValue()));
+            // 'consul kv put' reads standard input or a file for these two forms.
+            if ("-".equals(value)) {
+                warn("stored the text '-'; to store standard input, use --file -");
+            } else if (value != null && value.startsWith("@")) {
+                warn("stored the text that starts with @; to store the content of a file, use --file FILE");
+            }
+            if (UNREACHABLE_BY_URL.matcher(key).find()) {
+                warn("Consul clients cannot read a key that starts with a slash, or has //, ./ or ../ in its path");
+            }
+        }
+
+        private void warn(String message) {
+            session.terminal().notice("warning: " + message);
         }
 
         private byte[] bytes() {
