@@ -75,6 +75,10 @@ public final class AgentProcess {
     }
 
     public String call(String request, String headers, String body) throws IOException {
+        return callAt("127.0.0.1", request, headers, body);
+    }
+
+    String callAt(String address, String request, String headers, String body) throws IOException {
         if (port == 0) {
             awaitLog("Read ");
             awaitLog("API at ");
@@ -82,7 +86,7 @@ public final class AgentProcess {
                     Files.readString(folder.resolve("log")).replaceFirst("(?s).*API at \\S+:(\\d+).*", "$1"));
         }
         // Use a raw socket, because Java's HTTP clients do not allow a custom Host header.
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        try (Socket socket = new Socket(address, port)) {
             socket.setSoTimeout(90_000);
             socket.getOutputStream()
                     .write((request + " HTTP/1.1\r\n" + headers + "\r\nConnection: close\r\nContent-Length: "

@@ -6,7 +6,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
@@ -25,14 +24,12 @@ import io.netty.handler.stream.ChunkedStream;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
-import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.serviceregistry.cli.agent.Agent;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.client.RegistryClient;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +53,7 @@ public final class AgentApiServer implements AutoCloseable {
 
     private final EventLoopGroup eventLoop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("agent-api", true), NioIoHandler.newFactory());
+    private final AgentListenAddresses addresses;
     private final BrowserRequestGuard guard;
     private final AgentApiRoutes routes;
     private final Consumer<String> warnings;
@@ -66,15 +64,21 @@ public final class AgentApiServer implements AutoCloseable {
     private int connections;
 
     /** Creates the server. If {@code token} is not null, requests must present it as a bearer token. */
-    public AgentApiServer(Agent agent, RegistryClient client, @Nullable String token, Consumer<String> warnings) {
+    public AgentApiServer(
+            Agent agent,
+            RegistryClient client,
+            AgentListenAddresses addresses,
+            @Nullable String token,
+            Consumer<String> warnings) {
         this.warnings = warnings;
-        guard = new BrowserRequestGuard(token);
+        this.addresses = addresses;
+        guard = new BrowserRequestGuard(addresses, token);
         routes = new AgentApiRoutes(agent, new ServiceViewCache(client, eventLoop));
     }
 
-    /** Binds to the given port on 127.0.0.1, or to a free port if it is 0, and returns the bound port. */
-    public int listen(int port) {
-        ChannelFuture bound = new ServerBootstrap()
+    /** Binds to the given port, or to a free port if it is 0, and returns the URLs for the log. */
+    public String listen(int port) {
+        ServerBootstrap server = new ServerBootstrap()
                 .group(eventLoop)
                 .channel(NioServerSocketChannel.class)
                 .childHandler(new ChannelInitializer<Channel>() {
@@ -88,16 +92,12 @@ public final class AgentApiServer implements AutoCloseable {
                                         new ChunkedWriteHandler(),
                                         new Connection());
                     }
-                })
-                .bind(NetUtil.LOCALHOST4, port)
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new CliException(
-                    CliExitCode.FAILED,
-                    "PORT_BUSY",
-                    "--api-port " + port + ": " + bound.cause().getMessage());
+                });
+        try {
+            return addresses.bind(server, port);
+        } catch (IOException e) {
+            throw new CliException(CliExitCode.FAILED, "PORT_BUSY", "--api-port " + port + ": " + e.getMessage());
         }
-        return ((InetSocketAddress) bound.channel().localAddress()).getPort();
     }
 
     @Override

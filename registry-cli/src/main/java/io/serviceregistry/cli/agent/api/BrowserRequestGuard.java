@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.security.MessageDigest;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,24 +15,25 @@ import org.jspecify.annotations.Nullable;
  * read the response. Changes need PUT or DELETE, which require a CORS preflight.
  */
 public final class BrowserRequestGuard {
-    private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127\\.0\\.0\\.1|\\[::1])(:[0-9]+)?");
-
+    private final AgentListenAddresses addresses;
     private final @Nullable String token;
 
-    BrowserRequestGuard(@Nullable String token) {
+    BrowserRequestGuard(AgentListenAddresses addresses, @Nullable String token) {
+        this.addresses = addresses;
         this.token = token;
     }
 
     /** Returns why a request may come from a web page, or empty if it does not. */
-    public static Optional<String> findBrowserEvidence(HttpHeaders headers) {
-        return new BrowserRequestGuard(null)
+    public static Optional<String> findBrowserEvidence(AgentListenAddresses addresses, HttpHeaders headers) {
+        return new BrowserRequestGuard(addresses, null)
                 .findRejection(headers)
                 .map(rejection -> rejection.body().path("message").asText());
     }
 
     Optional<AgentResponse> findRejection(HttpHeaders headers) {
-        if (!LOOPBACK.matcher(String.join(",", headers.getAll("Host"))).matches()) {
-            return Optional.of(AgentResponse.error(403, "FOREIGN_HOST", "Host must be 127.0.0.1 or localhost"));
+        if (!addresses.isOwnHost(String.join(",", headers.getAll("Host")))) {
+            return Optional.of(AgentResponse.error(
+                    403, "FOREIGN_HOST", "Host must be 127.0.0.1 or localhost, or be allowed with --allow-host"));
         }
         if (headers.contains("Origin") || !headers.get("Sec-Fetch-Site", "none").equals("none")) {
             return Optional.of(AgentResponse.error(403, "WEB_PAGE", "web pages cannot use the agent"));

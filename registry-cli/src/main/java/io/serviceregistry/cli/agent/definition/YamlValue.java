@@ -125,7 +125,7 @@ public final class YamlValue {
 
     /** Returns the value as an integer from {@code min} to {@code max}, inclusive. */
     public int number(int min, int max) {
-        String digits = text().strip();
+        String digits = text().strip().replaceFirst("\\.0$", ""); // some generators write 8080.0; 8.000 is ambiguous
         int number = digits.matches("[0-9]{1,9}") ? Integer.parseInt(digits) : -1;
         if (number < min || number > max) {
             throw invalid("a whole number from " + min + " to " + max);

@@ -3,6 +3,8 @@ package io.serviceregistry.cli.command.agent;
 import io.serviceregistry.cli.command.common.CliCommand;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,6 +59,21 @@ public final class AgentCommand extends CliCommand {
                     + " permissions. Default: disabled.")
     @Nullable
     Integer apiPort;
+
+    @Option(
+            names = "--api-bind",
+            paramLabel = "IP",
+            split = ",",
+            description =
+                    "Further addresses of the agent API, such as 172.17.0.1 for containers. Needs --api-token-file.")
+    List<String> apiBind = new ArrayList<>();
+
+    @Option(
+            names = "--allow-host",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Further host names by which callers reach the agent API or the Consul API.")
+    List<String> allowedHosts = new ArrayList<>();
 
     @Option(
             names = "--api-token-file",

@@ -8,6 +8,7 @@ import io.serviceregistry.cli.agent.AgentStateFile;
 import io.serviceregistry.cli.agent.InstanceDefinitionSource;
 import io.serviceregistry.cli.agent.SavedAgentInstance;
 import io.serviceregistry.cli.agent.api.AgentApiServer;
+import io.serviceregistry.cli.agent.api.AgentListenAddresses;
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
 import io.serviceregistry.cli.agent.definition.DefinitionFileWatcher;
 import io.serviceregistry.cli.agent.definition.InstanceDefinitionSet;
@@ -58,7 +59,8 @@ final class AgentRunner {
         checkOptions();
         DefinitionFileWatcher files = options.config == null ? null : new DefinitionFileWatcher(options.config);
         String token = options.apiTokenFile == null ? null : token(options.apiTokenFile);
-        ConsulAgentRunner consul = options.consul.isEnabled() ? new ConsulAgentRunner(session, options.consul) : null;
+        ConsulAgentRunner consul = options.consul.isEnabled() ? new ConsulAgentRunner(session, options.consul, options.allowedHosts) : null;
+        AgentListenAddresses addresses = new AgentListenAddresses("--api-bind", options.apiBind, options.allowedHosts);
         if (options.validate) {
             if (consul != null) {
                 consul.printSummary();
@@ -79,9 +81,9 @@ final class AgentRunner {
         try (AgentCheckRunner checker = new AgentCheckRunner(client, this::log)) {
             Agent agent = new Agent(client, checker, session.clock(), options.drain, this::log);
             agent.takeOver(savedState());
-            try (AgentApiServer api = new AgentApiServer(agent, client, token, this::log)) {
+            try (AgentApiServer api = new AgentApiServer(agent, client, addresses, token, this::log)) {
                 if (options.apiPort != null) {
-                    log("API at http://127.0.0.1:" + api.listen(options.apiPort));
+                    log("API at " + api.listen(options.apiPort));
                 }
                 if (consul != null) {
                     consul.start(client, checker, agent::shutDown, this::log);
@@ -226,6 +228,7 @@ final class AgentRunner {
                 "--config " + config + ": no such file or folder");
         require(port == null || (port >= 0 && port <= 65_535), "--api-port " + port + " (expected: 0 to 65535)");
         require(port != null || options.apiTokenFile == null, "--api-token-file needs --api-port");
+        require(options.apiBind.isEmpty() || options.apiTokenFile != null, "--api-bind needs --api-token-file, because callers get the agent's permissions");
         Path stateFolder = options.stateFile == null
                 ? null
                 : options.stateFile.toAbsolutePath().getParent();

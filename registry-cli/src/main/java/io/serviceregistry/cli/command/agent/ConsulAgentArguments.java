@@ -31,6 +31,14 @@ final class ConsulAgentArguments {
     Integer port;
 
     @Option(
+            names = "--consul-bind",
+            paramLabel = "IP",
+            split = ",",
+            description =
+                    "Further addresses of the Consul API, such as 172.17.0.1 for containers on Docker's bridge network.")
+    List<String> bind = new ArrayList<>();
+
+    @Option(
             names = "--consul-node",
             paramLabel = "NAME",
             description = "Name of the Consul node. Default: node_name, or the host name.")
@@ -79,7 +87,7 @@ final class ConsulAgentArguments {
 
     boolean isEnabled() {
         return enabled
-                || !(config.isEmpty() && servers.isEmpty() && node.isEmpty() && advertise.isEmpty())
+                || !(config.isEmpty() && bind.isEmpty() && servers.isEmpty() && node.isEmpty() && advertise.isEmpty())
                 || port != null
                 || dataDirectory != null
                 || ttl != null;

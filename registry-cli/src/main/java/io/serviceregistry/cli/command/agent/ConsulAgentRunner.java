@@ -10,6 +10,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.cli.agent.api.AgentListenAddresses;
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
 import io.serviceregistry.cli.agent.consul.ConsulAgent;
 import io.serviceregistry.cli.agent.consul.ConsulAgentOptions;
@@ -27,7 +28,9 @@ import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.client.RegistryClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,12 +45,13 @@ final class ConsulAgentRunner {
     private final ConsulAgentArguments arguments;
     private final ConsulAgentOptions options;
     private final ConsulAgentConfig config;
+    private final AgentListenAddresses addresses;
     private final String node;
     private volatile @Nullable ConsulAgent agent;
     private @Nullable EventLoopGroup eventLoop;
 
     /** Validates the options and reads the configuration files. */
-    ConsulAgentRunner(CliInvocationContext session, ConsulAgentArguments arguments) {
+    ConsulAgentRunner(CliInvocationContext session, ConsulAgentArguments arguments, List<String> allowedHosts) {
         this.session = session;
         this.arguments = arguments;
         Duration ttl = Objects.requireNonNullElse(arguments.ttl, DEFAULT_TTL);
@@ -76,6 +80,13 @@ final class ConsulAgentRunner {
         } catch (DefinitionException e) {
             throw new CliException(CliExitCode.USAGE, "USAGE", e.getMessage());
         }
+        addresses = new AgentListenAddresses("--consul-bind", arguments.bind, allowedHosts);
+        require(
+                arguments.bind.isEmpty() || findPort().isPresent(),
+                "--consul-bind needs --consul-port, because the files disable the HTTP port");
+        require(
+                !addresses.isBeyondLoopback() || !(arguments.remoteScripts || config.remoteScripts()),
+                "--consul-bind with enable_script_checks would let callers on the network run commands; use enable_local_script_checks");
     }
 
     /** Prints what the configuration files define. */
@@ -111,8 +122,8 @@ final class ConsulAgentRunner {
                 node);
         ConsulAgent created = new ConsulAgent(options, config, upstream, checks, session.clock(), log);
         // Bind first, so that a second agent fails before it touches the state of the running one.
-        int port = new ConsulProxyServer(loop, created, upstream, onLeave, log)
-                .listen(Objects.requireNonNullElse(arguments.port, config.httpPort()));
+        Optional<String> urls = findPort()
+                .map(port -> new ConsulProxyServer(loop, addresses, created, upstream, onLeave, log).listen(port));
         try {
             created.start(new UpstreamNodeFinder(
                     client,
@@ -126,7 +137,11 @@ final class ConsulAgentRunner {
                     "cannot use " + e.getMessage() + "; delete the file, or pass another --consul-data-dir");
         }
         agent = created;
-        log.accept("Consul API at http://127.0.0.1:" + port);
+        log.accept(urls.map(bound -> "Consul API at " + bound).orElse("The Consul API is off"));
+    }
+
+    private Optional<Integer> findPort() {
+        return Optional.ofNullable(arguments.port).or(config::findHttpPort);
     }
 
     void reload() {

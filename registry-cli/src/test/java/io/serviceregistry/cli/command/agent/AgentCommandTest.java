@@ -31,6 +31,10 @@ class AgentCommandTest {
         --consul-node a/b | 2 | node name 'a/b'
         --consul-servers n1 | 2 | HOST:PORT
         --api-port 0 --enable-script-checks | 2 | need --consul
+        --api-port 0 --api-bind 127.0.0.2 | 2 | needs --api-token-file
+        --consul-bind docker0 | 2 | an IP address without a port
+        --consul --allow-host * | 2 | expected: a host name
+        --validate --consul-config ~/web.hcl --consul-bind 0.0.0.0 --enable-script-checks | 2 | callers on the network
         --api-port 70000 | 2 | 0 to 65535
         --api-port 0 --api-token-file ~/bad.yaml | 2 | one word
         """)

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.serviceregistry.cli.agent.api.AgentListenAddresses;
 import io.serviceregistry.cli.agent.api.BrowserRequestGuard;
 import io.serviceregistry.cli.agent.consul.ConsulAgent;
 import io.serviceregistry.cli.agent.consul.ConsulAgentReads;
@@ -56,11 +57,13 @@ final class ConsulProxyRoutes {
     /** Longer than the 10 s after which a node reports a timeout itself. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
 
+    private final AgentListenAddresses addresses;
     private final ConsulAgent agent;
     private final ConsulUpstream upstream;
     private final Runnable onLeave;
 
-    ConsulProxyRoutes(ConsulAgent agent, ConsulUpstream upstream, Runnable onLeave) {
+    ConsulProxyRoutes(AgentListenAddresses addresses, ConsulAgent agent, ConsulUpstream upstream, Runnable onLeave) {
+        this.addresses = addresses;
         this.agent = agent;
         this.upstream = upstream;
         this.onLeave = onLeave;
@@ -80,7 +83,7 @@ final class ConsulProxyRoutes {
 
     private void route(HttpRequest request, byte[] body, ConsulProxyConnection connection) {
         HttpHeaders headers = request.headers();
-        BrowserRequestGuard.findBrowserEvidence(headers).ifPresent(reason -> {
+        BrowserRequestGuard.findBrowserEvidence(addresses, headers).ifPresent(reason -> {
             throw new ConsulRequestException(403, "Permission denied: " + reason);
         });
         if (headers.containsValue("Via", ConsulUpstream.VIA, false)) {

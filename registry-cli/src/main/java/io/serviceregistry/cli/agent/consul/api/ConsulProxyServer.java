@@ -2,19 +2,18 @@ package io.serviceregistry.cli.agent.consul.api;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
-import io.netty.util.NetUtil;
+import io.serviceregistry.cli.agent.api.AgentListenAddresses;
 import io.serviceregistry.cli.agent.consul.ConsulAgent;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
-import java.net.InetSocketAddress;
+import java.io.IOException;
 import java.util.function.Consumer;
 
 /** The listener of the agent's Consul API. Limits the number of connections and the memory of their requests. */
@@ -34,6 +33,7 @@ public final class ConsulProxyServer {
     final ConsulProxyRoutes routes;
     final Consumer<String> log;
     private final EventLoop loop;
+    private final AgentListenAddresses addresses;
 
     // Confined to the event loop.
     int connections;
@@ -42,15 +42,21 @@ public final class ConsulProxyServer {
 
     /** Creates the server. {@code onLeave} runs after the node has left at the request of a caller. */
     public ConsulProxyServer(
-            EventLoop loop, ConsulAgent agent, ConsulUpstream upstream, Runnable onLeave, Consumer<String> log) {
+            EventLoop loop,
+            AgentListenAddresses addresses,
+            ConsulAgent agent,
+            ConsulUpstream upstream,
+            Runnable onLeave,
+            Consumer<String> log) {
         this.loop = loop;
-        this.routes = new ConsulProxyRoutes(agent, upstream, onLeave);
+        this.addresses = addresses;
+        this.routes = new ConsulProxyRoutes(addresses, agent, upstream, onLeave);
         this.log = log;
     }
 
-    /** Binds to the given port on 127.0.0.1, or to a free port if it is 0, and returns the bound port. */
-    public int listen(int port) {
-        ChannelFuture bound = new ServerBootstrap()
+    /** Binds to the given port, or to a free port if it is 0, and returns the URLs for the log. */
+    public String listen(int port) {
+        ServerBootstrap server = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .childHandler(new ChannelInitializer<Channel>() {
@@ -64,16 +70,15 @@ public final class ConsulProxyServer {
                                         new HttpServerExpectContinueHandler(),
                                         new ConsulProxyConnection(ConsulProxyServer.this, channel));
                     }
-                })
-                .bind(NetUtil.LOCALHOST4, port)
-                .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
+                });
+        try {
+            return addresses.bind(server, port);
+        } catch (IOException e) {
             throw new CliException(
                     CliExitCode.FAILED,
                     "PORT_BUSY",
-                    "port " + port + " of the Consul API: " + bound.cause().getMessage()
-                            + "; stop the Consul agent, or pass --consul-port");
+                    "port " + port + " of the Consul API: " + e.getMessage()
+                            + "; stop the Consul agent, or change --consul-port or --consul-bind");
         }
-        return ((InetSocketAddress) bound.channel().localAddress()).getPort();
     }
 }

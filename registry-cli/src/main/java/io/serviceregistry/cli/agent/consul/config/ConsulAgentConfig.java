@@ -4,7 +4,6 @@ import io.netty.util.NetUtil;
 import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
 import io.serviceregistry.cli.agent.definition.YamlValue;
-import io.serviceregistry.cli.text.SecretRedactor;
 import io.serviceregistry.cli.text.UserTextFileReader;
 import java.io.IOException;
 import java.net.NetworkInterface;
@@ -25,7 +24,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -47,7 +45,7 @@ public final class ConsulAgentConfig {
     private final Map<String, YamlValue> settings = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
     private String address = "";
-    private int httpPort = 8500;
+    private int httpPort = 8500; // 0 if disabled
     private boolean remoteScripts;
     private boolean localScripts;
     private boolean leaveOnTerminate = true;
@@ -109,8 +107,9 @@ public final class ConsulAgentConfig {
         return taggedAddresses;
     }
 
-    public int httpPort() {
-        return httpPort;
+    /** Returns the port of the HTTP API, or empty if the files allow no plain HTTP over TCP. */
+    public Optional<Integer> findHttpPort() {
+        return httpPort == 0 ? Optional.empty() : Optional.of(httpPort);
     }
 
     /** Returns the token for requests that have none, or an empty string. */
@@ -179,12 +178,12 @@ public final class ConsulAgentConfig {
         }
         root.objects("check", "checks").forEach(fields -> add(fields, AgentCheckDefinition.read(fields)));
         addSettings(root);
-        if (!root.unread().isEmpty()) {
-            warnings.add(file + ": ignoring "
-                    + root.unread().stream()
-                            .map(field -> SecretRedactor.key(field.key()))
-                            .distinct()
-                            .collect(Collectors.joining(", ")));
+        List<String> ignored = root.unreadNames();
+        if (!ignored.isEmpty()) {
+            warnings.add(file + ": ignoring " + String.join(", ", ignored));
+        }
+        if (ignored.stream().anyMatch(name -> name.matches("(?i)acl[._]?(enabled|default_?policy)"))) {
+            warnings.add(file + ": its ACL settings protect nothing; only the registry's own access control applies");
         }
     }
 
@@ -212,11 +211,11 @@ public final class ConsulAgentConfig {
         tokens.find("default").ifPresent(value -> settings.put("acl_token", value));
         tokens.find("agent")
                 .ifPresent(value -> warnings.add(value.location() + ": ignoring the agent token; use --token-file"));
-        root.object("ports").find("http").ifPresent(port -> {
-            if (!port.text().startsWith("-")) { // Consul's way to disable a port
-                httpPort = port.number(1, 65_535);
-            }
-        });
+        root.object("ports")
+                .find("http")
+                .ifPresent(port -> httpPort = port.text().strip().startsWith("-") ? 0 : port.number(0, 65_535));
+        root.find("client_addr").ifPresent(value -> settings.put("client_addr", value));
+        root.object("addresses").find("http").ifPresent(value -> settings.put("addresses.http", value));
         root.object("node_meta").entries().forEach((key, value) -> nodeMeta.put(key, value.text()));
         root.object("tagged_addresses").entries().forEach((key, value) -> taggedAddresses.put(key, value.text()));
     }
@@ -228,6 +227,7 @@ public final class ConsulAgentConfig {
         localScripts = remoteScripts || flag("enable_local_script_checks", false);
         leaveOnTerminate = flag("leave_on_terminate", true);
         address = address(settings.containsKey("advertise_addr") ? "advertise_addr" : "bind_addr");
+        resolveHttpAddress();
         String wanAddress = address("advertise_addr_wan");
         if (!wanAddress.isEmpty()) {
             taggedAddresses.put("wan", wanAddress);
@@ -236,6 +236,23 @@ public final class ConsulAgentConfig {
             if (!check.serviceId().isEmpty() && !services.containsKey(check.serviceId())) {
                 warnings.add(check + " belongs to the service " + check.serviceId() + ", which no file defines");
             }
+        }
+    }
+
+    /** A file can restrict the API, but not expose it: Consul's ACL and TLS settings, which protected that address, do not apply. */
+    private void resolveHttpAddress() {
+        String name = settings.containsKey("addresses.http") ? "addresses.http" : "client_addr";
+        String listed = text(name).strip();
+        if (Stream.of(listed.split("\\s+", -1)).allMatch(each -> each.startsWith("unix://"))) {
+            httpPort = 0;
+            warnings.add(name + ": Unix sockets are not supported");
+        } else if (!listed.isEmpty() && !listed.equals("127.0.0.1")) {
+            warnings.add(
+                    "ignoring " + name + "; the Consul API listens on 127.0.0.1 and the addresses of --consul-bind");
+        }
+        if (httpPort == 0) {
+            warnings.add(
+                    "the Consul API is off unless --consul-port is given, because ports.http or addresses.http disables its port");
         }
     }
 

@@ -11,6 +11,7 @@ import io.serviceregistry.cli.agent.definition.YamlValue;
 import io.serviceregistry.cli.text.SecretRedactor;
 import io.serviceregistry.internal.GoDurationSyntax;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,7 @@ public final class ConsulFields {
     private final String location;
     private final List<YamlValue> fields;
     private final Set<String> read = new HashSet<>();
+    private final Map<String, ConsulFields> nested = new HashMap<>();
 
     ConsulFields(YamlValue object) {
         this(object.location(), object.pairs(MAX_ITEMS));
@@ -108,17 +110,20 @@ public final class ConsulFields {
 
     /** Returns the object of a field. Repeated blocks are merged. */
     ConsulFields object(String name) {
-        return new ConsulFields(
-                location,
-                items(name).stream()
-                        .flatMap(each -> each.pairs(MAX_ITEMS).stream())
-                        .toList());
+        return nested.computeIfAbsent(
+                normalize(name),
+                unused -> new ConsulFields(
+                        location,
+                        items(name).stream()
+                                .flatMap(each -> each.pairs(MAX_ITEMS).stream())
+                                .toList()));
     }
 
     /** Returns all fields by their exact names, for an object whose names are data. */
     Map<String, YamlValue> entries() {
         Map<String, YamlValue> entries = new TreeMap<>();
         fields.forEach(field -> entries.put(field.key(), field));
+        entries.keySet().forEach(key -> read.add(normalize(key)));
         return entries;
     }
 
@@ -128,9 +133,24 @@ public final class ConsulFields {
     }
 
     /** Returns the fields that have a value and were not requested by any method. */
-    List<YamlValue> unread() {
+    private List<YamlValue> unread() {
         return fields.stream()
                 .filter(field -> !read.contains(normalize(field.key())) && isSet(field))
+                .toList();
+    }
+
+    /** Returns the dotted names of the fields that were not requested, also within each {@link #object}. Zero and false count as values. */
+    List<String> unreadNames() {
+        return fields.stream()
+                .map(YamlValue::key)
+                .distinct()
+                .flatMap(key -> {
+                    ConsulFields object = nested.get(normalize(key));
+                    if (object != null) {
+                        return object.unreadNames().stream().map(name -> key + '.' + name);
+                    }
+                    return read.contains(normalize(key)) ? Stream.empty() : Stream.of(SecretRedactor.key(key));
+                })
                 .toList();
     }
 

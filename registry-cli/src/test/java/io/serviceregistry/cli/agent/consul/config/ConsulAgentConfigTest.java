@@ -132,7 +132,7 @@ class ConsulAgentConfigTest {
                         config.nodeName(),
                         config.nodeMeta(),
                         config.address(),
-                        config.httpPort(),
+                        config.findHttpPort().orElseThrow(),
                         config.defaultToken()))
                 .containsExactly("last", Map.of("a", "1", "b", "2"), "", 8501, "for-callers");
         assertThat(config.localScripts()).isTrue();
@@ -140,6 +140,31 @@ class ConsulAgentConfigTest {
         assertThat(String.join("\n", config.warnings()))
                 .contains("ignoring datacenter, encrypt, retry_join", "z.json:1: replaces an earlier service b")
                 .doesNotContain("a-secret");
+    }
+
+    @Test
+    void warnsOfEveryIgnoredSettingAtAnyDepth() {
+        ConsulAgentConfig config = ConsulAgentConfig.parse(Path.of("a.hcl"), """
+            ports { http = 8080.0, https = 8501 }
+            ports { dns = 0 }
+            acl { default_policy = "deny", tokens { default = "a", replication = "b" } }
+            server = false
+            """);
+
+        assertThat(config.findHttpPort()).contains(8080);
+        assertThat(config.warnings())
+                .containsExactly(
+                        "a.hcl: ignoring ports.https, ports.dns, acl.default_policy, acl.tokens.replication, server",
+                        "a.hcl: its ACL settings protect nothing; only the registry's own access control applies");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ports { http = -1 }", "ports { http = 0 }", "addresses { http = \"unix:///run/c.sock\" }"})
+    void aFileCanDisableTheHttpPort(String text) {
+        ConsulAgentConfig config = ConsulAgentConfig.parse(Path.of("a.hcl"), text);
+
+        assertThat(config.findHttpPort()).isEmpty();
+        assertThat(config.warnings()).anyMatch(warning -> warning.contains("--consul-port"));
     }
 
     @ParameterizedTest
