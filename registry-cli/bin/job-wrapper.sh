@@ -80,8 +80,8 @@ run_jvm() {
   trap '' "${job_signals[@]}"
   read -r _ || exit 1 # bash closes the pipes of a coprocess that has exited, so wait until they are copied
   exec {events}<&0 {requests}>&1 <&"$stdin" >&"$stdout" 2>&"$stderr"
-  # The JVM uses a real-time signal in place of SIGUSR2. With -Xrs it would create a socket for jcmd at every start.
-  _JAVA_SR_SIGNUM=50 exec "$1" -Xrs -XX:+DisableAttachMechanism -Dregistryctl.wrapper="$$,$events,$requests" "${@:2}"
+  # With -Xrs the JVM would create a socket for jcmd at every start.
+  exec "$1" -Xrs -XX:+DisableAttachMechanism -Dregistryctl.wrapper="$$,$events,$requests" "${@:2}"
 }
 
 # The witness has a command line of its own, so that a signal to all processes named registryctl does not reach it.
@@ -108,7 +108,7 @@ run_parent() {
   # In the foreground, because the wait builtin can lose the exit code if a signal arrives at the same time.
   (
     [ -x "$(type -P -- "${job[0]}")" ] || exit 127
-    unset LC_ALL # the JVM passes on the user's value
+    unset _JAVA_SR_SIGNUM LC_ALL # the JVM passes on the user's LC_ALL
     inherited+=("${variables[@]}")
     echo "started $BASHPID" >&"$events"
     exec <&"$stdin" 2>&"$stderr" {stdin}<&- {stdout}>&- {stderr}>&- {events}>&- {requests}<&-

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.template;
 
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.process.ChildSignalMask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +31,7 @@ public record ShellCommand(String option, String command, Duration timeout, Opti
         locale.ifPresent(own -> shell.environment().put("LC_ALL", own));
         Process process;
         try {
-            process = shell.start();
+            process = ChildSignalMask.start(shell);
         } catch (IOException e) {
             throw failed("cannot be run: " + e.getMessage());
         }

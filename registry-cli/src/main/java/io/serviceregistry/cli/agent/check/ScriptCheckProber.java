@@ -6,6 +6,7 @@ import io.serviceregistry.checks.HealthProber;
 import io.serviceregistry.checks.ProbeFuture;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.cli.agent.definition.CheckKind;
+import io.serviceregistry.cli.process.ChildSignalMask;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -107,7 +108,7 @@ final class ScriptCheckProber implements HealthProber {
                 .redirectError(ProcessBuilder.Redirect.DISCARD); // bash's job control messages
         builder.command().addAll(command.arguments());
         builder.environment().keySet().removeIf(name -> name.startsWith("REGISTRY_")); // hides the agent's token
-        Process process = builder.start();
+        Process process = ChildSignalMask.start(builder);
         try (InputStream stdout = process.getInputStream()) {
             String output = readOutput(stdout, process, probe);
             if (process.isAlive()) {

@@ -59,7 +59,9 @@ final class AgentRunner {
         checkOptions();
         DefinitionFileWatcher files = options.config == null ? null : new DefinitionFileWatcher(options.config);
         String token = options.apiTokenFile == null ? null : token(options.apiTokenFile);
-        ConsulAgentRunner consul = options.consul.isEnabled() ? new ConsulAgentRunner(session, options.consul, options.allowedHosts) : null;
+        ConsulAgentRunner consul = options.consul.isEnabled()
+                ? new ConsulAgentRunner(session, options.consul, options.allowedHosts)
+                : null;
         AgentListenAddresses addresses = new AgentListenAddresses("--api-bind", options.apiBind, options.allowedHosts);
         if (options.validate) {
             if (consul != null) {
@@ -72,6 +74,7 @@ final class AgentRunner {
                         ? () -> log("Ignoring SIGHUP: definition files are reloaded automatically")
                         : consul::reload);
         SignalHandlers.handle("USR1", () -> restarting = true);
+        SignalHandlers.handle("USR2", () -> log("Ignoring SIGUSR2"));
         // Must be set before the first DNS lookup. By default the JVM caches results for 30 s and failures for 10 s,
         // which is too long for short-lived containers.
         Security.setProperty("networkaddress.cache.ttl", "2");
@@ -228,7 +231,9 @@ final class AgentRunner {
                 "--config " + config + ": no such file or folder");
         require(port == null || (port >= 0 && port <= 65_535), "--api-port " + port + " (expected: 0 to 65535)");
         require(port != null || options.apiTokenFile == null, "--api-token-file needs --api-port");
-        require(options.apiBind.isEmpty() || options.apiTokenFile != null, "--api-bind needs --api-token-file, because callers get the agent's permissions");
+        require(
+                options.apiBind.isEmpty() || options.apiTokenFile != null,
+                "--api-bind needs --api-token-file, because callers get the agent's permissions");
         Path stateFolder = options.stateFile == null
                 ? null
                 : options.stateFile.toAbsolutePath().getParent();

@@ -129,6 +129,7 @@ public final class TemplateCliCommand extends CliCommand {
         }
         if (!once) {
             SignalHandlers.handleHangUp(() -> notice("ignoring SIGHUP: templates are only read at startup"));
+            SignalHandlers.handle("USR2", () -> notice("ignoring SIGUSR2"));
         }
         try (RegistryClient client = session.connectLongLived()) {
             Map<TemplateSectionQuery, TemplateSectionWatch> views = new LinkedHashMap<>();
