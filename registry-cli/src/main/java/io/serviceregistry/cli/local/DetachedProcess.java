@@ -36,7 +36,7 @@ final class DetachedProcess {
         Process process = builder.start();
         // already exited: EPOCH matches no process
         Instant started = process.info().startInstant().orElse(Instant.EPOCH);
-        new PidFile(process.pid(), started).write(pidFile);
+        new PidFile(process.pid(), started, PidFile.ticksOf(process.pid())).write(pidFile);
     }
 
     /** Returns the setsid or nohup prefix that shields a process from Ctrl-C and from a closed terminal. Both keep the pid. */

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +30,7 @@ final class StartedProcessHandle {
     /** Returns the process in the pid file, or empty if it has exited or the pid now belongs to another process. */
     static Optional<StartedProcessHandle> find(Path pidFile, String markerArgument) {
         return PidFile.read(pidFile)
-                .flatMap(file ->
-                        ProcessHandle.of(file.pid()).filter(handle -> matches(handle, file.started(), markerArgument)))
+                .flatMap(file -> ProcessHandle.of(file.pid()).filter(handle -> matches(handle, file, markerArgument)))
                 .filter(handle -> isAlive(handle.pid()))
                 .map(StartedProcessHandle::new);
     }
@@ -64,10 +62,15 @@ final class StartedProcessHandle {
         signal("CONT");
     }
 
-    private static boolean matches(ProcessHandle handle, Instant started, String markerArgument) {
+    private static boolean matches(ProcessHandle handle, PidFile file, String markerArgument) {
         ProcessHandle.Info seen = handle.info();
-        Optional<Instant> start = seen.startInstant();
-        if (start.isEmpty() || Duration.between(started, start.get()).abs().compareTo(START_TOLERANCE) > 0) {
+        boolean sameStart = file.ticks().isEmpty()
+                ? seen.startInstant()
+                        .filter(start ->
+                                Duration.between(file.started(), start).abs().compareTo(START_TOLERANCE) <= 0)
+                        .isPresent()
+                : file.ticks().equals(PidFile.ticksOf(handle.pid()));
+        if (!sameStart) {
             return false;
         }
         Optional<List<String>> arguments = seen.arguments().map(Arrays::asList);

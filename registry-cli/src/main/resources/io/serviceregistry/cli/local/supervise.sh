@@ -33,16 +33,17 @@ say() {
   echo "$(date -u '+%Y-%m-%dT%H:%M:%SZ') exit code $code: $1"
 }
 
-# Prints the start time of a process in milliseconds, computed as the JDK does, so that registryctl can detect pid reuse.
+# Prints the start time of a process as the JDK computes it, and in ticks since boot, so that registryctl can detect pid reuse.
 started() {
   if [ -r "/proc/$1/stat" ]; then
     boot=$(sed -n 's/^btime //p' /proc/stat)
     stat=$(cat "/proc/$1/stat")
     set -- ${stat##*) } # skip the name, which may contain anything; the start time is field 22
     shift 19
-    echo $((boot * 1000 + $1 * 1000 / $(getconf CLK_TCK)))
+    echo "started=$((boot * 1000 + $1 * 1000 / $(getconf CLK_TCK)))"
+    echo "ticks=$1"
   else
-    date '+%s000'
+    date '+started=%s000'
   fi
 }
 
@@ -50,7 +51,7 @@ while [ ! -e keep-stopped ]; do
   state
   began=$(date '+%s')
   node >>node.log 2>node.err </dev/null &
-  put node.pid "pid=$!\nstarted=$(started $!)\n"
+  put node.pid "pid=$!\n$(started $!)\n"
   wait $!
   code=$?
   ended=$(date '+%s')

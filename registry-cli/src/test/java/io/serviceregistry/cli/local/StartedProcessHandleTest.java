@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that signals reach only the process that the pid file identifies. */
@@ -34,7 +36,7 @@ class StartedProcessHandleTest {
         pidFile = temporary.resolve("node.pid");
         marker = Files.writeString(temporary.resolve("node.yaml"), "").toString();
         process = new ProcessBuilder("tail", "-f", marker).start();
-        new PidFile(process().pid(), started()).write(pidFile);
+        new PidFile(process().pid(), started(), "").write(pidFile);
     }
 
     @AfterEach
@@ -50,6 +52,16 @@ class StartedProcessHandleTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
+    void findsTheProcessByItsTicksAfterAStepOfTheWallClock() throws IOException {
+        long pid = process().pid();
+        new PidFile(pid, started().minus(Duration.ofHours(1)), PidFile.ticksOf(pid)).write(pidFile);
+        assertThat(StartedProcessHandle.find(pidFile, marker)).isPresent();
+        new PidFile(pid, started(), PidFile.ticksOf(ProcessHandle.current().pid())).write(pidFile);
+        assertThat(StartedProcessHandle.find(pidFile, marker)).isEmpty();
+    }
+
+    @Test
     void findsTheStartedProcess() {
         assertThat(StartedProcessHandle.find(pidFile, marker))
                 .map(StartedProcessHandle::pid)
@@ -58,7 +70,7 @@ class StartedProcessHandleTest {
 
     @Test
     void ignoresAProcessThatReusesThePid() throws IOException {
-        new PidFile(process().pid(), started().minus(Duration.ofSeconds(10))).write(pidFile);
+        new PidFile(process().pid(), started().minus(Duration.ofSeconds(10)), "").write(pidFile);
         assertThat(StartedProcessHandle.find(pidFile, marker)).isEmpty();
     }
 
