@@ -103,11 +103,20 @@ class ConsulAgentClusterTest {
     }
 
     @Test
+    void reportsItsBuildInTheFormThatNomadParses() throws Exception {
+        assertThat(call("GET /v1/agent/self", "")).containsPattern("'build':'[0-9.]+:");
+    }
+
+    @Test
     void servesContainersOnTheAddressesAndNamesThatTheOperatorAllows() throws Exception {
         for (String host : List.of("127.0.0.2:8500", "consul:8500", "host.docker.internal", "agent.example:80")) {
-            assertThat(agent.callAt("127.0.0.2", "GET /v1/agent/self", "Host: " + host, "")).startsWith("200").contains("host-1");
+            assertThat(agent.callAt("127.0.0.2", "GET /v1/agent/self", "Host: " + host, ""))
+                    .startsWith("200")
+                    .contains("host-1");
         }
-        assertThat(agent.callAt("127.0.0.2", "GET /v1/agent/self", "Host: consul.example", "")).startsWith("403").contains("--allow-host");
+        assertThat(agent.callAt("127.0.0.2", "GET /v1/agent/self", "Host: consul.example", ""))
+                .startsWith("403")
+                .contains("--allow-host");
     }
 
     @Test
@@ -280,7 +289,9 @@ class ConsulAgentClusterTest {
                 List.of(
                         "--address=127.0.0.1:" + ports.get(8),
                         "--consul-config=consul.d",
-                        "--consul-port=0", "--consul-bind=127.0.0.2", "--allow-host=Agent.example",
+                        "--consul-port=0",
+                        "--consul-bind=127.0.0.2",
+                        "--allow-host=Agent.example",
                         "--consul-data-dir=data",
                         "--consul-ttl=3s"));
     }

@@ -194,7 +194,8 @@ record ConsulClusterQueries(
                 .put("Addr", address.host())
                 .put("Port", address.port())
                 .put("Status", status);
-        json.putObject("Tags").put("dc", config.datacenter()).put("role", role).put("build", config.version());
+        // The build is VERSION:COMMIT. Without the colon, Nomad assumes a Consul that lacks TLSSkipVerify.
+        json.putObject("Tags").put("dc", config.datacenter()).put("role", role).put("build", config.version() + ':');
         return json.put("ProtocolMin", 1)
                 .put("ProtocolMax", 5)
                 .put("ProtocolCur", 2)
