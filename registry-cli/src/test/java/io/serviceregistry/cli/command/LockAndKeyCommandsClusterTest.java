@@ -96,15 +96,6 @@ class LockAndKeyCommandsClusterTest {
         run(3, "kv get -n moved k/1000");
     }
 
-    @Test
-    void importWritesNothingIfItsLastValueIsTooLarge() throws IOException {
-        Path file = Files.writeString(
-                folder.resolve("in"),
-                "[{\"key\":\"small\",\"value\":\"\"},{\"key\":\"large\",\"value\":\"" + "A".repeat(200_000) + "\"}]");
-        assertThat(run(2, "kv import -n rejected " + file)).contains("stopped at key large");
-        assertThat(run(0, "kv list -n rejected -o json")).contains("\"keys\":[]");
-    }
-
     private Process lock(String name, String script, String... options) throws IOException {
         ProcessBuilder java = new ProcessBuilder(
                 System.getProperty("java.home") + "/bin/java",

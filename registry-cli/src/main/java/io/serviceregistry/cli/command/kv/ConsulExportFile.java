@@ -34,7 +34,7 @@ final class ConsulExportFile {
     private static final long MAX_TOTAL_BYTES = 256 << 20;
 
     private static final int MAX_KEYS = 200_000;
-    private static final int MAX_KEY_BYTES = 512;
+    private static final int MAX_KEY_BYTES = 1_024;
 
     private ConsulExportFile() {}
 
