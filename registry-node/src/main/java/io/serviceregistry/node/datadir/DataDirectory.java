@@ -47,6 +47,9 @@ public final class DataDirectory implements AutoCloseable {
      */
     private static final String LOG_CREATED = "log.created";
 
+    private static final String REPLACE_DISK =
+            "Move the whole data directory aside, start this node, and run: registryctl members replace ID";
+
     private final Path root;
     private final FileChannel lockChannel;
     private final StorageRepairRecorder repairs;
@@ -102,10 +105,7 @@ public final class DataDirectory implements AutoCloseable {
             throw rejected(root, "contains a restore that was interrupted: restore or recover again");
         }
         if (Files.exists(root.resolve(LOG_CREATED)) && Files.notExists(root.resolve("raft"))) {
-            throw rejected(
-                    root,
-                    "has lost its directory raft, with the node's log and vote. Move the whole data directory aside,"
-                            + " start this node, and run: registryctl members replace ID");
+            throw rejected(root, "has lost its directory raft, with the node's log and vote. " + REPLACE_DISK);
         }
     }
 
@@ -260,6 +260,10 @@ public final class DataDirectory implements AutoCloseable {
     /** Opens the file that stores this node's membership state. Throws if it cannot be read or written. */
     public MembershipFile membership() throws StartException {
         try {
+            if (Files.exists(root.resolve(LOG_CREATED))
+                    && MembershipFile.in(root).read().isEmpty()) {
+                throw rejected(root, "has lost membership.properties, which identifies it. " + REPLACE_DISK);
+            }
             return MembershipFile.open(root, Files.exists(raft()), repairs);
         } catch (IOException e) {
             throw unusable(root, e);

@@ -51,7 +51,7 @@ public final class MembershipFile implements MembershipStore {
         new MembershipFile(in(directory), restored).write(restored);
     }
 
-    private static RedundantFile in(Path directory) {
+    static RedundantFile in(Path directory) {
         return new RedundantFile(directory.resolve(NAME), "The node's part in its cluster. Do not edit.");
     }
 

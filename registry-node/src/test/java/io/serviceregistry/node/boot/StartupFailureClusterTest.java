@@ -119,6 +119,16 @@ class StartupFailureClusterTest {
     }
 
     @Test
+    void failsIfTheMembershipFileIsLost() throws Exception {
+        try (DataDirectory data = DataDirectory.open(directory.resolve("data"), "test", "n1")) {
+            Files.createDirectories(data.raft());
+            data.markLogCreated();
+        }
+
+        assertStartFails(start(config("data", "")), ExitCode.DATA_DIRECTORY, "has lost membership.properties");
+    }
+
+    @Test
     void failsOnALogWithoutNodeProperties() throws Exception {
         Files.createDirectories(directory.resolve("data").resolve("raft"));
         assertStartFails(start(config("data", "")), ExitCode.DATA_DIRECTORY, "node.properties");

@@ -41,7 +41,7 @@ public final class StorageRecovery {
         this.configuration = new RaftConfigurationFile(group);
         configuration.recover(TermAndVoteFile.isOfOlderRelease(group), repairs);
         long term = recoverTerm();
-        this.fence = VoteBlockAfterLogLoss.open(siblingFile(storageDir, "fence"), term, repairs);
+        this.fence = VoteBlockAfterLogLoss.open(storageDir, term, repairs);
 
         Path acknowledgedFile = AcknowledgedIndexFile.file(storageDir);
         Optional<Mark> lastAcknowledged = AcknowledgedIndexFile.read(acknowledgedFile);

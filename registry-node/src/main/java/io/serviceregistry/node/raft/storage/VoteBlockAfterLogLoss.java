@@ -2,9 +2,11 @@ package io.serviceregistry.node.raft.storage;
 
 import io.serviceregistry.node.raft.storage.DurableLogIndexFile.Mark;
 import io.serviceregistry.node.storage.file.DamagedFileException;
+import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.storage.file.RedundantFile;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
@@ -30,21 +32,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VoteBlockAfterLogLoss implements ServerInterceptor {
     private final RedundantFile file;
+
+    /** An empty file that exists while the fence is active, so that deleting the files of the fence does not lift it. */
+    private final Path marker;
+
     private volatile @Nullable TermIndex formerEnd;
 
-    private VoteBlockAfterLogLoss(Path file) {
-        this.file = new RedundantFile(file, "This node is repairing its log. Deleting this file can lose data.");
+    private VoteBlockAfterLogLoss(Path storageDir) {
+        this.file = new RedundantFile(
+                StorageRecovery.siblingFile(storageDir, "fence"), "This node is repairing its log. Do not edit.");
+        this.marker = storageDir.resolve("repairing");
     }
 
     /** @param term the node's current term */
-    static VoteBlockAfterLogLoss open(Path file, long term, StorageRepairRecorder repairs) throws IOException {
-        VoteBlockAfterLogLoss fence = new VoteBlockAfterLogLoss(file);
+    static VoteBlockAfterLogLoss open(Path storageDir, long term, StorageRepairRecorder repairs) throws IOException {
+        VoteBlockAfterLogLoss fence = new VoteBlockAfterLogLoss(storageDir);
         try {
             Optional<Properties> stored = fence.file.recover(repairs);
             if (stored.isPresent()) {
                 fence.formerEnd = TermIndex.valueOf(
                         Long.parseLong(stored.get().getProperty("term")),
                         Long.parseLong(stored.get().getProperty("index")));
+            } else if (Files.exists(fence.marker)) {
+                fence.activate(afterTerm(term));
             }
         } catch (DamagedFileException | NumberFormatException e) {
             fence.activate(afterTerm(term));
@@ -78,10 +88,16 @@ public final class VoteBlockAfterLogLoss implements ServerInterceptor {
         properties.setProperty("term", Long.toString(highest.getTerm()));
         properties.setProperty("index", Long.toString(highest.getIndex()));
         file.write(properties);
+        Files.createDirectories(marker.resolveSibling(""));
+        Files.write(marker, new byte[0]);
+        DurableFiles.fsyncParent(marker);
         formerEnd = highest;
     }
 
     public synchronized void lift() throws IOException {
+        if (Files.deleteIfExists(marker)) {
+            DurableFiles.fsyncParent(marker);
+        }
         file.delete();
         formerEnd = null;
     }

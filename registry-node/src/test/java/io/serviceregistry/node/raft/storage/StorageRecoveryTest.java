@@ -154,6 +154,23 @@ class StorageRecoveryTest {
     }
 
     @Test
+    void deletingTheFenceAndTheMarksDoesNotEndARepair() throws IOException {
+        Files.delete(last().file());
+        recover(3);
+        try (var files = Files.newDirectoryStream(data, "raft.*")) {
+            for (Path file : files) {
+                Files.delete(file);
+            }
+        }
+
+        VoteBlockAfterLogLoss fence = recover(3).fence();
+        assertThat(fence.isActive()).isTrue();
+
+        fence.lift();
+        assertThat(recover(3).fence().isActive()).isFalse();
+    }
+
+    @Test
     void theLossOfTheNewestEntriesIsFencedUntilALaterTerm() throws IOException {
         Files.delete(last().file());
 
