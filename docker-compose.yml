@@ -53,6 +53,8 @@ x-environment: &environment
   REGISTRY_ADDRESSES: n1:7401,n2:7402,n3:7403
   # A node that returns with an empty volume is replaced while a majority of the nodes runs.
   REGISTRY_MEMBERSHIP_AUTO_REPLACE: "true"
+  # Set it to false after the first start, so that empty volumes cannot create a second cluster.
+  REGISTRY_MEMBERSHIP_ALLOW_BOOTSTRAP: "${REGISTRY_ALLOW_BOOTSTRAP:-true}"
   # For the profile mesh. A profile cannot change the settings of the nodes.
   REGISTRY_XDS_ENABLED: "true"
 

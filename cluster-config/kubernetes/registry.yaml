@@ -143,6 +143,9 @@ spec:
         - name: node
           image: service-registry:0.1.0
           args: [/etc/registry/node.yaml]
+          envFrom:
+            # Exists once the cluster has been bootstrapped, and forbids another bootstrap. See docs/operations/deploy.md.
+            - configMapRef: { name: registry-bootstrapped, optional: true }
           env:
             - name: REGISTRY_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }

@@ -70,6 +70,9 @@ spec:
           image: {{ include "registry.image" . }}
           {{- include "registry.optional" (list 10 (dict "imagePullPolicy" .Values.image.pullPolicy)) }}
           args: [/etc/registry/node.yaml]
+          envFrom:
+            # Exists once the cluster has been bootstrapped, and forbids another bootstrap. See docs/operations/deploy.md.
+            - configMapRef: { name: {{ include "registry.name" . }}-bootstrapped, optional: true }
           env:
             {{- include "registry.env" . | nindent 12 }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
