@@ -70,15 +70,13 @@ final class ClusterJoiner {
     /**
      * Waits without a timeout until the node has bootstrapped or joined the cluster.
      *
-     * @param listenTime how long a node that lists only itself first listens for calls, in case its cluster has grown since
+     * @param listenTime how long the node listens for calls before it creates an empty cluster, in case its member list is outdated
      */
     void await(Duration listenTime) throws IOException, PortInUseException, InterruptedException {
         if (!config.membership().allowBootstrap()) {
             membership.forbidBootstrap();
         }
-        boolean isAlone = config.cluster().members().size() == 1
-                && !membership.info().record().isRestored();
-        Duration delay = isAlone ? listenTime : Duration.ZERO;
+        Duration delay = membership.info().record().isRestored() ? Duration.ZERO : listenTime;
         if (delay.isZero() && tryBootstrap(List.of())) {
             return; // single-node cluster
         }
@@ -86,11 +84,13 @@ final class ClusterJoiner {
         config.cluster().members().forEach(member -> listed.put(member.id(), member.peer()));
         listed.remove(config.node().id());
         try (MembershipGrpcClient peers = connect(listed)) {
-            waiting.await(
-                    this::onCall,
-                    waited -> membership.phase() != NodeMembershipPhase.NEW
-                            || (waited.compareTo(delay) >= 0
-                                    && tryBootstrap(withUnlisted(queryPeers(peers, listed.keySet())))));
+            waiting.await(this::onCall, waited -> {
+                if (membership.phase() != NodeMembershipPhase.NEW) {
+                    return true;
+                }
+                List<MembershipInfo> peerStates = withUnlisted(queryPeers(peers, listed.keySet()));
+                return (waited.compareTo(delay) >= 0 || hasMember(peerStates)) && tryBootstrap(peerStates);
+            });
         }
         LOG.info(
                 "Node {} has {} the cluster",
@@ -112,8 +112,12 @@ final class ClusterJoiner {
         return Optional.empty();
     }
 
+    private static boolean hasMember(List<MembershipInfo> peerStates) {
+        return peerStates.stream().anyMatch(peer -> peer.record().phase() != NodeMembershipPhase.NEW);
+    }
+
     private List<MembershipInfo> withUnlisted(List<MembershipInfo> listed) {
-        if (listed.stream().anyMatch(peer -> peer.record().phase() != NodeMembershipPhase.NEW)) {
+        if (hasMember(listed)) {
             return listed;
         }
         Map<String, HostPort> callers = new TreeMap<>(unlisted);
@@ -131,6 +135,10 @@ final class ClusterJoiner {
         }
         boolean outsider = decision instanceof ClusterBootstrap.AwaitInvitation;
         String advice = LostDiskRecoveryHint.of(membership.info(), peerStates);
+        if (!outsider && !unlisted.isEmpty()) {
+            advice = "an existing cluster has called from " + new TreeMap<>(unlisted)
+                    + ": add its members to cluster.members, or stop them and restart this node";
+        }
         if (outsider && config.membership().autoReplace()) {
             replacement.poll();
             advice = replacementStatus() + advice;

@@ -7,6 +7,7 @@ public enum IdentityConflict {
     FOREIGN("belongs to another bootstrap of this cluster id"),
     SUPERSEDED("was superseded when the member was replaced"),
     OUTDATED_COPY("is an outdated copy: the member has since run on a newer one"),
+    FORKED("has run with other copies of the members' directories"),
     CLONE("is a copy of one on which another process is running");
 
     private final String cause;
@@ -27,7 +28,7 @@ public enum IdentityConflict {
             case FOREIGN ->
                 "Check node.data-dir and the volume of every node, and restart those that run on a wrong directory. If the other nodes have the right data, "
                         + replace;
-            case SUPERSEDED, OUTDATED_COPY ->
+            case SUPERSEDED, OUTDATED_COPY, FORKED ->
                 "Stop this process, and run " + nodeId + " on its current directory. If that is lost, " + replace;
             case CLONE -> "Stop this process. To move a node, stop it before you copy its directory";
         };

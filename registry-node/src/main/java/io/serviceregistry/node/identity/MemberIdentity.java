@@ -33,6 +33,7 @@ public final class MemberIdentity implements IdentityCheck {
     private final Set<HostPort> conflictingCallers = ConcurrentHashMap.newKeySet();
     private volatile DirectoryVersion own;
     private volatile KnownVoters stored;
+    private volatile boolean ready;
     private volatile @Nullable DirectoryVersion cloned;
 
     /** @param process a random number that identifies this start of the node */
@@ -87,7 +88,12 @@ public final class MemberIdentity implements IdentityCheck {
             cloned = header.sender();
             return Optional.of(IdentityConflict.CLONE);
         }
-        if (header.sender().generation() > 0) { // otherwise it may never become a voter
+        if (checkSelf(header).isPresent()) {
+            // A node that appears with an unknown version cannot stop a member that has a quorum.
+            if (ready && stored.members().size() > 1 && !header.sender().equals(known(sender))) {
+                return Optional.of(IdentityConflict.FORKED);
+            }
+        } else if (header.sender().generation() > 0) { // otherwise it may never become a voter
             learn(sender, header.sender());
         }
         return header.sender().findConflict(known(sender), header.process());
@@ -114,14 +120,15 @@ public final class MemberIdentity implements IdentityCheck {
 
     /**
      * Stores what has changed. If this node is a ready voter, also increments its generation after a start, a membership change or a call
-     * from a clone, so that the other members reject all earlier copies. An outdated copy never becomes ready, so it cannot overtake.
+     * from a clone, so that the other members reject all earlier copies. An outdated copy cannot overtake: it gets no quorum,
+     * and a sole voter, which needs none, does not count its starts.
      *
      * @param members the committed voters if this node is one of them and is ready at feature level 10; otherwise empty
      */
     public synchronized void save(Set<String> members) throws IOException {
-        boolean increments = !members.isEmpty()
-                && (own.writer() != process || !members.equals(stored.members()) || own.equals(cloned));
-        if (increments) {
+        ready = !members.isEmpty();
+        boolean mayHaveCopies = members.size() > 1 && (own.writer() != process || own.equals(cloned));
+        if (ready && (mayHaveCopies || !members.equals(stored.members()))) {
             write(own.next(process), members, Set.of());
         } else if (!others.isEmpty()) {
             write(own, stored.members(), stored.reporters());

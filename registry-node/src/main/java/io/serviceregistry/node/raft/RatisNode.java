@@ -126,7 +126,7 @@ public final class RatisNode implements ConsensusControl {
         RatisStateMachine stateMachine =
                 new RatisStateMachine(settings.clusterId(), deps, snapshots, recovered, transformer, order);
         this.names = new MemberResolverProvider(deps.movedTo());
-        RaftIdentityGuard identity = new RaftIdentityGuard(deps.identity());
+        RaftIdentityGuard identity = new RaftIdentityGuard(settings.nodeId(), deps.identity());
         Parameters parameters =
                 PatchedRatisRpcType.parameters(names, deps.tls(), deps.clock(), fence::isActive, identity);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {

@@ -85,6 +85,7 @@ class IdentityMonitorTest {
         SimNode invited = new SimNode(successor, "real", KnownVoters.NONE);
         assertThat(n1.accepts(invited)).isTrue();
         assertThat(n1.accepts(old)).isTrue();
+        assertThat(old.accepts(n1)).isTrue();
 
         n1.identity.onConfiguration(List.of(successor));
         n1.identity.onConfiguration(List.of(VoterId.parse("n2@7-def"))); // a replayed configuration
@@ -116,6 +117,34 @@ class IdentityMonitorTest {
 
         assertThat(n1.accepts(source.startCopy().ready(THREE))).isTrue();
         assertThat(n1.accepts(source.startCopy().ready(THREE))).isFalse();
+    }
+
+    @Test
+    void aDirectoryFromADrillWithCopiesOfAllNodesStopsNoMember() throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE);
+        SimNode n2 = founder("n2", "real").ready(THREE).stop();
+        assertThat(n1.accepts(n2)).isTrue();
+        SimNode stray = n2.startCopy().ready(THREE);
+        assertThat(stray.accepts(n1.startCopy().ready(THREE).stop())).isTrue();
+
+        assertThat(n1.refusal(THREE)).isEmpty();
+        assertThat(n1.accepts(stray)).isFalse();
+        assertThat(n1.accepts(n2.startCopy())).isTrue();
+    }
+
+    @Test
+    void aCopyFromBeforeTheClusterGrewStaysOutdatedHoweverOftenItStartsAlone() throws IOException {
+        SimNode n1 = founder("n1", "real").ready(Set.of("n1"));
+        SimNode copy = n1.startCopy();
+        SimNode n2 = founder("n2", "real").ready(THREE);
+        assertThat(n2.accepts(n1.ready(THREE).stop())).isTrue();
+
+        for (int start = 0; start < 5; start++) {
+            copy = copy.stop().startCopy().ready(Set.of("n1"));
+        }
+
+        assertThat(n2.accepts(copy)).isFalse();
+        assertThat(copy.refusal(Set.of("n1"))).contains("outdated copy");
     }
 
     @Test

@@ -64,7 +64,7 @@ public final class InvalidLogEntryWriter {
                         PlaintextFixtures.TLS,
                         new SystemClock(),
                         () -> false,
-                        new RaftIdentityGuard(IdentityCheck.NONE)))
+                        new RaftIdentityGuard(settings.nodeId(), IdentityCheck.NONE)))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build()) {
             server.start();

@@ -40,7 +40,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param xds serves all xDS streams; its thread starts only if {@code xds.enabled} is set
  * @param links imports remote clusters into their mirrors; its thread starts only if there are remotes
  * @param mirrorFiles loads and saves the mirrors, and may block; its thread starts only if there are remotes
- * @param watchdog monitors the Raft member and runs nothing else, so that no other task can delay it
+ * @param watchdog monitors the Raft member and its identity, and runs nothing else, so that no other task can delay it
  */
 public record NodeThreads(
         ScheduledThreadPoolExecutor timer,

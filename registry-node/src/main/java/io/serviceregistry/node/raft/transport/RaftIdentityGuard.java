@@ -19,9 +19,11 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 public final class RaftIdentityGuard extends RaftHeaderGuard {
     private static final int FIELD_NUMBER = 2000; // Ratis 3.3.0 uses 1 to 15
 
+    private final ByteString voterId;
     private final IdentityCheck identity;
 
-    public RaftIdentityGuard(IdentityCheck identity) {
+    public RaftIdentityGuard(String voterId, IdentityCheck identity) {
+        this.voterId = ByteString.copyFromUtf8(voterId);
         this.identity = identity;
     }
 
@@ -38,6 +40,9 @@ public final class RaftIdentityGuard extends RaftHeaderGuard {
 
     @Override
     Optional<Status> findRejection(RaftRpcRequestProto header, Attributes connection) {
+        if (!header.getReplyId().equals(voterId)) {
+            return Optional.empty(); // RaftRecipientGuard runs next, and names the cause
+        }
         List<ByteString> values =
                 header.getUnknownFields().getField(FIELD_NUMBER).getLengthDelimitedList();
         return identity.findRejection(
