@@ -110,7 +110,8 @@ class ReleasedDataClusterTest {
 
     private static void assertComplete(InProcessCluster nodes, String catalogText) throws TextFormat.ParseException {
         assertThat(catalogText(nodes)).isEqualTo(catalogText);
-        assertThat(renewed(nodes, 1, NEVER_GRANTED))
+        long firstLease = register(nodes, 1).getLeaseId() - 1; // a duplicate of the second registration
+        assertThat(renewed(nodes, firstLease, NEVER_GRANTED))
                 .as("the first lease of what was registered twice, and one that was never granted")
                 .containsExactly(RenewalStatus.RENEWAL_STATUS_REPLACED, RenewalStatus.RENEWAL_STATUS_UNKNOWN);
         long revision = nodes.status("n1").getHeader().getRevision();
