@@ -51,6 +51,9 @@ public final class FeatureLevel {
     /** The feature level from which every node forwards its renewals apart from the writes that the leader may delay. */
     public static final int SEPARATE_FORWARDING = 10;
 
+    /** The feature level from which one command adds a limited number of records to the change history. */
+    public static final int BOUNDED_HISTORY_WRITES = 10;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 10;
 

@@ -86,7 +86,10 @@ public final class CatalogDomain implements Domain {
         if (!collected.isEmpty()) {
             changes.addAll(collected);
             if (context.featureLevel() >= FeatureLevel.ACCESS_CONTROL) {
-                history.append(collected, context.stamp().revision(), command.effectiveCaller(), context.wallMillis());
+                List<InstanceChange> recorded = context.featureLevel() >= FeatureLevel.BOUNDED_HISTORY_WRITES
+                        ? ChangeHistoryTable.sample(collected)
+                        : collected;
+                history.append(recorded, context.stamp().revision(), command.effectiveCaller(), context.wallMillis());
             }
         }
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -21,6 +22,9 @@ import org.pcollections.TreePMap;
 final class ChangeHistoryTable {
     static final int MAX_RECORDS = 50_000;
     static final int MAX_PER_SERVICE = 5_000;
+
+    /** Maximum number of records of one command. An override of a large zone would otherwise stall apply, and evict all other records. */
+    static final int MAX_PER_COMMAND = 10_000;
 
     /** Maximum total number of characters in the history. Only records with long names reach it before the other limits. */
     static final int MAX_CHARACTERS = 8 << 20;
@@ -37,6 +41,31 @@ final class ChangeHistoryTable {
     ChangeHistoryTable(TreePMap<Long, ChangeHistoryRecord> records) {
         this.records = new FingerprintedMap<>(RECORD, records);
         records.values().forEach(this::index);
+    }
+
+    /** Returns at most {@link #MAX_PER_COMMAND} of a command's sorted changes: if there are more, an equal share from each service. */
+    static List<InstanceChange> sample(List<InstanceChange> changes) {
+        if (changes.size() <= MAX_PER_COMMAND) {
+            return changes;
+        }
+        int services = (int) IntStream.range(0, changes.size())
+                .filter(i -> isAmongFirst(1, changes, i))
+                .count();
+        int share = Math.max(1, MAX_PER_COMMAND / services);
+        return IntStream.range(0, changes.size())
+                .filter(i -> isAmongFirst(share, changes, i))
+                .limit(MAX_PER_COMMAND)
+                .mapToObj(changes::get)
+                .toList();
+    }
+
+    /** Returns true if the change at an index is one of the first {@code count} of its service. */
+    private static boolean isAmongFirst(int count, List<InstanceChange> changes, int index) {
+        return index < count
+                || !changes.get(index - count)
+                        .key()
+                        .service()
+                        .equals(changes.get(index).key().service());
     }
 
     /** Appends the changes of one command to the history. {@code caller} is null if a node issued the command. */

@@ -16,18 +16,42 @@ import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.LogEntryHeader;
+import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pcollections.TreePMap;
 
 /** Tests the content and the size limits of the change history. */
 class ChangeHistoryTableTest {
     private final ChangeHistoryTable history = new ChangeHistoryTable(TreePMap.empty());
+
+    @ParameterizedTest
+    @CsvSource({"9, 4000", "10, 2500"})
+    void fromLevel10AWideOverrideRecordsAShareOfEachService(int level, long share) {
+        RegistryState machine = new RegistryState(StateMachineDriver.started().image());
+        for (int i = 0; i <= 12_000; i++) {
+            machine.apply(LoggedCommand.internal(
+                    Fixtures.register(Fixtures.inZone("a", Fixtures.spec("s" + i / 4_000 + "/i" + i)))));
+        }
+        machine.apply(LoggedCommand.internal(
+                new RaiseFeatureLevel(machine.image().scalars().term(), level)));
+
+        machine.apply(LoggedCommand.internal(Fixtures.override(Fixtures.zone("a"), DeclaredInstanceStatus.DRAINING)));
+
+        Map<String, Long> counts = machine.image().history().values().stream()
+                .collect(Collectors.groupingBy(each -> each.key().service().service(), Collectors.counting()));
+        assertThat(counts).isEqualTo(Map.of("s0", share, "s1", share, "s2", share, "s3", 1L));
+    }
 
     @Test
     void recordsCallerAndReasonFromItsFeatureLevel() {
