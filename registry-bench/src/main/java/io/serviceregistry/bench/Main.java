@@ -5,6 +5,7 @@ import io.serviceregistry.bench.benchmark.compat.CompatBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.dns.DnsBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.federation.FederationBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.health.HealthCheckBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.heartbeat.HeartbeatBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.load.LoadCommand;
 import io.serviceregistry.bench.benchmark.profile.ProfileCommand;
 import io.serviceregistry.bench.benchmark.security.SecurityBenchmarkCommand;
@@ -35,6 +36,7 @@ import picocli.CommandLine.Command;
             FederationBenchmarkCommand.class,
             SizeBenchmarkCommand.class,
             HealthCheckBenchmarkCommand.class,
+            HeartbeatBenchmarkCommand.class,
             SecurityBenchmarkCommand.class,
             CompatBenchmarkCommand.class,
             DnsBenchmarkCommand.class,
