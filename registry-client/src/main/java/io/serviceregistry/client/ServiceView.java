@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
  * it serves the cache file or the fallback addresses, if the query has any; see {@link ServiceSnapshot#source}.
  *
  * <p>An outage never empties the view. An instance is dropped only if the registry reports its removal, or if the registry has lost its
- * data and the instance does not re-register within its TTL.
+ * data and the instance does not re-register within its TTL, or within five minutes if it has none.
  *
  * <p>This class is thread-safe. Only {@link #awaitSynced} blocks.
  */

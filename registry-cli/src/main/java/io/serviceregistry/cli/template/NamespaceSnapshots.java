@@ -6,6 +6,7 @@ import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.WatchedInstances;
+import io.serviceregistry.internal.DataLossRetention;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,11 +20,6 @@ import java.util.Objects;
  * Missing instances are then retained for their TTL, which gives them time to re-register, so that a proxy does not lose all its servers.
  */
 final class NamespaceSnapshots {
-    /**
-     * Retention time for a lost instance without a TTL. It sends no renewals and cannot detect the loss, so an operator must re-register
-     * it.
-     */
-    private static final Duration RETENTION_WITHOUT_TTL = Duration.ofHours(1);
 
     private final Map<InstanceKey, Retained> retained = new HashMap<>();
     private WatchedInstances last = WatchedInstances.NONE;
@@ -41,7 +37,7 @@ final class NamespaceSnapshots {
         if (current.revision() < last.revision()) {
             for (Instance instance : last.all()) {
                 Duration ttl =
-                        Objects.requireNonNullElse(instance.spec().lease().ttl(), RETENTION_WITHOUT_TTL);
+                        Objects.requireNonNullElse(instance.spec().lease().ttl(), DataLossRetention.WITHOUT_TTL);
                 retained.put(instance.key(), new Retained(instance, nowNanos + ttl.toNanos()));
             }
         }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.mirror;
 
+import io.serviceregistry.internal.DataLossRetention;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -9,7 +10,6 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.common.Change;
 import io.serviceregistry.node.feed.InstanceSizeEstimator;
 import io.serviceregistry.node.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +31,6 @@ import org.pcollections.TreePMap;
  * <p>Confined to one thread, except for {@link #checkpoint}. After a {@link MirrorImportException}, call {@link #abort}.
  */
 public final class MirrorWriter {
-    /** Retention of a lost instance that has no TTL. Agents and bridges register such instances again well within this time. */
-    public static final Duration RETENTION_WITHOUT_TTL = Duration.ofMinutes(5);
 
     private final NamespaceMirror mirror;
     private final MirrorQuota.Share quota;
@@ -304,7 +302,7 @@ public final class MirrorWriter {
 
     private static long retentionNanos(InstanceSpec spec) {
         return spec.ttlMillis() == InstanceSpec.NO_TTL
-                ? RETENTION_WITHOUT_TTL.toNanos()
+                ? DataLossRetention.WITHOUT_TTL.toNanos()
                 : TimeUnit.MILLISECONDS.toNanos(spec.ttlMillis());
     }
 }

@@ -9,6 +9,7 @@ import static io.serviceregistry.node.link.MirrorFixture.synced;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.internal.DataLossRetention;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -19,7 +20,6 @@ import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.mirror.CoalescedRevisions;
 import io.serviceregistry.node.mirror.MirrorImportException;
 import io.serviceregistry.node.mirror.MirrorQuota;
-import io.serviceregistry.node.mirror.MirrorWriter;
 import io.serviceregistry.node.mirror.RemotePosition;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.watch.WatchEvent;
@@ -109,7 +109,7 @@ class WatchStreamApplierTest {
                     .containsExactly("a", "b", "c");
             assertThat(idsAfter(mirror, Duration.ofMillis(1))).containsExactly("a", "c");
             assertThat(mirror.current().firstResumableRevision()).isEqualTo(Long.MAX_VALUE);
-            assertThat(idsAfter(mirror, MirrorWriter.RETENTION_WITHOUT_TTL)).containsExactly("a");
+            assertThat(idsAfter(mirror, DataLossRetention.WITHOUT_TTL)).containsExactly("a");
             assertThat(mirror.current().firstResumableRevision()).isEqualTo(afterLoss.revision() + 2);
         }
     }

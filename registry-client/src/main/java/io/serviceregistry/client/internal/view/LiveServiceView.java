@@ -94,7 +94,7 @@ public final class LiveServiceView implements WatchObserver {
     }
 
     private ServiceSnapshot initialSnapshot(Optional<CachedServiceViewFile> saved) {
-        if (saved.isPresent()) {
+        if (saved.isPresent() && !saved.get().instances().isEmpty()) {
             cluster = saved.get().cluster();
             revision = saved.get().revision();
             clusterName = saved.get().clusterName();
@@ -265,17 +265,11 @@ public final class LiveServiceView implements WatchObserver {
         return all;
     }
 
+    /** Saves the registry's own list, even if it is empty. Otherwise every restart would retain the same orphans again. */
     private void save() {
-        // Skip empty views, which are useless at startup, and views with orphans, which differ from the registry.
-        if (saver != null
-                && current.source() == Source.REGISTRY
-                && !current.all().isEmpty()) {
+        if (saver != null) {
             saver.save(new CachedServiceViewFile(
-                    cluster,
-                    clusterName,
-                    revision,
-                    current.all(),
-                    env.wallClock().instant()));
+                    cluster, clusterName, revision, reported, env.wallClock().instant()));
         }
     }
 

@@ -2,30 +2,30 @@ package io.serviceregistry.client.internal.view;
 
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.internal.DataLossRetention;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
  * Instances that a view knew, but that are missing without explanation after the cluster was replaced or lost its data.
  *
- * <p>A live client finds its lease unknown at the next renewal and registers again, so an orphan is dropped after its TTL. An orphan
- * without a TTL never expires, because nothing renews it and its absence proves nothing.
+ * <p>Each is dropped after the time that {@link DataLossRetention} describes.
  *
  * <p>Confined to one thread.
  */
 final class OrphanedInstances {
 
-    private record Orphan(Instance instance, long untilNanos, boolean neverExpires) {}
+    private record Orphan(Instance instance, long untilNanos) {}
 
     private final Map<InstanceKey, Orphan> orphans = new HashMap<>();
 
     void add(Instance instance, long nowNanos) {
-        Duration ttl = instance.spec().lease().ttl();
-        long until = ttl == null ? nowNanos : nowNanos + ttl.toNanos();
-        orphans.putIfAbsent(instance.key(), new Orphan(instance, until, ttl == null));
+        Duration retention = Objects.requireNonNullElse(instance.spec().lease().ttl(), DataLossRetention.WITHOUT_TTL);
+        orphans.putIfAbsent(instance.key(), new Orphan(instance, nowNanos + retention.toNanos()));
     }
 
     /** Removes an orphan, because the registry has reported the instance. */
@@ -39,13 +39,12 @@ final class OrphanedInstances {
     }
 
     void expire(long nowNanos) {
-        orphans.values().removeIf(orphan -> !orphan.neverExpires() && nowNanos - orphan.untilNanos() >= 0);
+        orphans.values().removeIf(orphan -> nowNanos - orphan.untilNanos() >= 0);
     }
 
-    /** Returns the time until the next orphan expires, or empty if none will. */
+    /** Returns the time until the next orphan expires, or empty if there is none. */
     OptionalLong nanosLeft(long nowNanos) {
         return orphans.values().stream()
-                .filter(orphan -> !orphan.neverExpires())
                 .mapToLong(orphan -> Math.max(0, orphan.untilNanos() - nowNanos))
                 .min();
     }

@@ -211,14 +211,46 @@ class LiveServiceViewTest {
     }
 
     @Test
-    void emptyViewDoesNotOverwriteTheCacheFile() {
+    void theLastInstanceDoesNotReturnFromTheCacheFileAfterItsRemoval() {
         LiveServiceView former = startView(PAYMENTS.withCache(directory));
         sendSnapshot(7, "i-1");
-        scheduler.advance(Duration.ofSeconds(2));
         streams.last().send(changes(7, 8, false, left("i-1", 8)));
         close(former);
-        assertThat(ids(startView(PAYMENTS.withCache(directory)).current().healthy()))
-                .containsExactly("i-1");
+
+        LiveServiceView view = startView(PAYMENTS.withCache(directory).withFallback("http://10.0.0.1:80"));
+
+        assertThat(view.current().source()).isEqualTo(Source.FALLBACK);
+    }
+
+    @Test
+    void retainsAnInstanceWithoutATtlForFiveMinutes() {
+        LiveServiceView view = startView(PAYMENTS);
+        var permanent = snapshot("i-1").toBuilder();
+        permanent
+                .getSnapshotBuilder()
+                .getInstancesBuilder(0)
+                .getSpecBuilder()
+                .getLeaseBuilder()
+                .setNoTtl(true);
+        streams.last().send(permanent.build());
+        streams.last().send(synced(7));
+        streams.last().send(synced("another", 9, NO_SUCH_SERVICE));
+
+        scheduler.advance(Duration.ofSeconds(299));
+        assertThat(ids(view.current().healthy())).containsExactly("i-1");
+        scheduler.advance(Duration.ofSeconds(1));
+        assertThat(view.current().all()).isEmpty();
+    }
+
+    @Test
+    void retainedInstancesAreNotSaved() {
+        LiveServiceView former = startView(PAYMENTS.withCache(directory));
+        sendSnapshot(7, "i-1");
+        streams.last().send(synced("another", 9, NO_SUCH_SERVICE));
+        assertThat(former.current().source()).isEqualTo(Source.KEPT);
+        close(former);
+
+        assertThat(startView(PAYMENTS.withCache(directory)).current().all()).isEmpty();
     }
 
     @Test
