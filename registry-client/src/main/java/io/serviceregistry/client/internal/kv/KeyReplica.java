@@ -10,6 +10,7 @@ import io.serviceregistry.proto.v1.KeyEntry;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.ListKeysRequest;
 import io.serviceregistry.proto.v1.ListKeysResponse;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchKeysRequest;
 import io.serviceregistry.proto.v1.WatchKeysResponse;
 import java.util.Collections;
@@ -27,7 +28,7 @@ import java.util.function.Function;
  * {@code cancelled} completes.
  */
 record KeyReplica(
-        KeyReplica.Source source, SortedMap<String, StoredKey> entries, ClusterIdentity cluster, long revision) {
+        KeyReplica.Source source, SortedMap<String, StoredKey> entries, KeyReplica.Origin origin, long revision) {
     private static final int MAX_PAGE_SIZE = 1_000;
 
     /** The keys to copy. */
@@ -35,6 +36,17 @@ record KeyReplica(
         private <R> R await(Function<RegistryRpcs, CompletableFuture<R>> call) {
             return BlockingCalls.joinUnless(router.call(namespace, call), cancelled)
                     .orElseThrow(CancellationException::new);
+        }
+    }
+
+    /** The cluster that sent the keys, and the tag of the permissions that filtered them. A revision is valid only with both. */
+    record Origin(ClusterIdentity cluster, long resumeTag) {
+        static Origin of(ResponseHeader header) {
+            return new Origin(ClusterIdentity.of(header), header.getResumeTag());
+        }
+
+        boolean continues(Origin earlier) {
+            return cluster.continues(earlier.cluster) && resumeTag == earlier.resumeTag;
         }
     }
 
@@ -48,23 +60,23 @@ record KeyReplica(
             SortedMap<String, StoredKey> entries = new TreeMap<>();
             long first = 0;
             long last;
-            Set<ClusterIdentity> clusters = new HashSet<>();
+            Set<Origin> origins = new HashSet<>();
             do {
                 ListKeysResponse page = source.await(calls -> calls.linearizableRead(
                         KeyValueServiceGrpc.getListKeysMethod(), request.build(), ListKeysResponse::getHeader));
                 page.getEntriesList().forEach(entry -> entries.put(entry.getKey(), storedKey(entry)));
                 last = page.getRevision();
-                clusters.add(ClusterIdentity.of(page.getHeader()));
+                origins.add(Origin.of(page.getHeader()));
                 first = first == 0 ? last : first;
                 request.setPageToken(page.getNextPageToken());
             } while (!request.getPageToken().isEmpty());
-            if (clusters.size() > 1) {
-                continue; // the namespace has moved between two pages
+            if (origins.size() > 1) {
+                continue; // the home or the permissions have changed between two pages
             }
             Optional<KeyReplica> replica = Optional.of(new KeyReplica(
                     source,
                     Collections.unmodifiableSortedMap(entries),
-                    clusters.iterator().next(),
+                    origins.iterator().next(),
                     first));
             while (replica.isPresent() && replica.get().revision() < last) {
                 replica = replica.get().poll(1);
@@ -75,7 +87,7 @@ record KeyReplica(
         }
     }
 
-    /** Waits for changes, and returns the copy after them. Returns empty if the registry no longer knows the changes. */
+    /** Waits for changes, and returns the copy after them. Returns empty if the keys must be listed again. */
     Optional<KeyReplica> poll(long waitMillis) {
         WatchKeysRequest request = WatchKeysRequest.newBuilder()
                 .setNamespace(source.namespace())
@@ -89,17 +101,17 @@ record KeyReplica(
                 CallRetrySafety.READ,
                 waitMillis,
                 WatchKeysResponse::getHeader));
-        if (changes.getResync() || !ClusterIdentity.of(changes.getHeader()).continues(cluster)) {
+        if (changes.getResync() || !Origin.of(changes.getHeader()).continues(origin)) {
             return Optional.empty();
         }
         if (changes.getWrittenCount() + changes.getDeletedCount() == 0) {
-            return Optional.of(new KeyReplica(source, entries, cluster, changes.getRevision()));
+            return Optional.of(new KeyReplica(source, entries, origin, changes.getRevision()));
         }
         SortedMap<String, StoredKey> next = new TreeMap<>(entries);
         changes.getDeletedList().forEach(next::remove);
         changes.getWrittenList().forEach(entry -> next.put(entry.getKey(), storedKey(entry)));
         return Optional.of(
-                new KeyReplica(source, Collections.unmodifiableSortedMap(next), cluster, changes.getRevision()));
+                new KeyReplica(source, Collections.unmodifiableSortedMap(next), origin, changes.getRevision()));
     }
 
     static StoredKey storedKey(KeyEntry entry) {

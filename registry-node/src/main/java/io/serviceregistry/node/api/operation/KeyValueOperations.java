@@ -12,12 +12,14 @@ import io.serviceregistry.node.api.view.ResultPage;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ChangeTopic;
+import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.kv.KeyOperation;
 import io.serviceregistry.node.core.kv.KeyRevision;
 import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.kv.KeyValue;
 import io.serviceregistry.node.core.kv.KeyValueImage;
+import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
@@ -162,6 +164,23 @@ public final class KeyValueOperations {
     /** Returns true if the caller of a view may read a key. */
     public static boolean mayRead(AuthorizedReadView from, QualifiedName key) {
         return from.permissions().allows(RequiredPermission.onName(AccessVerb.KV_READ, key));
+    }
+
+    /**
+     * Returns a hash of the rules by which {@link #mayRead} filters the keys with a prefix, or 0 if the caller may read the whole namespace.
+     * Changes continue a list only if both have the same tag.
+     */
+    public static long resumeTag(AuthorizedReadView from, QualifiedName prefix) {
+        List<String> patterns = from.permissions()
+                .patterns(
+                        AccessVerb.KV_READ,
+                        LockAndKeyValidator.prefix("prefix", prefix).namespace());
+        if (patterns.contains(AccessRule.ALL)) {
+            return 0;
+        }
+        Fingerprint hash = new Fingerprint(0);
+        patterns.forEach(hash::add);
+        return hash.value();
     }
 
     /** Returns an upper bound on the encoded size of a key in a response. {@code entry} is null for a deleted key. */

@@ -51,11 +51,16 @@ public record Permissions(boolean unenforced, List<Grant> grants) {
      * same services under both.
      */
     public List<String> visiblePatterns(String namespace) {
-        if (allows(RequiredPermission.of(AccessVerb.DISCOVER, new AccessScope(namespace, AccessRule.ALL)))) {
+        return patterns(AccessVerb.DISCOVER, namespace);
+    }
+
+    /** Returns the sorted patterns of the names in a namespace on which the caller is allowed a verb. */
+    public List<String> patterns(AccessVerb verb, String namespace) {
+        if (allows(RequiredPermission.of(verb, new AccessScope(namespace, AccessRule.ALL)))) {
             return List.of(AccessRule.ALL);
         }
         return rules().stream()
-                .filter(rule -> rule.allows(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace)))
+                .filter(rule -> rule.allows(verb, AccessScope.anyServiceIn(namespace)))
                 .map(AccessRule::service)
                 .distinct()
                 .sorted()

@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.KeyValueOperations;
 import io.serviceregistry.node.api.validation.FieldValidator;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.kv.ByteValue;
 import io.serviceregistry.node.core.kv.KeyOperation;
@@ -24,6 +25,7 @@ import io.serviceregistry.proto.v1.ListKeysRequest;
 import io.serviceregistry.proto.v1.ListKeysResponse;
 import io.serviceregistry.proto.v1.PutKeyRequest;
 import io.serviceregistry.proto.v1.PutKeyResponse;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.TransactRequest;
 import io.serviceregistry.proto.v1.TransactResponse;
 import io.serviceregistry.proto.v1.WatchKeysRequest;
@@ -76,7 +78,7 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
                         GrpcRequestMapper.read(request.getRead())),
                 page -> size(page.items(), keysOnly),
                 page -> ListKeysResponse.newBuilder()
-                        .setHeader(headers.of(page.from()))
+                        .setHeader(taggedHeader(page.from(), request.getNamespace(), request.getPrefix()))
                         .addAllEntries(entries(page.items(), keysOnly))
                         .setRevision(page.from().view().keys().revision())
                         .setNextPageToken(page.nextPageToken())
@@ -96,7 +98,7 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
                 changes -> size(changes.written(), false)
                         + changes.deleted().stream().mapToLong(String::length).sum(),
                 changes -> WatchKeysResponse.newBuilder()
-                        .setHeader(headers.of(changes.from()))
+                        .setHeader(taggedHeader(changes.from(), request.getNamespace(), request.getPrefix()))
                         .addAllWritten(entries(changes.written(), false))
                         .addAllDeleted(changes.deleted())
                         .setRevision(changes.revision())
@@ -147,6 +149,12 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
                         .setHeader(headers.of(written.position()))
                         .setRevision(written.revision())
                         .build());
+    }
+
+    private ResponseHeader taggedHeader(AuthorizedReadView from, String namespace, String prefix) {
+        return headers.of(from).toBuilder()
+                .setResumeTag(KeyValueOperations.resumeTag(from, new QualifiedName(namespace, prefix)))
+                .build();
     }
 
     private static List<KeyOperation> operations(PutKeyRequest request) {
