@@ -4,8 +4,11 @@ import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.internal.TrafficRule;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * The instances that a section of a template selects.
@@ -18,9 +21,14 @@ import java.util.Map;
 record TemplateSectionInstances(
         List<InstanceKey> registered, List<InstanceSpec> healthy, String cluster, boolean stale) {
     static TemplateSectionInstances of(ServiceSnapshot snapshot, boolean stale) {
+        Map<String, List<Instance>> byService = snapshot.healthy().stream()
+                .collect(Collectors.groupingBy(each -> each.key().service(), LinkedHashMap::new, Collectors.toList()));
         return new TemplateSectionInstances(
                 snapshot.all().stream().map(Instance::key).toList(),
-                snapshot.healthy().stream().map(Instance::spec).toList(),
+                byService.values().stream()
+                        .flatMap(service -> TrafficRule.select(service, Instance::held).stream())
+                        .map(Instance::spec)
+                        .toList(),
                 snapshot.cluster(),
                 stale);
     }

@@ -2,12 +2,14 @@ package io.serviceregistry.client.balance;
 
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.ReportedStatus;
+import io.serviceregistry.internal.TrafficRule;
 import java.util.List;
 
 /**
  * A load balancer stage that keeps the healthy instances or, if too few are healthy, enters panic mode and keeps all that might still
  * respond. Statuses can be wrong: a health check on a shared dependency takes all instances down at once, and then a call that may fail is
- * better than none. During self-preservation, instances with a valid lease are preferred over expired ones.
+ * better than none. During self-preservation, expired instances are called only if fewer than a quarter of the healthy
+ * ones have a valid lease.
  *
  * <p>An unhealthy instance might still respond if it is DOWN, LAPSED or UNRECOGNIZED and was not taken out on purpose. An instance is never
  * called if it is STARTING, DRAINING or OUT_OF_SERVICE, was so when its lease expired, or has any status override. Such instances do not
@@ -32,8 +34,6 @@ public record PanicRule(double below) implements Stage {
 
     /** The default rule, which enters panic mode only if no instance is healthy. */
     public static final PanicRule DEFAULT = new PanicRule(0);
-
-    private static final int MAX_LOAD_FACTOR = 4;
 
     public PanicRule {
         if (!(below >= 0 && below <= 1)) {
@@ -88,25 +88,12 @@ public record PanicRule(double below) implements Stage {
     }
 
     private static Selection healthy(List<Instance> all, List<Instance> healthy, int callable) {
-        List<Instance> called = preferLiveLeases(healthy);
+        List<Instance> called = TrafficRule.select(healthy, Instance::held);
         int last = healthy.size() - called.size();
         return new Selection(
                 called,
                 HEALTHY,
                 healthy.size() + " healthy, " + callable + " eligible, " + all.size() + " known"
                         + (last == 0 ? "" : ", " + last + " expired and used as a last resort"));
-    }
-
-    /**
-     * Prefers instances with a valid lease while a service is in self-preservation. The registry then reports expired instances as healthy,
-     * because a network failure is the likely cause, but some of them may really be dead.
-     *
-     * <p>Only instances with a valid lease are called if each then gets at most {@value #MAX_LOAD_FACTOR} times its normal load, that is,
-     * if they are at least a quarter of the healthy ones. Otherwise all are called, so that a few survivors are not overloaded.
-     */
-    private static List<Instance> preferLiveLeases(List<Instance> healthy) {
-        List<Instance> live =
-                healthy.stream().filter(instance -> !instance.held()).toList();
-        return live.size() * MAX_LOAD_FACTOR >= healthy.size() ? live : healthy;
     }
 }

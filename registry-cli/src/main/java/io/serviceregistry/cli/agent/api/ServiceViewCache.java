@@ -6,6 +6,7 @@ import io.serviceregistry.cli.output.json.InstanceJson;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceSnapshot;
@@ -14,6 +15,7 @@ import io.serviceregistry.client.ViewChange;
 import io.serviceregistry.client.ViewListener;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
+import io.serviceregistry.internal.TrafficRule;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -178,11 +180,11 @@ final class ServiceViewCache {
             return state instanceof WatchState.Rejected rejected ? Optional.of(rejected.cause()) : Optional.empty();
         }
 
-        /** Returns the healthy instances as JSON. Each snapshot is encoded only once, one instance at a time. */
+        /** Returns the instances that receive traffic as JSON. Each snapshot is encoded only once, one instance at a time. */
         @SuppressWarnings("ReferenceEquality") // snapshots are immutable, and equals() costs as much as encoding
         private byte[] instancesOf(ServiceSnapshot snapshot) {
             if (snapshot != encodedSnapshot) {
-                encoded = snapshot.healthy().stream()
+                encoded = TrafficRule.select(snapshot.healthy(), Instance::held).stream()
                         .map(instance -> InstanceJson.of(instance).toString())
                         .collect(Collectors.joining(",", "[", "]"))
                         .getBytes(StandardCharsets.UTF_8);

@@ -10,6 +10,7 @@ import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.grpc.EndpointUri;
 import io.serviceregistry.internal.CidrBlock;
+import io.serviceregistry.internal.TrafficRule;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,6 +30,9 @@ final class ExportedEndpointMapper {
 
     private record Target(String address, int port, String scheme) {}
 
+    /** An instance with its exportable ports by address. */
+    private record Mapped(Instance instance, Map<String, List<KubePort>> ports) {}
+
     private final KubeBridgeSettings settings;
 
     ExportedEndpointMapper(KubeBridgeSettings settings) {
@@ -39,18 +43,29 @@ final class ExportedEndpointMapper {
     Map<ExportKey, ExportedEndpoint> map(
             KubeService service, Collection<Instance> instances, Consumer<String> skipped) {
         Map<ExportKey, ExportedEndpoint> endpoints = new LinkedHashMap<>();
-        for (Instance instance : instances) {
-            if (!isExportable(instance)) {
-                continue;
-            }
-            boolean ready = instance.healthy();
-            ExportedEndpoint state =
-                    new ExportedEndpoint(ready, true, !ready, instance.spec().zone(), service.uid());
-            portsByAddress(
-                            service,
-                            instance,
-                            reason -> skipped.accept(
-                                    "instance " + instance.key() + " for Service " + service.name() + ": " + reason))
+        List<Mapped> mapped = instances.stream()
+                .filter(this::isExportable)
+                .map(instance -> new Mapped(
+                        instance,
+                        portsByAddress(
+                                service,
+                                instance,
+                                reason -> skipped.accept("instance " + instance.key() + " for Service " + service.name()
+                                        + ": " + reason))))
+                .filter(each -> !each.ports().isEmpty())
+                .toList();
+        boolean liveOnly = TrafficRule.excludesPreserved(
+                mapped.stream().map(Mapped::instance).filter(Instance::healthy).toList(), Instance::held);
+        for (Mapped each : mapped) {
+            Instance instance = each.instance();
+            boolean serving = !(liveOnly && instance.held());
+            ExportedEndpoint state = new ExportedEndpoint(
+                    serving && instance.healthy(),
+                    serving,
+                    !instance.healthy(),
+                    instance.spec().zone(),
+                    service.uid());
+            each.ports()
                     .forEach((address, ports) -> endpoints.merge(
                             new ExportKey(service.name(), address, ports),
                             state,

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
+import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -23,6 +24,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.consul.model.ConsulServiceNames;
 import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -76,12 +78,25 @@ public record ConsulCatalogQueries(
     }
 
     CompletableFuture<HttpResponse> health(ConsulRequest call) {
-        boolean passing = call.flag("passing");
-        return ofService(
-                call,
-                ConsulFilterParser.HEALTH_SELECTORS,
-                RowType.HEALTH,
-                row -> !passing || row.status() == CheckStatus.PASSING);
+        if (!call.flag("passing")) {
+            return ofService(call, ConsulFilterParser.HEALTH_SELECTORS, RowType.HEALTH, row -> true);
+        }
+        record Passing(Row row, boolean preserved) {}
+        Predicate<Row> filter = filter(call, ConsulFilterParser.HEALTH_SELECTORS);
+        BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
+        return ofService(call, authorized -> {
+            List<Passing> passing = new ArrayList<>();
+            instancesOf(authorized, call.name()).forEach(instance -> {
+                var encoded = rowCache.of(jsonBuilder, authorized.catalog(), instance, RowType.HEALTH);
+                Row row = encoded.rows().get(0);
+                if (row.status() == CheckStatus.PASSING
+                        && selection.test(encoded.tags(), encoded.node())
+                        && filter.test(row)) {
+                    passing.add(new Passing(row, instance.preserved()));
+                }
+            });
+            return TrafficRule.select(passing, Passing::preserved).stream().map(Passing::row);
+        });
     }
 
     /**
@@ -212,13 +227,18 @@ public record ConsulCatalogQueries(
     private CompletableFuture<HttpResponse> ofService(
             ConsulRequest call, String selectors, RowType shape, Predicate<Row> wanted) {
         Predicate<Row> filter = wanted.and(filter(call, selectors));
+        return ofService(
+                call,
+                authorized -> rows(call, authorized, instancesOf(authorized, call.name()), shape)
+                        .filter(filter));
+    }
+
+    private CompletableFuture<HttpResponse> ofService(
+            ConsulRequest call, Function<AuthorizedConsulCatalog, Stream<Row>> rows) {
         return queries.respond(
                 call,
                 new BlockingQueryTopic(BlockingQueryTopic.Kind.SERVICE, call.name()),
-                authorized ->
-                        new ConsulResponses.Rows(rows(call, authorized, instancesOf(authorized, call.name()), shape)
-                                .filter(filter)
-                                .map(Row::json)),
+                authorized -> new ConsulResponses.Rows(rows.apply(authorized).map(Row::json)),
                 permission(AccessVerb.DISCOVER, call));
     }
 

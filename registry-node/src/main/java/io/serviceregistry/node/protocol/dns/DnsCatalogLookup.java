@@ -161,7 +161,7 @@ final class DnsCatalogLookup {
                     }
                     boolean local = from.origin().isLocal();
                     return CompletableFuture.completedFuture(LookupResult.of(
-                            findService(from, subject).map(found -> local ? found.preferred() : found.all()),
+                            findService(from, subject).map(ServiceRecordSet.Selection::records),
                             from,
                             local ? config.datacenter() : from.origin().remoteName()));
                 });
@@ -229,7 +229,7 @@ final class DnsCatalogLookup {
             case SERVICE, TAG_AND_SERVICE ->
                 cluster.services()
                         .find(from, subject)
-                        .map(ServiceRecordSet.Selection::all)
+                        .map(ServiceRecordSet.Selection::records)
                         .or(() -> servers.find(from, subject));
             case NODE -> servers.find(from, subject).or(() -> cluster.nodes().find(from, subject.name()));
             case REVERSE -> servers.find(from, subject).or(() -> cluster.nodes().findName(from, subject.name()));

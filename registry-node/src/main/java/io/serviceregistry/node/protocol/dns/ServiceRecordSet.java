@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.dns;
 
+import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +47,10 @@ final class ServiceRecordSet {
     /**
      * The records of a service or of one of its tags.
      *
-     * @param preferred the records without the instances that self-preservation retains, or all records if there are no others
-     * @param representative an instance of {@code preferred}, which stands for all of them in the choice of a cluster
+     * @param records the records of the instances that receive traffic
+     * @param representative one of those instances, with a valid lease if possible, which stands for all of them in the choice of a cluster
      */
-    record Selection(DnsRecordSet all, DnsRecordSet preferred, InstanceView representative) {}
+    record Selection(DnsRecordSet records, InstanceView representative) {}
 
     /** {@code listed} is null if the instance is unhealthy or has no usable endpoint. */
     private record Entry(InstanceView view, @Nullable Listed listed) {
@@ -113,12 +115,10 @@ final class ServiceRecordSet {
     }
 
     private Selection select(List<Listed> instances) {
-        DnsRecordSet all = build(instances);
-        List<Listed> live =
-                instances.stream().filter(listed -> !listed.view().preserved()).toList();
-        return live.isEmpty() || live.size() == instances.size()
-                ? new Selection(all, all, instances.get(0).view())
-                : new Selection(all, build(live), live.get(0).view());
+        Predicate<Listed> preserved = listed -> listed.view().preserved();
+        Listed representative =
+                instances.stream().filter(preserved.negate()).findFirst().orElse(instances.get(0));
+        return new Selection(build(TrafficRule.select(instances, preserved)), representative.view());
     }
 
     private static boolean isOutdated(Entry entry, InstanceView next) {

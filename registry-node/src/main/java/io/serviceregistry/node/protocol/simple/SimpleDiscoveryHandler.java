@@ -10,6 +10,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.EmptyReason;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Handles the read endpoints of the simple HTTP API: looking up one service and listing all services. */
 record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer orderer) {
@@ -104,11 +106,13 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
         if (selection.emptyReason().equals(Optional.of(EmptyReason.NO_SUCH_SERVICE))) {
             return Optional.empty();
         }
-        List<InstanceView> callable = selection.instances().stream()
-                .filter(SimpleInstanceJson::hasAddress)
-                .toList();
+        List<InstanceView> callable = callable(selection.instances().stream());
         List<InstanceView> arranged = orderer.reorder(result.service(), callable, params.order());
         return Optional.of(arranged.subList(0, Math.min(params.limit(), arranged.size())));
+    }
+
+    private static List<InstanceView> callable(Stream<InstanceView> healthy) {
+        return TrafficRule.select(healthy.filter(SimpleInstanceJson::hasAddress).toList(), InstanceView::preserved);
     }
 
     private static SimpleInstanceJson json(ServiceResult result) {
@@ -143,9 +147,7 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
     private static void addAddresses(ObjectNode services, ServicesResult page) {
         page.services().forEach(each -> {
             ArrayNode addresses = services.putArray(each.service().service());
-            page.from().view().instancesOf(each.service()).stream()
-                    .filter(InstanceView::countsAsHealthy)
-                    .filter(SimpleInstanceJson::hasAddress)
+            callable(page.from().view().instancesOf(each.service()).stream().filter(InstanceView::countsAsHealthy))
                     .forEach(instance -> addresses.add(SimpleInstanceJson.address(instance)));
         });
     }

@@ -4,6 +4,7 @@ import static io.serviceregistry.node.protocol.xds.XdsMessageWriter.message;
 
 import com.google.protobuf.ByteString;
 import io.serviceregistry.internal.CidrBlock;
+import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -72,7 +73,7 @@ final class XdsEndpointEncoder {
     private enum Tier {
         NEAR,
         LIVE,
-        /** Expired instances that self-preservation retains. */
+        /** Expired instances that self-preservation retains, and that {@link TrafficRule} excludes. */
         PRESERVED
     }
 
@@ -185,9 +186,11 @@ final class XdsEndpointEncoder {
 
     private static Map<Tier, SortedMap<Locality, List<Member>>> tiers(
             XdsResourceName name, String zone, List<Member> members) {
+        boolean liveFirst = TrafficRule.excludesPreserved(
+                members, member -> member.instance().preserved());
         long inZone = members.stream()
-                .filter(member ->
-                        !member.instance().preserved() && member.spec().zone().equals(zone))
+                .filter(member -> !(liveFirst && member.instance().preserved())
+                        && member.spec().zone().equals(zone))
                 .count();
         boolean preferZone = name.minInZone() > 0 && !zone.isEmpty() && inZone >= name.minInZone();
         IntFunction<String> weightClass = weightClasses(members);
@@ -195,7 +198,9 @@ final class XdsEndpointEncoder {
         for (Member member : members) {
             InstanceSpec spec = member.spec();
             boolean preserved = member.instance().preserved();
-            Tier tier = preserved ? Tier.PRESERVED : preferZone && spec.zone().equals(zone) ? Tier.NEAR : Tier.LIVE;
+            Tier tier = liveFirst && preserved
+                    ? Tier.PRESERVED
+                    : preferZone && spec.zone().equals(zone) ? Tier.NEAR : Tier.LIVE;
             // gRPC for Java retains only one of two equal localities, even if their priorities differ.
             String subZone = weightClass.apply(spec.weight()) + (preserved ? "-preserved" : "");
             tiers.computeIfAbsent(tier, first -> new TreeMap<>(Locality.ORDER))

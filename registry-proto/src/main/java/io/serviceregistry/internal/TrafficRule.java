@@ -1,0 +1,38 @@
+package io.serviceregistry.internal;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Decides which of the healthy instances of a service receive traffic. The node, the client and the CLI all use this rule.
+ *
+ * <p>During self-preservation, expired instances count as healthy, because a network failure is the likely cause. Some may really be dead,
+ * so they receive traffic only if the instances with a valid lease are too few to carry the load.
+ */
+public final class TrafficRule {
+    /** The highest multiple of its normal load that an instance with a valid lease is expected to carry. */
+    private static final int MAX_LOAD_FACTOR = 4;
+
+    private TrafficRule() {}
+
+    /**
+     * Returns the instances that receive traffic, in the given order.
+     *
+     * @param healthy the healthy instances of one service in one cluster that match the caller's query
+     * @param preserved returns true for an expired instance that self-preservation retains
+     */
+    public static <T> List<T> select(List<T> healthy, Predicate<? super T> preserved) {
+        return excludesPreserved(healthy, preserved)
+                ? healthy.stream().filter(preserved.negate()).toList()
+                : healthy;
+    }
+
+    /** Returns true if there are preserved instances and {@link #select} omits them. */
+    public static <T> boolean excludesPreserved(List<T> healthy, Predicate<? super T> preserved) {
+        int live = 0;
+        for (T instance : healthy) {
+            live += preserved.test(instance) ? 0 : 1;
+        }
+        return live < healthy.size() && live * MAX_LOAD_FACTOR >= healthy.size();
+    }
+}
