@@ -146,6 +146,8 @@ kv:
 federation:
   # The age beyond which a mirror is stale. It is still served, but failover prefers other clusters.
   stale-after: 30s       # 1s..1h
+  # Whether failover prefers the local instances even if this node has had no quorum for stale-after.
+  prefer-stale-local: false
   # The limits of all mirrors together. The size is an estimate of heap usage, and is capped at a quarter of the heap.
   max-instances: 250000  # 1..100000000
   max-size: 512MB        # 1MB..64GB

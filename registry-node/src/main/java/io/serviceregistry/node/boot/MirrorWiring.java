@@ -63,7 +63,11 @@ final class MirrorWiring implements ChangeSubscriber {
         this.threads = threads;
         this.clock = clock;
         this.inUse = Files.exists(directory);
-        this.mirrors = new MirrorSet(config.federation().staleAfter(), clock, remote -> links().check(remote));
+        this.mirrors = new MirrorSet(
+                config.federation().staleAfter(),
+                config.federation().maxLocalAgeMillis(),
+                clock,
+                remote -> links().check(remote));
     }
 
     MirrorSet mirrors() {

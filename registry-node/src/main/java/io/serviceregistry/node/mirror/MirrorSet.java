@@ -13,6 +13,7 @@ import java.util.function.Function;
 /** The mirrors of this node: one for each mirrored namespace of each remote cluster. Thread-safe and non-blocking. */
 public final class MirrorSet {
     private final Duration staleAfter;
+    private final long maxLocalAgeMillis;
     private final Clock clock;
     private final Function<RemoteCluster, CompletableFuture<Optional<LinkFailure>>> checker;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -23,16 +24,23 @@ public final class MirrorSet {
     /** Creates a set without mirrors. {@code checker} implements {@link #check}. */
     public MirrorSet(
             Duration staleAfter,
+            long maxLocalAgeMillis,
             Clock clock,
             Function<RemoteCluster, CompletableFuture<Optional<LinkFailure>>> checker) {
         this.checker = checker;
         this.staleAfter = staleAfter;
+        this.maxLocalAgeMillis = maxLocalAgeMillis;
         this.clock = clock;
     }
 
     /** Returns the age beyond which a mirror is stale. */
     public Duration staleAfter() {
         return staleAfter;
+    }
+
+    /** Returns the age of the local state beyond which failover prefers a fresh mirror. */
+    public long maxLocalAgeMillis() {
+        return maxLocalAgeMillis;
     }
 
     /** Returns the mirror of a namespace of a remote, or empty if the remote does not exist or does not mirror the namespace. */

@@ -38,8 +38,8 @@ final class MirrorFixture {
     static final Duration STALE_AFTER = Duration.ofSeconds(30);
 
     final ManualClock clock = new ManualClock();
-    final MirrorSet set =
-            new MirrorSet(STALE_AFTER, clock, remote -> CompletableFuture.completedFuture(Optional.empty()));
+    final MirrorSet set = new MirrorSet(
+            STALE_AFTER, STALE_AFTER.toMillis(), clock, remote -> CompletableFuture.completedFuture(Optional.empty()));
     final NamespaceMirror mirror;
     final MirrorQuota.Share share;
     final MirrorWriter writer;

@@ -67,7 +67,7 @@ class RemoteLinksIntegrationTest extends DiscoveryServiceGrpc.DiscoveryServiceIm
                 new LinkContext("east", () -> 1, STALE_AFTER, tls, thread, thread.clock, new SplittableRandom(1)),
                 new MirrorQuota(2, 1 << 20),
                 new MirrorFiles(data, thread, thread.clock));
-        mirrors = new MirrorSet(STALE_AFTER, thread.clock, links::check);
+        mirrors = new MirrorSet(STALE_AFTER, STALE_AFTER.toMillis(), thread.clock, links::check);
         List<RemoteCluster> remotes = List.of(MirrorFixture.remote("127.0.0.1:" + server.getPort(), ""));
         mirrors.configure(remotes);
         links.configure(remotes, mirrors.all(), 1);

@@ -38,11 +38,12 @@ record FailoverQuery(
     }
 
     /**
-     * Returns one of the views, which are in failover order.
+     * Returns the view of one of the candidates.
      *
      * @throws NotFreshEnoughException if all are too old
      */
-    AuthorizedReadView choose(List<AuthorizedReadView> views) {
+    AuthorizedReadView choose(FailoverCandidates candidates) {
+        List<AuthorizedReadView> views = candidates.views();
         List<AuthorizedReadView> recent = maxAgeMillis == 0
                 ? views
                 : views.stream()
@@ -52,7 +53,7 @@ record FailoverQuery(
         if (recent.isEmpty()) {
             throw ConsistentViewProvider.findTooOld(views.get(0), maxAgeMillis).orElseThrow();
         }
-        return new FailoverCandidates(recent)
+        return new FailoverCandidates(recent, candidates.maxLocalAgeMillis())
                 .chooseByCount(from -> count(from.origin().remoteName(), from.view()), minHealthy);
     }
 

@@ -10,13 +10,14 @@ import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.validation.SelectorParser;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CallerWatchAuthorizer;
+import io.serviceregistry.node.api.view.FailoverCandidates;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.watch.WatchFilter;
 import io.serviceregistry.node.watch.WatchHandle;
 import io.serviceregistry.node.watch.WatchHub;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,7 @@ final class FederatedWatchOperations {
     private final MirrorSources sources;
     private final FederatedWatchIndex index;
     private final HealthyCountCache counts;
-    private final Duration staleAfter;
+    private final MirrorSet mirrors;
     private final Clock clock;
 
     FederatedWatchOperations(
@@ -43,7 +44,7 @@ final class FederatedWatchOperations {
             MirrorSources sources,
             FederatedWatchIndex index,
             HealthyCountCache counts,
-            Duration staleAfter,
+            MirrorSet mirrors,
             Clock clock) {
         this.localEpoch = new CatalogEpoch("", clusterId, hub, reads.admission()::view, CatalogEpoch.NONE);
         this.reads = reads;
@@ -51,7 +52,7 @@ final class FederatedWatchOperations {
         this.sources = sources;
         this.index = index;
         this.counts = counts;
-        this.staleAfter = staleAfter;
+        this.mirrors = mirrors;
         this.clock = clock;
     }
 
@@ -113,8 +114,8 @@ final class FederatedWatchOperations {
                 query.service().namespace(),
                 new WatchTarget(localEpoch, reads.consistency().now(), 0),
                 MirrorCatalogSource::findTarget);
-        AuthorizedReadView chosen =
-                query.choose(targets.stream().map(WatchTarget::from).toList());
+        AuthorizedReadView chosen = query.choose(
+                new FailoverCandidates(targets.stream().map(WatchTarget::from).toList(), mirrors.maxLocalAgeMillis()));
         String remote = chosen.origin().remoteName();
         int healthy = query.count(remote, chosen.view()).all();
         chosen.requireKnown(() -> healthy > 0);
@@ -140,7 +141,8 @@ final class FederatedWatchOperations {
                 targets,
                 authorizer,
                 reads.admission()::view);
-        FederatedWatch watch = new FederatedWatch(request, query.resume(), sink, hub.pool(), staleAfter, clock);
+        FederatedWatch watch =
+                new FederatedWatch(request, query.resume(), sink, hub.pool(), mirrors.staleAfter(), clock);
         Runnable releaseSlot = hub.acquireSlot(authorizer.caller(), watch);
         index.add(watch);
         hub.closeCause().ifPresent(watch::end);

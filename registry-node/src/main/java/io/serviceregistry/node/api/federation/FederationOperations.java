@@ -59,8 +59,7 @@ public final class FederationOperations implements FederatedCatalog {
         FederatedWatchIndex index = new FederatedWatchIndex(local.catalog(), hub);
         MirrorSources sources = new MirrorSources(reads, hub, index);
         this.sources = sources;
-        this.watches = new FederatedWatchOperations(
-                clusterId, reads, hub, sources, index, counts, mirrors.staleAfter(), clock);
+        this.watches = new FederatedWatchOperations(clusterId, reads, hub, sources, index, counts, mirrors, clock);
         hub.addTickListener(() -> sources.all().forEach(MirrorCatalogSource::tick));
         hub.addStateListener(() -> sources.all().forEach(MirrorCatalogSource::notifyListeners));
         // Added first, so that the listeners of onMirrorsChange see the new sources.
@@ -102,8 +101,9 @@ public final class FederationOperations implements FederatedCatalog {
     public CompletableFuture<FailoverCandidates> candidates(
             ApiCaller caller, String namespace, RequiredPermission... needs) {
         return reads.federated(caller, ApiRequestKind.READ, needs)
-                .thenApply(read -> new FailoverCandidates(sources.candidates(
-                        read.ticket(), namespace, read.local(), source -> source.find(read.local()))));
+                .thenApply(read -> new FailoverCandidates(
+                        sources.candidates(read.ticket(), namespace, read.local(), source -> source.find(read.local())),
+                        mirrors.maxLocalAgeMillis()));
     }
 
     /**
@@ -119,7 +119,7 @@ public final class FederationOperations implements FederatedCatalog {
         FailoverQuery failover = FailoverQuery.of(key, criteria.selector(), minHealthy, query.read(), counts);
         return candidates(caller, key.namespace(), RequiredPermission.of(AccessVerb.DISCOVER, key))
                 .thenApply(candidates -> {
-                    AuthorizedReadView from = failover.choose(candidates.views());
+                    AuthorizedReadView from = failover.choose(candidates);
                     from.requireKnown(
                             () -> from.view().instancesOf(key).stream().anyMatch(criteria::accepts));
                     String scope = pageTokenScope(from.origin().remoteName());

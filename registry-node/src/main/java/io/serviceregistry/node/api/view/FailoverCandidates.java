@@ -1,25 +1,37 @@
 package io.serviceregistry.node.api.view;
 
+import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 
 /**
  * The views of the clusters between which a read may fail over. This is the only implementation of the failover order.
  *
  * @param views the local view, if there is one, and then the mirrors by priority; not empty
+ * @param maxLocalAgeMillis the age beyond which the local view follows the fresh mirrors. No lease expires without a quorum, so an old view
+ *     may list dead instances as healthy
  */
-public record FailoverCandidates(List<AuthorizedReadView> views) {
-    /** The healthy instances of a service in one cluster. */
+public record FailoverCandidates(List<AuthorizedReadView> views, long maxLocalAgeMillis) {
+    /** Healthy instances of a service in one cluster. */
     public record Group(AuthorizedReadView from, List<InstanceView> healthy) {}
 
     /** The number of healthy instances of a service in one cluster, without and with those that self-preservation retains. */
     public record HealthyCount(int live, int all) {
         public static final HealthyCount NONE = new HealthyCount(0, 0);
+
+        private static HealthyCount of(List<InstanceView> healthy) {
+            return new HealthyCount(
+                    (int) healthy.stream().filter(each -> !each.preserved()).count(), healthy.size());
+        }
+    }
+
+    private enum Tier {
+        LOCAL_LIVE,
+        FRESH_MIRROR,
+        LOCAL_UNCONFIRMED,
+        STALE_MIRROR
     }
 
     public FailoverCandidates {
@@ -27,28 +39,31 @@ public record FailoverCandidates(List<AuthorizedReadView> views) {
     }
 
     /**
-     * Returns the first group that has at least {@code minHealthy} instances. If there is none, returns the first group that has any, or
-     * else an empty group of the first view.
+     * Chooses a view as {@link #chooseByCount} does, and returns its instances that receive traffic.
      *
      * @param matching returns the instances of a view that match the query, regardless of their status
      */
     public Group choose(Function<AuthorizedReadView, List<InstanceView>> matching, int minHealthy) {
-        return select(
-                (tier, from) -> tier.group(from, matching),
-                group -> group.healthy().size(),
-                new Group(views.get(0), List.of()),
-                minHealthy);
+        AuthorizedReadView chosen = chooseByCount(from -> HealthyCount.of(healthy(matching.apply(from))), minHealthy);
+        return new Group(chosen, TrafficRule.select(healthy(matching.apply(chosen)), InstanceView::preserved));
     }
 
-    /** Returns the view that {@link #choose} would return, for a caller that has cached the counts. */
+    /** Returns the first view in failover order with {@code minHealthy} instances, or else the first with any, or else the first view. */
     public AuthorizedReadView chooseByCount(Function<AuthorizedReadView, HealthyCount> counts, int minHealthy) {
-        record Counted(AuthorizedReadView from, int size) {}
-        return select(
-                        (tier, from) -> new Counted(from, tier.size(counts.apply(from))),
-                        Counted::size,
-                        new Counted(views.get(0), 0),
-                        minHealthy)
-                .from();
+        AuthorizedReadView fallback = null;
+        for (Tier tier : Tier.values()) {
+            for (AuthorizedReadView from : views) {
+                HealthyCount count = includes(tier, from) ? counts.apply(from) : HealthyCount.NONE;
+                int size = tier == Tier.LOCAL_LIVE ? count.live() : count.all();
+                if (size >= Math.max(1, minHealthy)) {
+                    return from;
+                }
+                if (fallback == null && size > 0) {
+                    fallback = from;
+                }
+            }
+        }
+        return fallback == null ? views.get(0) : fallback;
     }
 
     /** Returns the non-empty groups in failover order, for clients that fail over by themselves. No instance is in two groups. */
@@ -56,66 +71,43 @@ public record FailoverCandidates(List<AuthorizedReadView> views) {
         List<Group> groups = new ArrayList<>();
         for (Tier tier : Tier.values()) {
             for (AuthorizedReadView from : views) {
-                if (!tier.includes(from)) {
-                    continue;
-                }
-                boolean hasLiveGroup = tier == Tier.LOCAL_PRESERVED && Tier.LOCAL_LIVE.includes(from);
-                List<InstanceView> healthy = tier.group(from, matching).healthy().stream()
-                        .filter(instance -> !hasLiveGroup || instance.preserved())
-                        .toList();
-                if (!healthy.isEmpty()) {
-                    groups.add(new Group(from, healthy));
+                if (includes(tier, from)) {
+                    groups.add(new Group(from, members(tier, from, healthy(matching.apply(from)))));
                 }
             }
         }
+        groups.removeIf(group -> group.healthy().isEmpty());
         return groups;
     }
 
-    private <G> G select(
-            BiFunction<Tier, AuthorizedReadView, G> groupOf, ToIntFunction<G> size, G none, int minHealthy) {
-        G fallback = none;
-        for (Tier tier : Tier.values()) {
-            for (AuthorizedReadView from : views) {
-                if (!tier.includes(from)) {
-                    continue;
-                }
-                G group = groupOf.apply(tier, from);
-                if (size.applyAsInt(group) >= Math.max(1, minHealthy)) {
-                    return group;
-                }
-                if (size.applyAsInt(fallback) == 0 && size.applyAsInt(group) > 0) {
-                    fallback = group;
-                }
-            }
-        }
-        return fallback;
+    /** Returns true if there is a local view, and it is recent enough to precede the mirrors. */
+    public boolean isLocalFirst() {
+        return includes(Tier.LOCAL_LIVE, views.get(0));
     }
 
-    private enum Tier {
-        /** Omits a local view of unknown age, whose leases may have expired long ago. */
-        LOCAL_LIVE,
-        FRESH_MIRROR,
-        LOCAL_PRESERVED,
-        STALE_MIRROR;
-
-        Group group(AuthorizedReadView from, Function<AuthorizedReadView, List<InstanceView>> matching) {
-            Predicate<InstanceView> healthy =
-                    instance -> instance.countsAsHealthy() && !(this == LOCAL_LIVE && instance.preserved());
-            return new Group(from, matching.apply(from).stream().filter(healthy).toList());
+    private List<InstanceView> members(Tier tier, AuthorizedReadView from, List<InstanceView> healthy) {
+        if (!includes(Tier.LOCAL_LIVE, from)) {
+            return healthy;
         }
+        boolean preservedLast = healthy.stream().allMatch(InstanceView::preserved)
+                || TrafficRule.excludesPreserved(healthy, InstanceView::preserved);
+        return healthy.stream()
+                .filter(each -> tier == (preservedLast && each.preserved() ? Tier.LOCAL_UNCONFIRMED : Tier.LOCAL_LIVE))
+                .toList();
+    }
 
-        int size(HealthyCount count) {
-            return this == LOCAL_LIVE ? count.live() : count.all();
-        }
+    private boolean includes(Tier tier, AuthorizedReadView from) {
+        CatalogOrigin origin = from.origin();
+        return switch (tier) {
+            case LOCAL_LIVE ->
+                origin.isLocal() && !from.isAgeUnknown() && from.ageMillis().orElse(0) <= maxLocalAgeMillis;
+            case FRESH_MIRROR -> !origin.isLocal() && !origin.stale();
+            case LOCAL_UNCONFIRMED -> origin.isLocal();
+            case STALE_MIRROR -> origin.stale();
+        };
+    }
 
-        boolean includes(AuthorizedReadView from) {
-            CatalogOrigin origin = from.origin();
-            return switch (this) {
-                case LOCAL_LIVE -> origin.isLocal() && !from.isAgeUnknown();
-                case FRESH_MIRROR -> !origin.isLocal() && !origin.stale();
-                case LOCAL_PRESERVED -> origin.isLocal();
-                case STALE_MIRROR -> origin.stale();
-            };
-        }
+    private static List<InstanceView> healthy(List<InstanceView> instances) {
+        return instances.stream().filter(InstanceView::countsAsHealthy).toList();
     }
 }

@@ -68,6 +68,7 @@ public final class ConfigKeys {
         keys.put("kv.max-writes-per-second", "200");
         keys.put("kv.max-write-size-per-second", "1MB");
         keys.put("federation.stale-after", "30s");
+        keys.put("federation.prefer-stale-local", "false");
         keys.put("federation.max-instances", "250000");
         keys.put("federation.max-size", "512MB");
         keys.put("limits.max-instances-per-service", "100000");

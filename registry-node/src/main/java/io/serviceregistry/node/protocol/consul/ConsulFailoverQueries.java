@@ -80,7 +80,7 @@ record ConsulFailoverQueries(
         ConsulCatalogCache selected = datacenters.select(call).catalogs();
         if (datacenters.namesRemote(call)) {
             return selected.read(call.caller(), ReadConsistencyParameters.LOCAL, need)
-                    .thenApply(only -> new FailoverCandidates(List.of(only.readView())));
+                    .thenApply(only -> new FailoverCandidates(List.of(only.readView()), Long.MAX_VALUE));
         }
         CompletableFuture<?> confirmed = ConsulReadOptions.of(call).consistent()
                 ? selected.read(call.caller(), ReadConsistencyParameters.LINEARIZABLE, need)

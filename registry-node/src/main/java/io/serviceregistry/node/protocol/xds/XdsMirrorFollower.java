@@ -1,7 +1,9 @@
 package io.serviceregistry.node.protocol.xds;
 
 import io.serviceregistry.node.api.error.ClusterNotMirroredException;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogReadSource;
+import io.serviceregistry.node.api.view.FailoverCandidates;
 import io.serviceregistry.node.api.view.FederatedCatalog;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.federation.RemoteCluster;
@@ -29,6 +31,7 @@ final class XdsMirrorFollower {
     private final Map<CatalogReadSource, Follower> followers = new HashMap<>();
     private final AtomicBoolean refreshQueued = new AtomicBoolean();
     private List<RemoteCluster> links = List.of();
+    private boolean localFirst = true;
 
     XdsMirrorFollower(FederatedCatalog catalog, MirrorSet mirrors, XdsChangeNotifier changes, Executor thread) {
         this.catalog = catalog;
@@ -43,11 +46,14 @@ final class XdsMirrorFollower {
         queueRefresh();
     }
 
-    /** Reports a change of all services if the links in the latest local view differ from those of the previous call. */
-    void checkLinks(CatalogView local) {
-        List<RemoteCluster> now = local.federation().remotes();
-        boolean changed = !now.equals(links);
+    /** Reports a change of all services if the links, or the place of the local view in the failover order, differ from the previous call. */
+    void checkLinks(AuthorizedReadView local) {
+        List<RemoteCluster> now = local.view().federation().remotes();
+        boolean first =
+                now.isEmpty() || new FailoverCandidates(List.of(local), mirrors.maxLocalAgeMillis()).isLocalFirst();
+        boolean changed = !now.equals(links) || first != localFirst;
         links = now;
+        localFirst = first;
         if (changed) {
             changes.onLinksChange();
         }

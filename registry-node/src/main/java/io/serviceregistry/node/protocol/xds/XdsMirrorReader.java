@@ -4,6 +4,7 @@ import io.serviceregistry.node.api.cluster.ViewFreshness;
 import io.serviceregistry.node.api.error.ClusterNotMirroredException;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogOrigin;
+import io.serviceregistry.node.api.view.FailoverCandidates;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.mirror.NamespaceMirror;
@@ -51,6 +52,11 @@ final class XdsMirrorReader {
                 .homeOf(namespace)
                 .map(home -> remote(home, namespace, local))
                 .orElseGet(() -> new XdsEndpointSource.Readable(List.of(local), ""));
+    }
+
+    /** Returns views that {@link #sourceOf} selected as candidates for failover. */
+    FailoverCandidates candidates(List<AuthorizedReadView> views) {
+        return new FailoverCandidates(views, mirrors.maxLocalAgeMillis());
     }
 
     /** Returns the region of a catalog's localities. That of the local catalog is empty unless the name has an option for clusters. */

@@ -30,7 +30,7 @@ final class XdsResourceCache {
         }
     }
 
-    private record Version(long generation, List<CatalogOrigin> origins) {}
+    private record Version(long generation, List<CatalogOrigin> origins, boolean localFirst) {}
 
     private final BoundedCache<Key, XdsResource> resources;
     private final XdsEndpointEncoder endpoints;
@@ -69,24 +69,24 @@ final class XdsResourceCache {
         String zone = name.minInZone() == 0 ? "" : clientZone;
         List<CatalogOrigin> origins =
                 source.views().stream().map(AuthorizedReadView::origin).toList();
+        FailoverCandidates candidates = mirrors.candidates(source.views());
         return resources.getVersion(
                 new Key(XdsResourceType.ENDPOINTS, name.text(), name.service().namespace(), zone),
-                new Version(changes.generation(name.topic()), origins),
-                () -> endpoints.encode(name, zone, groups(name, source.views())));
+                new Version(changes.generation(name.topic()), origins, candidates.isLocalFirst()),
+                () -> endpoints.encode(name, zone, groups(name, candidates)));
     }
 
-    private List<XdsEndpointEncoder.Group> groups(XdsResourceName name, List<AuthorizedReadView> views) {
+    private List<XdsEndpointEncoder.Group> groups(XdsResourceName name, FailoverCandidates candidates) {
         Map<CatalogOrigin, List<InstanceView>> instances = new HashMap<>();
-        for (AuthorizedReadView from : views) {
+        for (AuthorizedReadView from : candidates.views()) {
             instances.put(from.origin(), from.view().instancesOf(name.service()));
             pushes.chargeReads(from.view().sizeOf(name.service()));
         }
-        return new FailoverCandidates(views)
-                .groups(from -> instances.getOrDefault(from.origin(), List.of())).stream()
-                        .map(group -> new XdsEndpointEncoder.Group(
-                                mirrors.regionOf(name, group.from().origin()),
-                                group.from().origin().stale(),
-                                group.healthy()))
-                        .toList();
+        return candidates.groups(from -> instances.getOrDefault(from.origin(), List.of())).stream()
+                .map(group -> new XdsEndpointEncoder.Group(
+                        mirrors.regionOf(name, group.from().origin()),
+                        group.from().origin().stale(),
+                        group.healthy()))
+                .toList();
     }
 }

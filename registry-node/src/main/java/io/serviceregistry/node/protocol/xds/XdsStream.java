@@ -97,7 +97,7 @@ final class XdsStream {
      */
     AuthorizedReadView authorize() {
         AuthorizedReadView from = access.read();
-        server.follower.checkLinks(from.view());
+        server.follower.checkLinks(from);
         if (!from.permissions().equals(permissions)) {
             permissions = from.permissions();
             subscriptions.values().forEach(XdsSubscription::invalidate);

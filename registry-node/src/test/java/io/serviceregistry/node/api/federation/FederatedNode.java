@@ -60,7 +60,11 @@ final class FederatedNode {
         local.feed.subscribe(hub, Runnable::run).reset();
         ConsistentViewProvider reads = new ConsistentViewProvider(
                 barrier, views, () -> OptionalLong.of(localAgeMillis), new ManualScheduler(clock));
-        mirrors = new MirrorSet(STALE_AFTER, clock, remote -> CompletableFuture.completedFuture(Optional.empty()));
+        mirrors = new MirrorSet(
+                STALE_AFTER,
+                STALE_AFTER.toMillis(),
+                clock,
+                remote -> CompletableFuture.completedFuture(Optional.empty()));
         federation = new FederationOperations(
                 local.id,
                 local.id,

@@ -19,15 +19,18 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FailoverCandidatesTest {
+    private static final long MAX_LOCAL_AGE_MILLIS = 30_000;
     private static final Instance INSTANCE = instance();
 
     private final Map<AuthorizedReadView, HealthyCount> counts = new LinkedHashMap<>();
 
     @Test
     void prefersLiveLocalInstancesThenFreshMirrorsThenRetainedLocalOnesThenStaleMirrors() {
-        local(1, 4, 0);
+        local(1, 4, MAX_LOCAL_AGE_MILLIS);
         mirror("stale", 5, true);
         mirror("west", 2, false);
         mirror("north", 3, false);
@@ -55,9 +58,10 @@ class FailoverCandidatesTest {
         assertThat(groups()).isEmpty();
     }
 
-    @Test
-    void aLocalViewOfUnknownAgeFollowsTheFreshMirrors() {
-        local(2, 2, ViewFreshness.UNKNOWN_AGE_MILLIS);
+    @ParameterizedTest
+    @ValueSource(longs = {MAX_LOCAL_AGE_MILLIS + 1, ViewFreshness.UNKNOWN_AGE_MILLIS})
+    void aStaleLocalViewFollowsTheFreshMirrors(long ageMillis) {
+        local(2, 2, ageMillis);
         mirror("west", 1, false);
         mirror("stale", 2, true);
 
@@ -75,7 +79,7 @@ class FailoverCandidatesTest {
 
     /** Returns the name of the chosen remote, after checking that scanning and counting agree. */
     private String choose(int minHealthy) {
-        FailoverCandidates candidates = new FailoverCandidates(List.copyOf(counts.keySet()));
+        FailoverCandidates candidates = new FailoverCandidates(List.copyOf(counts.keySet()), MAX_LOCAL_AGE_MILLIS);
         AuthorizedReadView chosen =
                 candidates.choose(this::instances, minHealthy).from();
         assertThat(candidates.chooseByCount(counts::get, minHealthy)).isSameAs(chosen);
@@ -83,7 +87,7 @@ class FailoverCandidatesTest {
     }
 
     private List<String> groups() {
-        return new FailoverCandidates(List.copyOf(counts.keySet()))
+        return new FailoverCandidates(List.copyOf(counts.keySet()), MAX_LOCAL_AGE_MILLIS)
                 .groups(this::instances).stream()
                         .map(group -> group.from().origin().remoteName()
                                 + ':'

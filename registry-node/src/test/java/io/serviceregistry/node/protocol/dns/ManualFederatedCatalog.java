@@ -124,12 +124,14 @@ final class ManualFederatedCatalog implements FederatedCatalog {
     public CompletableFuture<FailoverCandidates> candidates(
             ApiCaller caller, String namespace, RequiredPermission... needs) {
         return local.view(caller, ReadConsistencyParameters.LOCAL, needs)
-                .thenApply(from -> new FailoverCandidates(Stream.concat(
-                                Stream.of(from),
-                                mirrors.values().stream()
-                                        .filter(mirror -> mirror.synced)
-                                        .map(mirror -> mirror.viewFor(from)))
-                        .toList()));
+                .thenApply(from -> new FailoverCandidates(
+                        Stream.concat(
+                                        Stream.of(from),
+                                        mirrors.values().stream()
+                                                .filter(mirror -> mirror.synced)
+                                                .map(mirror -> mirror.viewFor(from)))
+                                .toList(),
+                        Long.MAX_VALUE));
     }
 
     @Override

@@ -205,7 +205,10 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new DiscoveryOperations("local", new LocalCatalogSource(reads, admission, feed, hub));
         WatchOperations watches = new WatchOperations("local", reads, admission, hub);
         MirrorSet mirrors = new MirrorSet(
-                Duration.ofSeconds(30), clock, remote -> CompletableFuture.completedFuture(Optional.empty()));
+                Duration.ofSeconds(30),
+                Long.MAX_VALUE,
+                clock,
+                remote -> CompletableFuture.completedFuture(Optional.empty()));
         useCases = new ApiOperations(
                 new RegistrationOperations(submissions, log, admission),
                 discovery,
