@@ -17,6 +17,10 @@ public record MemberAddresses(
         return new MemberAddresses(id, host, host, ports.get(0), ports.get(1), ports.get(2), 0);
     }
 
+    public MemberAddresses withId(String newId) {
+        return new MemberAddresses(newId, host, clientHost, grpcPort, peerPort, raftPort, httpPort);
+    }
+
     MemberAddresses withHttpPort(int port) {
         return new MemberAddresses(id, host, clientHost, grpcPort, peerPort, raftPort, port);
     }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -27,6 +28,7 @@ public class NodeProcesses implements AutoCloseable {
     private final List<MemberAddresses> members = new ArrayList<>();
     private final List<UnaryOperator<String>> settings = new ArrayList<>();
     private final Map<String, ServerProcess> processes = new ConcurrentSkipListMap<>();
+    private Function<String, List<MemberAddresses>> memberList = id -> members;
 
     /** Allocates the ids and ports of a cluster without starting it. */
     protected NodeProcesses(
@@ -67,6 +69,15 @@ public class NodeProcesses implements AutoCloseable {
     /** Adds YAML sections to the configuration. The function is called with the node id at each start of a node. */
     public final NodeProcesses withSettings(UnaryOperator<String> sections) {
         settings.add(sections);
+        return this;
+    }
+
+    /**
+     * Gives each node its own {@code cluster.members}. The function is called with the node id at each start. The node runs under the id
+     * of the entry that has its gRPC address.
+     */
+    public final NodeProcesses withMemberList(Function<String, List<MemberAddresses>> list) {
+        memberList = list;
         return this;
     }
 
@@ -148,7 +159,12 @@ public class NodeProcesses implements AutoCloseable {
 
     /** Exports the Raft log of a stopped node to a file. Returns the exit code. */
     public final int exportLog(String id, Path file) {
-        return run(id, java.withDefaultMain(), "--export-log", file.toString()).awaitExit();
+        return startTool(id, "--export-log", file.toString()).awaitExit();
+    }
+
+    /** Starts an offline command, such as {@code --salvage FILE}, with the configuration of a stopped node. Returns immediately. */
+    public final ServerProcess startTool(String id, String... arguments) {
+        return run(id, java.withDefaultMain(), arguments);
     }
 
     /** Returns the most recently started process of a node. */
@@ -204,7 +220,12 @@ public class NodeProcesses implements AutoCloseable {
     }
 
     private ServerProcess run(String id, NodeJvmCommand program, String... arguments) {
-        StringBuilder yaml = new StringBuilder(member(id).yaml(clusterId, members, dataDirectory(id)));
+        List<MemberAddresses> listed = memberList.apply(id);
+        MemberAddresses self = listed.stream()
+                .filter(entry -> entry.grpc().equals(address(id)))
+                .findFirst()
+                .orElseThrow();
+        StringBuilder yaml = new StringBuilder(self.yaml(clusterId, listed, dataDirectory(id)));
         settings.forEach(sections -> yaml.append(sections.apply(id)).append('\n'));
         Path config = Unchecked.get(
                 () -> Files.writeString(Files.createDirectories(directory).resolve(id + ".yaml"), yaml));

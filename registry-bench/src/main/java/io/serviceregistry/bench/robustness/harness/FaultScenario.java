@@ -40,7 +40,7 @@ public abstract class FaultScenario extends RobustnessScenario {
         });
         cluster.workload().addCounts(report);
         report.count("digests compared", cluster.digests().compared());
-        load().stopAndCheck(cluster.cluster(), report);
+        load().stopAndCheck(cluster.cluster(), cluster.nodes(), report);
         if (!report.isClean()) {
             environment.saveDisks();
         }

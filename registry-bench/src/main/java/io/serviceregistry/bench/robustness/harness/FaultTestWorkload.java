@@ -52,7 +52,7 @@ public final class FaultTestWorkload implements AutoCloseable {
         this.autoRenewed = new AutoRenewedInstances("kept", 1, cluster);
         SplittableRandom seeds = new SplittableRandom(plan.seed());
         this.lateRenewed = new LateRenewingClients(connect(), faulty, renewalTimer, seeds.split());
-        this.recorded = new RecordedWorkload(plan, cluster, this::connect, faulty, seeds);
+        this.recorded = new RecordedWorkload(plan, cluster, this::connect, faulty, "", seeds);
     }
 
     private SingleNodeClient connect(String node) {

@@ -90,12 +90,14 @@ public final class RecordedWorkload implements AutoCloseable {
      *
      * @param connect opens a connection to the node with the given id
      * @param faulty the live set of nodes that are currently affected by a fault
+     * @param servicePrefix distinguishes the services from those of earlier workloads on the same data
      */
-    RecordedWorkload(
+    public RecordedWorkload(
             FaultTestSettings plan,
             RegistryCluster cluster,
             Function<String, SingleNodeClient> connect,
             Set<String> faulty,
+            String servicePrefix,
             SplittableRandom seeds) {
         directory = plan.directory().resolve("recording");
         file = directory.resolve("clients" + CheckHistoryCommand.HISTORY_SUFFIX);
@@ -107,12 +109,13 @@ public final class RecordedWorkload implements AutoCloseable {
                 ? Optional.of(
                         new TokenRevocationWorkload(all, cluster.operator().token(), history, seeds.split()))
                 : Optional.empty();
-        List<ContendedServiceNames> services = new ArrayList<>(List.of(new ContendedServiceNames("mixed", 3)));
+        List<ContendedServiceNames> services =
+                new ArrayList<>(List.of(new ContendedServiceNames(servicePrefix + "mixed", 3)));
         for (int i = 0; i < (plan.has(Mode.LIGHT_LOAD) ? LIGHT_CLIENTS : CLIENTS); i++) {
             add(all, services.get(0), THINK, seeds);
         }
         for (String node : nodes) {
-            ContendedServiceNames ofNode = new ContendedServiceNames("through-" + node, 1);
+            ContendedServiceNames ofNode = new ContendedServiceNames(servicePrefix + "through-" + node, 1);
             services.add(ofNode);
             for (int i = 0; i < (plan.has(Mode.LIGHT_LOAD) ? 1 : CLIENTS_PER_NODE); i++) {
                 add(List.of(connect.apply(node)), ofNode, PER_NODE_THINK.dividedBy(plan.pace()), seeds);
@@ -124,7 +127,7 @@ public final class RecordedWorkload implements AutoCloseable {
         for (InstanceFilter filter : FILTERS) {
             var everything = WatchRequest.newBuilder().setFilter(filter).build();
             SplittableRandom random = seeds.split();
-            Supplier<SingleNodeClient> anyNode = () -> all.get(random.nextInt(all.size()));
+            Supplier<SingleNodeClient> anyNode = () -> SingleNodeClient.anyOf(all, random);
             watchers.add(
                     new ResumingWatcher(everything, anyNode, watchTimer, random, history.watch(watchers.size() + 1)));
         }
@@ -133,7 +136,12 @@ public final class RecordedWorkload implements AutoCloseable {
                 : Optional.empty();
         for (int i = 1; i <= LARGE_WRITERS; i++) {
             largeWriters.add(new RandomOperationClient(
-                    clients.size() + i, all, new ContendedServiceNames("large", 1), READ, history, seeds.split()));
+                    clients.size() + i,
+                    all,
+                    new ContendedServiceNames(servicePrefix + "large", 1),
+                    READ,
+                    history,
+                    seeds.split()));
         }
         for (int i = 1; i <= (plan.has(Mode.LIGHT_LOAD) ? LIGHT_LOCK_HOLDERS : LOCK_HOLDERS); i++) {
             lockHolders.add(new LockHolderClient(clients.size() + LARGE_WRITERS + i, all, history, seeds.split()));
@@ -145,7 +153,7 @@ public final class RecordedWorkload implements AutoCloseable {
         clients.add(new RandomOperationClient(clients.size() + 1, nodes, services, maxThink, history, seeds.split()));
     }
 
-    void start() {
+    public void start() {
         clients.forEach(client -> threads.execute(() -> client.run(() -> !suspended)));
         lockHolders.forEach(holder -> threads.execute(() -> holder.run(() -> !suspended)));
         tokens.ifPresent(threads::execute);
@@ -242,7 +250,7 @@ public final class RecordedWorkload implements AutoCloseable {
     }
 
     /** Stops the clients and readers, and waits for their in-flight requests. The watches keep running. */
-    void finish() {
+    public void finish() {
         stopClients();
         Polling.await(
                 "the clients to stop",
@@ -260,24 +268,26 @@ public final class RecordedWorkload implements AutoCloseable {
     }
 
     /** Reads the final state of every node into the history, so that the checkers verify it. */
-    void readEverything() {
+    public void readEverything() {
         readers.values().forEach(ConcurrentReaders::readEverything);
     }
 
     /** Returns the real-time order violations in the history so far, which can be checked while the nodes are running. */
-    List<GuaranteeViolation> realTimeViolations() {
+    public List<GuaranteeViolation> realTimeViolations() {
         return ResponseOrderChecker.realTimeViolations(historySoFar().operations());
     }
 
     /**
-     * Stops the workload and the nodes, exports the Raft logs, runs the checkers, and adds their results to a report.
+     * Stops the workload and the nodes, exports the Raft logs of the members, runs the checkers, and adds their results to a report.
      */
-    void stopAndCheck(RegistryCluster nodes, RobustnessReport report) {
+    public void stopAndCheck(RegistryCluster nodes, List<String> members, RobustnessReport report) {
         finish();
         close();
         nodes.close();
-        for (String node : nodes.ids()) {
-            int exitCode = nodes.exportLog(node, directory.resolve(node + CheckHistoryCommand.LOG_SUFFIX));
+        for (String node : members) {
+            int exitCode = nodes.exportLog(
+                    node,
+                    directory.resolve(node + CheckHistoryCommand.LOG_SUFFIX).toAbsolutePath());
             if (exitCode != 0) {
                 report.violated(
                         "AckedMeansDurable", "the log of " + node + " cannot be exported: exit code " + exitCode);

@@ -5,16 +5,21 @@ import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
+import io.serviceregistry.bench.robustness.operator.OperatorMistake;
+import io.serviceregistry.bench.robustness.operator.OperatorScenario;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -54,7 +59,8 @@ public final class FaultsCommand implements Callable<Integer> {
         KILLS,
         LAPSE,
         MEMBERS,
-        FEDERATION;
+        FEDERATION,
+        OPERATOR;
 
         @Override
         public String toString() {
@@ -81,7 +87,8 @@ public final class FaultsCommand implements Callable<Integer> {
                 "members: membership changes, restarts, leadership transfers and a backup, without a failed request;",
                 "the backup is then restored to one and to five nodes.",
                 "federation: two clusters with 100 ms of round trip between them; partitions, kills on both sides,",
-                "failover of a caller, and the loss of the remote's data. Needs root, ip and iptables."
+                "failover of a caller, and the loss of the remote's data. Needs root, ip and iptables.",
+                "operator: wrong data directories, clones, outdated member lists, interrupted replacements and recoveries."
             })
     private ScenarioName scenario = ScenarioName.LEADER;
 
@@ -100,8 +107,15 @@ public final class FaultsCommand implements Callable<Integer> {
     @Option(names = "--cuts", description = "Power cuts (power, partial-power).")
     private int cuts = 30;
 
-    @Option(names = "--faults", description = "Faults to inject (storm, damage).")
+    @Option(names = "--faults", description = "Faults to inject (storm, damage, operator).")
     private int faults = 60;
+
+    @Option(
+            names = "--mistakes",
+            split = ",",
+            paramLabel = "KIND",
+            description = "The kinds of mistakes to draw from (operator).")
+    private List<OperatorMistake> mistakes = new ArrayList<>(List.of(OperatorMistake.values()));
 
     @Option(names = "--seconds", description = "Duration of the run (churn, watch).")
     private int seconds = 120;
@@ -146,7 +160,12 @@ public final class FaultsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (secure
-                && Set.of(ScenarioName.WATCH, ScenarioName.KILLS, ScenarioName.LAPSE, ScenarioName.MEMBERS)
+                && Set.of(
+                                ScenarioName.WATCH,
+                                ScenarioName.KILLS,
+                                ScenarioName.LAPSE,
+                                ScenarioName.MEMBERS,
+                                ScenarioName.OPERATOR)
                         .contains(scenario)) {
             throw new ParameterException(
                     spec.commandLine(), "--secure is only supported by the scenarios " + SECURE_SCENARIOS);
@@ -191,6 +210,7 @@ public final class FaultsCommand implements Callable<Integer> {
             case KILLS -> new LeaderFailoverScenario(plan, kills()).run();
             case LAPSE -> MassExpiryScenario.runBoth(plan, dying);
             case MEMBERS -> new MembershipScenario(plan, new MembershipScenario.Size(rate, leases, shortForm)).run();
+            case OPERATOR -> new OperatorScenario(plan, mistakes, faults).run();
             case FEDERATION -> new FederationScenario(plan, kills()).run();
         };
     }
@@ -202,6 +222,13 @@ public final class FaultsCommand implements Callable<Integer> {
             case OUTAGE -> "";
             case POWER, PARTIAL_POWER -> " --cuts " + cuts;
             case STORM, DAMAGE -> " --faults " + faults;
+            case OPERATOR ->
+                " --faults " + faults
+                        + (mistakes.equals(List.of(OperatorMistake.values()))
+                                ? ""
+                                : mistakes.stream()
+                                        .map(OperatorMistake::toString)
+                                        .collect(Collectors.joining(",", " --mistakes ", "")));
             case CHURN, WATCH -> " --seconds " + seconds;
             case KILLS, FEDERATION -> " --kills " + kills();
             case LAPSE -> " --dying " + dying;

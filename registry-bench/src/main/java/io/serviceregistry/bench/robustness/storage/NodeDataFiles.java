@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.storage;
 
+import io.serviceregistry.proto.log.v1.ExportedEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileVisitResult;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /** The files of one data directory. The node may be running, so a listed file may be gone when it is opened. */
-record NodeDataFiles(Path directory) {
+public record NodeDataFiles(Path directory) {
     static final int SECTOR_BYTES = 512;
 
     /** A copy of the low-water mark is a magic number, a term and an index, followed by their CRC-32C. */
@@ -57,6 +58,17 @@ record NodeDataFiles(Path directory) {
                 .flatMap(file -> RatisSegmentFile.of(file).stream())
                 .sorted(Comparator.comparingLong(RatisSegmentFile::first))
                 .toList();
+    }
+
+    /** Returns the intact entries of all log segments, oldest first. */
+    public List<ExportedEntry> logEntries() throws IOException {
+        List<ExportedEntry> entries = new ArrayList<>();
+        for (RatisSegmentFile segment : segments()) {
+            for (RatisSegmentFile.LogRecord record : segment.records()) {
+                entries.add(record.decode());
+            }
+        }
+        return entries;
     }
 
     /** Returns the log index up to which the node would notice a missing entry, or -1 if there is none. */

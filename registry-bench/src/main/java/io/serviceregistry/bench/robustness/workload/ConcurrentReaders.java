@@ -62,7 +62,7 @@ public final class ConcurrentReaders {
     }
 
     private void read(Duration deadline) {
-        if (permits.tryAcquire()) {
+        if (calls.isInUse() && permits.tryAcquire()) {
             String service = services.get(random.nextInt(services.size())).any(history.nanos(), random);
             var unused = discover(service, ReadOptions.getDefaultInstance(), deadline)
                     .whenComplete((response, failure) -> permits.release());
@@ -93,6 +93,9 @@ public final class ConcurrentReaders {
 
     /** Reads every service from the node at or after the last acknowledged revision, so that the checkers also verify its local state. */
     public void readEverything() {
+        if (!calls.isInUse()) {
+            return;
+        }
         ReadOptions latest = ReadOptions.newBuilder()
                 .setConsistency(Consistency.CONSISTENCY_AT_LEAST)
                 .setMinRevision(history.lastRevision())

@@ -63,7 +63,7 @@ public final class LockHolderClient {
     public void run(BooleanSupplier enabled) {
         while (!client.isStopping()) {
             sleep(random.nextLong(MAX_THINK_MILLIS));
-            if (enabled.getAsBoolean() && keepSessionOpen()) {
+            if (enabled.getAsBoolean() && client.hasNodeInUse() && keepSessionOpen()) {
                 compete();
             }
         }

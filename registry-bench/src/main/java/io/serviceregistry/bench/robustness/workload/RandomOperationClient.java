@@ -74,7 +74,7 @@ public final class RandomOperationClient {
     public void run(BooleanSupplier enabled) {
         while (!client.isStopping()) {
             LockSupport.parkNanos(random.nextLong(maxThinkNanos));
-            if (enabled.getAsBoolean()) {
+            if (enabled.getAsBoolean() && client.hasNodeInUse()) {
                 step(key());
             }
         }

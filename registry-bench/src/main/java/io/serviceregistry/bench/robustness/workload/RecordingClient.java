@@ -50,6 +50,10 @@ final class RecordingClient {
         stopping = true;
     }
 
+    boolean hasNodeInUse() {
+        return nodes.stream().anyMatch(SingleNodeClient::isInUse);
+    }
+
     boolean isStopping() {
         return stopping;
     }
@@ -81,7 +85,7 @@ final class RecordingClient {
         boolean indeterminate = false;
         operation.setClient(number).setCallNanos(history.nanos());
         for (int attempt = 1; ; attempt++) {
-            SingleNodeClient node = nodes.get(random.nextInt(nodes.size()));
+            SingleNodeClient node = SingleNodeClient.anyOf(nodes, random);
             operation.setNode(node.node()).setAttempts(attempt);
             try {
                 R response = node.call(method, request, random.nextInt(3) == 0 ? LONG_DEADLINE : SHORT_DEADLINE)

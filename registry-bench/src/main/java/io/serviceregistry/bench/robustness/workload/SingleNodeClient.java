@@ -21,9 +21,12 @@ import io.serviceregistry.proto.v1.ReadOptions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 
 /** A gRPC client for exactly one node, with its own connection and without retries or failover. Thread-safe. */
 public final class SingleNodeClient implements AutoCloseable {
@@ -32,6 +35,8 @@ public final class SingleNodeClient implements AutoCloseable {
     private final String node;
     private final ManagedChannel channel;
     private final Channel withToken;
+    private final String token;
+    private final BooleanSupplier inUse;
 
     /** Creates a client for a node. Response callbacks run on {@code executor}. */
     public SingleNodeClient(String node, String address, ClientCredentials credentials, Executor executor) {
@@ -40,10 +45,13 @@ public final class SingleNodeClient implements AutoCloseable {
                 GrpcChannels.builderFor(address, credentials.withToken(""))
                         .executor(executor)
                         .build(),
-                credentials.token());
+                credentials.token(),
+                () -> true);
     }
 
-    private SingleNodeClient(String node, ManagedChannel channel, String token) {
+    private SingleNodeClient(String node, ManagedChannel channel, String token, BooleanSupplier inUse) {
+        this.token = token;
+        this.inUse = inUse;
         this.node = node;
         this.channel = channel;
         this.withToken = ClientInterceptors.intercept(
@@ -51,8 +59,24 @@ public final class SingleNodeClient implements AutoCloseable {
     }
 
     /** Returns a client that shares this connection, but sends a different token. */
-    SingleNodeClient with(String token) {
-        return new SingleNodeClient(node, channel, token);
+    SingleNodeClient with(String otherToken) {
+        return new SingleNodeClient(node, channel, otherToken, inUse);
+    }
+
+    /** Returns a client that shares this connection, and is in use only while a condition is true. Otherwise its calls fail unsent. */
+    public SingleNodeClient onlyWhile(BooleanSupplier condition) {
+        return new SingleNodeClient(node, channel, token, condition);
+    }
+
+    public boolean isInUse() {
+        return inUse.getAsBoolean();
+    }
+
+    /** Returns a random client, which is in use if any is. */
+    public static SingleNodeClient anyOf(List<SingleNodeClient> nodes, RandomGenerator random) {
+        List<SingleNodeClient> used =
+                nodes.stream().filter(SingleNodeClient::isInUse).toList();
+        return used.isEmpty() ? nodes.get(0) : used.get(random.nextInt(used.size()));
     }
 
     public String node() {
@@ -65,6 +89,9 @@ public final class SingleNodeClient implements AutoCloseable {
     }
 
     <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+        if (!isInUse()) {
+            return withToken.newCall(method, options.withDeadlineAfter(Duration.ofSeconds(-1)));
+        }
         if (channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff(); // the workload is paced, so reconnect without backoff
         }
