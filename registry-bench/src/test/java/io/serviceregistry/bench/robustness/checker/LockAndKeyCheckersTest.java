@@ -3,9 +3,11 @@ package io.serviceregistry.bench.robustness.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
+import io.serviceregistry.bench.history.proto.HistoryHeader;
 import io.serviceregistry.bench.history.proto.Operation;
 import io.serviceregistry.bench.history.proto.Outcome;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
+import io.serviceregistry.bench.robustness.history.OperationHistory;
 import io.serviceregistry.bench.robustness.model.ModelCommandResult;
 import io.serviceregistry.bench.robustness.model.RegistryModel;
 import io.serviceregistry.proto.log.v1.Entry;
@@ -16,6 +18,7 @@ import io.serviceregistry.proto.v1.TransactRequest;
 import io.serviceregistry.proto.v1.TransactResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Tests the checkers of fencing tokens, of the counter and of lock responses on short hand-written histories. */
@@ -56,6 +59,16 @@ class LockAndKeyCheckersTest {
 
         assertThat(check().text())
                 .contains("lost an update", "after a write with token 14", "no increment explains", "3 violations");
+    }
+
+    @Test
+    void aRunMustContinueUntilAnIncrementIsAcknowledged() throws Exception {
+        acquired(1, 10);
+        increment(10, 1, Outcome.OUTCOME_INDETERMINATE);
+        assertThat(hasRequiredOperations()).isFalse();
+
+        increment(12, 2, Outcome.OUTCOME_OK);
+        assertThat(hasRequiredOperations()).isTrue();
     }
 
     @Test
@@ -123,6 +136,11 @@ class LockAndKeyCheckersTest {
                 .setResponse(response.toByteString());
         history.add(HistoryOp.of(operation.build()));
         return history.get(history.size() - 1);
+    }
+
+    private boolean hasRequiredOperations() {
+        return HistoryChecker.hasRequiredOperations(
+                new OperationHistory(HistoryHeader.getDefaultInstance(), history, new TreeMap<>(), List.of(), false));
     }
 
     private RobustnessReport check() {
