@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.fault.HaltingFaultHandler;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.membership.MembershipRecord;
 import io.serviceregistry.node.raft.FaultyRaftMembers;
 import io.serviceregistry.node.raft.RaftDependencies;
 import io.serviceregistry.node.raft.RaftSettings;
@@ -60,6 +61,27 @@ public final class PlantedBugMain {
                 return FaultyRaftMembers.withoutVotingFence(settings, surroundings);
             }
         },
+        /** Voters are identified by their node ids alone, and not by their data directories. */
+        VOTERS_BY_NODE_ID {
+            @Override
+            public int supportedLevel() {
+                return FeatureLevel.VOTER_IDENTITY - 1;
+            }
+        },
+
+        /** Like {@link #VOTERS_BY_NODE_ID}, and all bootstraps have the same identity. */
+        NO_BOOTSTRAP_CHECK {
+            @Override
+            public int supportedLevel() {
+                return VOTERS_BY_NODE_ID.supportedLevel();
+            }
+
+            @Override
+            public String bootstrapHash(MembershipRecord record) {
+                return "any";
+            }
+        },
+
         /** The expected revision of a registration is lost between the log and apply. */
         UNCONDITIONAL_REGISTRATIONS {
             @Override

@@ -10,6 +10,8 @@ import io.serviceregistry.bench.robustness.harness.FaultSchedule;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
 import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
+import io.serviceregistry.bench.robustness.operator.OperatorMistake;
+import io.serviceregistry.bench.robustness.operator.OperatorScenario;
 import io.serviceregistry.node.boot.PlantedBugMain;
 import io.serviceregistry.node.testkit.InjectedBugReport;
 import io.serviceregistry.testkit.NodeJvmCommand;
@@ -33,6 +35,7 @@ class PlantedFaultsClusterTest {
     private static final InjectedBugReport FOUND = new InjectedBugReport("three real nodes");
     private static final int MANY_LATE = 300; // so that some renew just after the leader dies
     private static final int CUTS = 12;
+    private static final int MISTAKES = 3; // the run stops at the first violation
     private static final int DAMAGED_FILES = 15; // five chances to detect the bug; the run stops at the first
 
     /** Disables the grace period, and delays elections until followers have dropped their buffered renewals, which takes one second. */
@@ -162,6 +165,46 @@ class PlantedFaultsClusterTest {
         System.out.println(report.text());
         assertThat(report.violations()).extracting(GuaranteeViolation::promise).contains("AckedMeansDurable");
         found("a node that has lost log entries votes", "AckedMeansDurable", startNanos);
+    }
+
+    @Test
+    void detectsAReplacedFounderThatElectsItself() {
+        assertDetected(
+                "a replaced node inherits the vote of its id",
+                "AckedMeansDurable",
+                "VOTERS_BY_NODE_ID",
+                OperatorMistake.INTERRUPTED_REPLACEMENT);
+    }
+
+    @Test
+    void detectsASupersededDirectoryThatVotes() {
+        assertDetected(
+                "a superseded data directory votes",
+                "OwnHistory",
+                "VOTERS_BY_NODE_ID",
+                OperatorMistake.SUPERSEDED_DIRECTORY);
+    }
+
+    @Test
+    void detectsMixedBootstraps() {
+        assertDetected(
+                "nodes accept the calls of another bootstrap",
+                "OwnHistory",
+                "NO_BOOTSTRAP_CHECK",
+                OperatorMistake.SECOND_BOOTSTRAP);
+    }
+
+    /** Uses an odd seed, so that the cluster grows from one node. A lost write can show before the expected violation does. */
+    private void assertDetected(String description, String promise, String planted, OperatorMistake mistake) {
+        long startNanos = System.nanoTime();
+        FaultTestSettings plan = FaultTestSettings.of(SEED | 1, plan(planted).java(), directory);
+        RobustnessReport report = new OperatorScenario(plan, List.of(mistake), MISTAKES).run();
+        System.out.println(report.text());
+
+        assertThat(report.violations())
+                .extracting(GuaranteeViolation::promise)
+                .containsAnyOf(promise, "AckedMeansDurable");
+        found(description, report.violations().get(0).promise(), startNanos);
     }
 
     private FaultTestSettings plan(String planted) {
