@@ -74,6 +74,8 @@ public final class Node {
             member.exceptionally(failure -> null).join(); // Ratis must not be closed while it is starting.
         }
         member.join();
+        components.self.onListening();
+        publishReadiness();
         if (config.backup().dir().isPresent()) {
             new BackupSchedulerWiring(config, components.roster, components.replica)
                     .start(components.membership, Objects.requireNonNull(metrics), threads.scheduledBackups());

@@ -33,6 +33,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
     private final AuthServices auth;
     private final Clock clock;
     private final long startedAtNanos;
+    private volatile boolean listening;
 
     /** The status of the Raft log storage. Thread-safe and non-blocking. */
     public interface StorageStatus {
@@ -89,6 +90,11 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
         }
     }
 
+    /** Records that every enabled port listens. Until then, the open ports serve requests, but the status is not ready. */
+    public void onListening() {
+        listening = true;
+    }
+
     private boolean hasCaughtUp() {
         return barrier.ageMillis().isPresent();
     }
@@ -132,6 +138,9 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
         StateImage image = view.image();
         String leader = consensus.leaderId().orElse("");
         String reason = divergence().or(this::notReadyReason).orElse(leader.isEmpty() ? "no leader is known" : "");
+        if (reason.isEmpty() && !listening) {
+            reason = "the node is still opening its ports";
+        }
         return new NodeStatusReport(
                 consensus.nodeId(),
                 consensus.role(),
