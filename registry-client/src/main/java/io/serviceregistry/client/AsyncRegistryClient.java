@@ -16,6 +16,7 @@ import io.serviceregistry.proto.v1.ReleaseHoldRequest;
 import io.serviceregistry.proto.v1.RemoveMemberRequest;
 import io.serviceregistry.proto.v1.RemoveRemoteRequest;
 import io.serviceregistry.proto.v1.ReplaceMemberRequest;
+import io.serviceregistry.proto.v1.ResumeLocksRequest;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
 import java.util.Collection;
@@ -289,6 +290,13 @@ public final class AsyncRegistryClient {
     public CompletableFuture<AnswerHeader> removeRemote(String name, boolean check) {
         return calls().removeRemote(
                         RemoveRemoteRequest.newBuilder().setName(name).setSkipCheck(!check))
+                .thenApply(response -> header(response.getHeader()));
+    }
+
+    /** Lets a restored cluster grant locks early; see {@link RegistryClient#resumeLocks}. */
+    public CompletableFuture<AnswerHeader> resumeLocks(boolean skipWait, boolean skipRemotes) {
+        return calls().resumeLocks(
+                        ResumeLocksRequest.newBuilder().setSkipWait(skipWait).setSkipRemotes(skipRemotes))
                 .thenApply(response -> header(response.getHeader()));
     }
 

@@ -32,4 +32,9 @@ public final class NodeDetails<T> {
     public String consulAddress() {
         return status.getConsulAddress();
     }
+
+    /** Returns why a cluster that was restored from a backup does not grant locks yet, or an empty string if it does. */
+    public String locksSuspendedReason() {
+        return status.getLocksSuspendedReason();
+    }
 }

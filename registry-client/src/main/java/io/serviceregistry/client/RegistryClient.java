@@ -491,6 +491,16 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
+     * Lets a cluster that was restored from a backup grant locks early. Requires the admin permission.
+     *
+     * @param skipWait true if all holders from before the restore have stopped
+     * @param skipRemotes true if no remote cluster grants the locks of this cluster's namespaces
+     */
+    public AnswerHeader resumeLocks(boolean skipWait, boolean skipRemotes) {
+        return join(async.resumeLocks(skipWait, skipRemotes), true);
+    }
+
+    /**
      * Downloads a backup of the whole registry at one log index, and overwrites an existing file with it. If the sending node fails, or
      * sends nothing for as long as the call deadline, the download restarts from another node. The total duration is not limited.
      *

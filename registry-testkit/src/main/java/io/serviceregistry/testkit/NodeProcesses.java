@@ -154,7 +154,8 @@ public class NodeProcesses implements AutoCloseable {
 
     /** Creates the data directory of a node that was never started from a backup. Returns the exit code. */
     public final int restore(String id, Path backup) {
-        return run(id, java, "--restore", backup.toString()).awaitExit();
+        return run(id, java, "--restore", backup.toString(), "--lock-wait", "0s")
+                .awaitExit();
     }
 
     /** Exports the Raft log of a stopped node to a file. Returns the exit code. */

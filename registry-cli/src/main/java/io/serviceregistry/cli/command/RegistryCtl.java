@@ -8,6 +8,7 @@ import io.serviceregistry.cli.command.access.WhoAmICommand;
 import io.serviceregistry.cli.command.agent.AgentCommand;
 import io.serviceregistry.cli.command.agent.TemplateCliCommand;
 import io.serviceregistry.cli.command.backup.BackupCliCommand;
+import io.serviceregistry.cli.command.backup.ResumeLocksCommand;
 import io.serviceregistry.cli.command.catalog.DeregisterCliCommand;
 import io.serviceregistry.cli.command.catalog.DiscoverCliCommand;
 import io.serviceregistry.cli.command.catalog.DrainCliCommand;
@@ -183,6 +184,7 @@ public final class RegistryCtl extends CommandGroup {
                         new BackupCliCommand.Inspect(),
                         new BackupCliCommand.Salvage(),
                         new BackupCliCommand.Recover(),
+                        new ResumeLocksCommand(),
                         new BackupCliCommand.Restore()),
                 new LazySubcommand(
                         new CertsCommand(),

@@ -72,7 +72,7 @@ public final class LocalCluster {
     /**
      * Creates a local cluster by restoring a backup into every node's data directory. If one node fails, all nodes' files are deleted.
      *
-     * @param beside whether the cluster that the backup came from may still be running
+     * @param options further arguments of the restore
      * @param steps receives progress messages
      * @return the result for the last node that was attempted
      */
@@ -82,7 +82,7 @@ public final class LocalCluster {
             NodeCommandLine jvm,
             Path distribution,
             Path backup,
-            boolean beside,
+            List<String> options,
             CliClock clock,
             Consumer<String> steps) {
         try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
@@ -92,7 +92,7 @@ public final class LocalCluster {
             }
             folder.create(wanted);
             var results = new LocalCluster(folder, wanted, clock)
-                    .runOnEachNode(jvm, distribution, OfflineNodeCommand.restore(backup, beside), steps);
+                    .runOnEachNode(jvm, distribution, OfflineNodeCommand.restore(backup, options), steps);
             OfflineNodeCommand.Result last = results.lastEntry().getValue();
             if (!last.isSuccess()) {
                 folder.delete(wanted);

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Runs the node program offline to convert between a data directory and a backup, because only the node implements their formats. */
 public final class OfflineNodeCommand {
@@ -39,25 +40,25 @@ public final class OfflineNodeCommand {
         }
     }
 
-    /** Returns the arguments that restore a backup. {@code besideOld} allows the cluster that the backup came from to be still running. */
-    public static List<String> restore(Path backup, boolean besideOld) {
-        return arguments("--restore", backup, besideOld);
+    /** Returns the arguments that restore a backup. */
+    public static List<String> restore(Path backup, List<String> options) {
+        return arguments("--restore", backup, options);
     }
 
     /** Returns the arguments that replace a node's data with a backup of its own cluster. */
-    public static List<String> recover(Path backup, boolean besideOld) {
-        return arguments("--recover", backup, besideOld);
+    public static List<String> recover(Path backup, List<String> options) {
+        return arguments("--recover", backup, options);
     }
 
     /** Returns the arguments that write a node's data to a new backup. */
     public static List<String> salvage(Path backup) {
-        return arguments("--salvage", backup, false);
+        return arguments("--salvage", backup, List.of());
     }
 
     /** Passes the backup's absolute path, because the node would interpret "-" as a standard stream. */
-    private static List<String> arguments(String option, Path backup, boolean besideOld) {
+    private static List<String> arguments(String option, Path backup, List<String> options) {
         String file = backup.toAbsolutePath().toString();
-        return besideOld ? List.of(option, file, "--beside-old") : List.of(option, file);
+        return Stream.concat(Stream.of(option, file), options.stream()).toList();
     }
 
     /**

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,10 @@ final class MirrorWiring implements ChangeSubscriber {
 
     CompletableFuture<Optional<LinkFailure>> checkMove(HomeMove move) {
         return links().checkMove(move);
+    }
+
+    CompletableFuture<Optional<LinkFailure>> readAdopted(RemoteCluster remote, Consumer<List<String>> onAdopted) {
+        return links().readAdopted(remote, onAdopted);
     }
 
     @Override

@@ -186,7 +186,14 @@ final class NodeComponents {
         this.removal = new MemberRemovalDetector(config.node().id(), roster, config.cluster(), membership, dialler);
         this.peers = PeerGrpcClient.of(roster, origin, tls, clock);
         this.replica = new Replica(
-                settings, state, hooks.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads);
+                settings,
+                state,
+                hooks.replicator(raft, views),
+                raft.consensus(),
+                peers,
+                clock,
+                replicaThreads,
+                new HomeConfirmationTask(federation, clock));
         this.repair = new LogRepairMonitor(raft, replica.writes(), views, threads.snapshot(), faults);
         this.checks = new HealthCheckCoordinator(
                 config,

@@ -67,7 +67,7 @@ record OfflineCommands(NodeConfig config, NodeArguments arguments) {
     private void restore(Path backup) throws StartException {
         System.out.println(
                 arguments.mode() == NodeArguments.Mode.RECOVER
-                        ? ClusterRecovery.run(config, backup, arguments.besideOld(), System.out::println)
-                        : BackupRestore.run(config, backup, arguments.besideOld(), System.out::println));
+                        ? ClusterRecovery.run(config, backup, arguments.restore(), System.out::println)
+                        : BackupRestore.run(config, backup, arguments.restore(), System.out::println));
     }
 }

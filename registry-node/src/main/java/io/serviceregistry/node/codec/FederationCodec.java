@@ -4,6 +4,7 @@ import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
 import static io.serviceregistry.node.codec.DecodedFieldValidator.require;
 import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 
+import io.serviceregistry.node.core.federation.ConfirmHomes;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.federation.RemoveRemote;
 import io.serviceregistry.node.core.federation.SetRemote;
@@ -29,6 +30,14 @@ final class FederationCodec {
                 (command, out) -> out.getRemoveRemoteBuilder().setName(text(command.name(), "name")));
         formats.decoder(
                 CommandCase.REMOVE_REMOTE, LoggedCommand::getRemoveRemote, proto -> new RemoveRemote(proto.getName()));
+        formats.encoder(ConfirmHomes.class, (command, out) -> {
+            var proto = out.getConfirmHomesBuilder().setRemote(text(command.remote(), "remote"));
+            command.adoptedNamespaces().forEach(name -> proto.addAdoptedNamespaces(text(name, "adoptedNamespaces")));
+        });
+        formats.decoder(
+                CommandCase.CONFIRM_HOMES,
+                LoggedCommand::getConfirmHomes,
+                proto -> new ConfirmHomes(proto.getRemote(), proto.getAdoptedNamespacesList()));
     }
 
     static RemoteRecord.Builder toProto(RemoteCluster remote) {

@@ -9,21 +9,34 @@ import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.LockFence;
 import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
+import io.serviceregistry.node.core.lock.ResumeLocks;
 import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.proto.log.v1.LockClaimRecord;
+import io.serviceregistry.proto.log.v1.LockFenceRecord;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
 import io.serviceregistry.proto.log.v1.NameRecord;
 import io.serviceregistry.proto.log.v1.SessionRecord;
+import org.pcollections.TreePSet;
 
 /** Converts the commands and snapshot records of the lock domain to and from protobuf. */
 final class LockCodec {
     private LockCodec() {}
 
     static void register(CommandCodecRegistry formats) {
+        formats.encoder(
+                ResumeLocks.class,
+                (command, out) -> out.getResumeLocksBuilder()
+                        .setSkipWait(command.skipWait())
+                        .setSkipRemotes(command.skipRemotes()));
+        formats.decoder(
+                CommandCase.RESUME_LOCKS,
+                LoggedCommand::getResumeLocks,
+                proto -> new ResumeLocks(proto.getSkipWait(), proto.getSkipRemotes()));
         formats.encoder(OpenSession.class, (command, out) -> out.setOpenSession(toProto(command.spec())));
         formats.decoder(CommandCase.OPEN_SESSION, LoggedCommand::getOpenSession, proto -> new OpenSession(spec(proto)));
         formats.encoder(
@@ -128,5 +141,24 @@ final class LockCodec {
                 proto.getDeleteKeys(),
                 proto.getLockDelayMillis(),
                 proto.getAttributes());
+    }
+
+    static LockFenceRecord.Builder toProto(LockFence fence) {
+        return LockFenceRecord.newBuilder()
+                .setRestoring(fence.restoring())
+                .setLongestHoldMillis(fence.longestHoldMillis())
+                .setUntilMillis(fence.untilMillis())
+                .addAllUnconfirmedRemotes(fence.unconfirmedRemotes())
+                .addAllMovedNamespaces(fence.movedNamespaces());
+    }
+
+    static LockFence fence(LockFenceRecord proto) {
+        rejectUnknown(proto);
+        return new LockFence(
+                proto.getRestoring(),
+                proto.getLongestHoldMillis(),
+                proto.getUntilMillis(),
+                TreePSet.from(proto.getUnconfirmedRemotesList()),
+                TreePSet.from(proto.getMovedNamespacesList()));
     }
 }

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.kv.KeyValueImage;
+import io.serviceregistry.node.core.lock.LockFence;
 import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
@@ -65,6 +66,12 @@ public final class StateImageCodec {
         writeLocks(image.locks(), writer);
         writeKeys(image.keys(), writer);
         writer.writeAll(image.federation().byName(), row -> next().setRemote(FederationCodec.toProto(row)));
+        for (String namespace : image.federation().adopted()) {
+            writer.write(next().setAdoptedNamespace(namespace));
+        }
+        if (!image.locks().fence().equals(LockFence.NONE)) {
+            writer.write(next().setLockFence(LockCodec.toProto(image.locks().fence())));
+        }
         writer.end();
     }
 

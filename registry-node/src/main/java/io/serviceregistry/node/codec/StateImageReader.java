@@ -27,6 +27,7 @@ import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.LockFence;
 import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.state.RegistryState;
@@ -41,6 +42,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * Rebuilds the replicated state from the records of a snapshot, one record at a time.
@@ -80,6 +82,7 @@ final class StateImageReader {
     private final PresortedMapBuilder<QualifiedName, KeyLockDelay> lockDelays =
             new PresortedMapBuilder<>(KeyLockDelay::key);
     private final PresortedMapBuilder<String, RemoteCluster> remotes = new PresortedMapBuilder<>(RemoteCluster::name);
+    private final PresortedMapBuilder<String, String> adopted = new PresortedMapBuilder<>(name -> name);
     private final Map<String, String> clientIds = new HashMap<>();
     private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
     private @Nullable PendingService pending;
@@ -88,6 +91,7 @@ final class StateImageReader {
     private DigestComparison comparison = DigestComparison.NONE;
     private AccessRecord access = AccessRecord.getDefaultInstance();
     private long lockRevision;
+    private LockFence fence = LockFence.NONE;
     private KeyValueImage.Scalars keyScalars = KeyValueImage.Scalars.INITIAL;
     private boolean ended;
 
@@ -113,6 +117,7 @@ final class StateImageReader {
                 || proto.hasAccess()
                 || proto.hasLockHeader()
                 || proto.hasKeyValueHeader()
+                || proto.hasLockFence()
                 || proto.hasEnd();
         if ((records == 0) != proto.hasHeader() || next < section || (once && next == section)) {
             throw corrupt(proto, proto.getRecordCase() + " is out of order");
@@ -152,7 +157,9 @@ final class StateImageReader {
             case PREFIX_TOMBSTONE -> 21;
             case LOCK_DELAY -> 22;
             case REMOTE -> 23;
-            case END -> 24;
+            case ADOPTED_NAMESPACE -> 24;
+            case LOCK_FENCE -> 25;
+            case END -> 26;
             case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         };
     }
@@ -203,6 +210,8 @@ final class StateImageReader {
                 prefixTombstones.append(KeyValueCodec.tombstone(proto.getPrefixTombstone()), proto);
             case LOCK_DELAY -> lockDelays.append(KeyValueCodec.lockDelay(proto.getLockDelay()), proto);
             case REMOTE -> remotes.append(FederationCodec.remote(proto.getRemote()), proto);
+            case ADOPTED_NAMESPACE -> adopted.append(proto.getAdoptedNamespace(), proto);
+            case LOCK_FENCE -> fence = LockCodec.fence(proto.getLockFence());
             case END -> end(proto.getEnd());
             case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         }
@@ -269,14 +278,16 @@ final class StateImageReader {
                 comparison,
                 AccessCodec.access(access, TreePMap.fromSortedMap(grants)),
                 TreePMap.fromSortedMap(history),
-                new LockImage(lockRevision, TreePMap.fromSortedMap(sessions), TreePMap.fromSortedMap(claims)),
+                new LockImage(lockRevision, TreePMap.fromSortedMap(sessions), TreePMap.fromSortedMap(claims), fence),
                 KeyValueImage.of(
                         keyScalars,
                         TreePMap.fromSortedMap(keys),
                         TreePMap.fromSortedMap(tombstones),
                         TreePMap.fromSortedMap(prefixTombstones),
                         TreePMap.fromSortedMap(lockDelays)),
-                FederationImage.of(TreePMap.fromSortedMap(remotes)),
+                FederationImage.of(TreePMap.fromSortedMap(remotes))
+                        .withAdopted(
+                                TreePSet.from(TreePMap.fromSortedMap(adopted).keySet())),
                 0);
         RegistryState state = new RegistryState(read);
         long digest = state.image().digest();

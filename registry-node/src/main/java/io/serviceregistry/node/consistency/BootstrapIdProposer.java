@@ -3,6 +3,7 @@ package io.serviceregistry.node.consistency;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.write.LeaderTask;
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
  *
  * <p>The id is the wall-clock time in microseconds. A later cluster therefore grants higher lease ids than an earlier one has reached, so
  * even a client that cannot compare bootstrap ids finds that its old lease is unknown. The id is ahead of the clock only
- * if a restore has advanced the counters to about the current time or beyond it.
+ * if the counters of a backup already are.
  */
 public record BootstrapIdProposer(Clock clock) implements LeaderTask {
     /**
@@ -25,7 +26,7 @@ public record BootstrapIdProposer(Clock clock) implements LeaderTask {
 
     private static final int MICROS_PER_MILLI = 1_000;
 
-    /** How far the counters may be ahead of the clock while the id still depends on the clock. Each restore adds about 1,000,000,000. */
+    /** How far the counters may be ahead of the clock while the id still depends on the clock. */
     private static final long MAX_LEAD_MICROS = 10_000_000_000L;
 
     /** While the id is ahead of the clock, it rises this many times more slowly, so that the clock catches up with it. */
@@ -45,14 +46,17 @@ public record BootstrapIdProposer(Clock clock) implements LeaderTask {
     }
 
     /**
-     * Returns an id that is above all counters, and rises with the clock. A restore of a young cluster advances its counters beyond the
-     * clock. If the id were only the maximum of both, two restores of one backup would get the same id, and repeat their fencing tokens.
+     * Returns an id that is above all counters, and rises with the clock. If the clock is behind the counters, the id leaves
+     * a gap for the values that the old cluster used after the backup, and still differs between two restores.
      */
     private static long idAt(long micros, StateImage image) {
         long counter = Math.max(
                 image.scalars().nextLeaseId(),
                 Math.max(image.locks().revision(), image.keys().revision()));
-        return Math.max(micros, counter + Math.max(0, micros + MAX_LEAD_MICROS - counter) / SLOWDOWN);
+        if (micros > counter) {
+            return micros;
+        }
+        return counter + BackupRestorer.COUNTER_BUMP + Math.max(0, micros + MAX_LEAD_MICROS - counter) / SLOWDOWN;
     }
 
     @Override

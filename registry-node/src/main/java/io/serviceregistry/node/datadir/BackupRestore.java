@@ -4,7 +4,6 @@ import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
@@ -29,11 +28,10 @@ public final class BackupRestore {
     /**
      * Restores a backup into the data directory, and returns a one-line summary.
      *
-     * @param allowOldCluster whether to skip the check that the cluster of the backup is stopped
      * @param progress receives progress messages
      * @throws StartException if the restore fails; nothing has changed unless the cause is a disk error
      */
-    public static String run(NodeConfig config, Path file, boolean allowOldCluster, Consumer<String> progress)
+    public static String run(NodeConfig config, Path file, RestoreOptions options, Consumer<String> progress)
             throws StartException {
         progress.accept("reading " + file);
         BackupContents backup = read(file);
@@ -45,10 +43,10 @@ public final class BackupRestore {
                             + " (expected: a new id, so that no node or client of the old cluster confuses the two;"
                             + " --recover keeps the configuration)");
         }
-        if (!allowOldCluster) {
+        if (!options.besideOld()) {
             requireOldClusterStopped(backup, config, progress);
         }
-        return write(config, clusterId, backup, DataDirectory::startRestore, progress);
+        return write(config, clusterId, backup, options, DataDirectory::startRestore, progress);
     }
 
     /** Writes the initial state of a new cluster. {@code clear} must leave the directory marked as unfinished and without a log. */
@@ -56,10 +54,12 @@ public final class BackupRestore {
             NodeConfig config,
             String clusterId,
             BackupContents backup,
+            RestoreOptions options,
             DataDirectory.Preparation clear,
             Consumer<String> progress)
             throws StartException {
-        StateImage image = BackupRestorer.of(backup.image());
+        StateImage image = options.initialState(backup.image());
+        long lockWaitMillis = Math.max(0, image.locks().fence().untilMillis() - image.timeMillis());
         Path dataDir = config.node().dataDir();
         try (DataDirectory directory =
                 DataDirectory.open(dataDir, clusterId, config.node().id(), clear)) {
@@ -67,8 +67,8 @@ public final class BackupRestore {
             String fingerprint = RestoredStorageWriter.write(directory.raft(), clusterId, image);
             directory.finishRestore(fingerprint);
             return "restored " + image.instances() + " instances of cluster " + backup.clusterId() + " at revision "
-                    + backup.image().revision() + " to " + dataDir + ": revision " + image.revision()
-                    + " of cluster " + clusterId + ", state " + fingerprint.substring(0, 12);
+                    + backup.image().revision() + " to " + dataDir + ": cluster " + clusterId + ", lock wait "
+                    + lockWaitMillis / 1_000 + " s, state " + fingerprint.substring(0, 12);
         } catch (IOException e) {
             throw new StartException(
                     ExitCode.DATA_DIRECTORY, "node.data-dir: " + dataDir + " cannot be written: " + e, e);
@@ -84,7 +84,19 @@ public final class BackupRestore {
             throw new StartException(
                     ExitCode.OLD_CLUSTER_RUNS,
                     "the cluster of the backup " + evidence.get()
-                            + " (expected: all its members permanently stopped; --beside-old skips this check)");
+                            + " (expected: all its members permanently stopped; --beside-old accepts lost machines)");
+        }
+    }
+
+    /** Rejects a recovery beside a member that responds at a configured address, where clients would reach both clusters. */
+    static void requireMembersStopped(BackupContents backup, NodeConfig config) throws StartException {
+        Optional<String> evidence =
+                OldClusterDetector.findRunningMember(backup, config, new NodeTls(config, new SystemClock()));
+        if (evidence.isPresent()) {
+            throw new StartException(
+                    ExitCode.OLD_CLUSTER_RUNS,
+                    "the cluster of the backup " + evidence.get()
+                            + " (stop that node; or, to join its cluster, start this node with an empty directory)");
         }
     }
 

@@ -1,12 +1,16 @@
 package io.serviceregistry.node.datadir;
 
+import io.serviceregistry.node.codec.UnknownCommandException;
 import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.NodeIdentityFile;
+import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.raft.storage.LogSalvage;
 import io.serviceregistry.node.storage.file.DurableFiles;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,11 +35,10 @@ public final class ClusterRecovery {
     /**
      * Prepares the data directory of one member.
      *
-     * @param allowOldCluster whether to skip the check that the old cluster is stopped
      * @param progress receives progress messages
      * @return a summary in one line
      */
-    public static String run(NodeConfig config, Path file, boolean allowOldCluster, Consumer<String> progress)
+    public static String run(NodeConfig config, Path file, RestoreOptions options, Consumer<String> progress)
             throws StartException {
         progress.accept("reading " + file);
         BackupContents backup = BackupRestore.read(file);
@@ -51,15 +54,44 @@ public final class ClusterRecovery {
                 backup.clusterId(), backup.image().logIndex(), backup.image().digest()));
         Path dataDir = config.node().dataDir();
         if (cluster.id().equals(newId) && DataDirectory.hasUsableLog(dataDir)) {
-            return dataDir + " was already recovered from this backup, as cluster " + newId + ": nothing changed";
+            StateImage stored = readRecovered(dataDir, newId);
+            // Until the first start, the recovery can be repeated with other options.
+            if (DataDirectory.hasStarted(dataDir)
+                    || stored.digest() == options.initialState(backup.image()).digest()) {
+                return dataDir + " was already recovered from this backup, as cluster " + newId
+                        + ": nothing changed (to discard later writes, move the directory aside first)";
+            }
         }
         DataDirectory.requireNoOtherOwner(dataDir, cluster.id(), config.node().id());
-        if (!allowOldCluster) {
+        if (options.besideOld()) {
+            BackupRestore.requireMembersStopped(backup, config);
+        } else {
             BackupRestore.requireOldClusterStopped(backup, config, progress);
         }
         ClusterRecovery recovery = new ClusterRecovery();
-        String summary = BackupRestore.write(config, newId, backup, recovery::moveAside, progress);
+        String summary = BackupRestore.write(config, newId, backup, options, recovery::moveAside, progress);
         return recovery.aside == null ? summary : "moved the former data to " + recovery.aside + "; " + summary;
+    }
+
+    /** Reads the state of a recovered directory. A damaged one is not replaced, because it may have writes that the backup lacks. */
+    @SuppressWarnings("try") // the lock is held but never referenced
+    private static StateImage readRecovered(Path dataDir, String clusterId) throws StartException {
+        String damage;
+        try (Closeable lock = DataDirectory.lockToRead(dataDir)) {
+            LogSalvage.Result stored = LogSalvage.of(dataDir.resolve("raft"), clusterId);
+            if (stored.image().logIndex() >= stored.committedIndex()) {
+                return stored.image();
+            }
+            damage = "committed entries after index " + stored.image().logIndex() + " are lost";
+        } catch (IOException | UnknownCommandException e) {
+            damage = String.valueOf(e.getMessage());
+        }
+        throw new StartException(
+                ExitCode.DATA_DIRECTORY,
+                "node.data-dir: " + dataDir + " was already recovered from this backup, but is now unreadable: "
+                        + damage
+                        + " (to keep later writes, use --salvage on the best survivor and recover from its result;"
+                        + " to discard them, move the directory aside and recover again)");
     }
 
     /**

@@ -116,6 +116,11 @@ public final class DataDirectory implements AutoCloseable {
                 && Files.notExists(root.resolve(RECOVERY_STAGING));
     }
 
+    /** Returns true if a node has started Raft on the directory. */
+    static boolean hasStarted(Path root) {
+        return Files.exists(root.resolve(LOG_CREATED));
+    }
+
     /** Rejects the data directory of another node or cluster. An unreadable identity file is tolerated. */
     static void requireNoOtherOwner(Path root, String clusterId, String nodeId) throws StartException {
         Properties owner = NodeIdentityFile.find(root).orElse(null);

@@ -29,7 +29,9 @@ public final class OverrideAndGrantExpirer implements LeaderTask {
             return List.of();
         }
         polledAtMillis = timeMillis;
-        boolean due = view.image().preserved().values().stream().anyMatch(hold -> hold.untilMillis() <= timeMillis)
+        // Registry time advances only with entries, so the wait for earlier lock holders needs one at every poll.
+        boolean due = view.locks().fence().untilMillis() != 0
+                || view.image().preserved().values().stream().anyMatch(hold -> hold.untilMillis() <= timeMillis)
                 || view.image().overrides().values().stream().anyMatch(override -> override.isExpiredAt(timeMillis))
                 || view.image().access().grants().values().stream().anyMatch(grant -> grant.isExpiredAt(timeMillis));
         return due ? List.of(new EndDue(term)) : List.of();

@@ -21,6 +21,8 @@ import io.serviceregistry.node.net.listener.ReloadingSslContext;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.ErrorReason;
+import io.serviceregistry.proto.v1.FederationServiceGrpc;
+import io.serviceregistry.proto.v1.ListRemotesRequest;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.ListServicesResponse;
 import io.serviceregistry.proto.v1.ReadOptions;
@@ -34,6 +36,8 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -175,6 +179,25 @@ final class RemoteConnection {
 
     void close() {
         channel.shutdownNow();
+    }
+
+    /** Reads the namespaces that the remote has taken over from another home, from the local state of its node. */
+    void readAdopted(String namespace, Consumer<List<String>> onNamespaces, Consumer<LinkFailure> onFailure) {
+        List<String> adopted = new ArrayList<>();
+        start(
+                channel.newCall(
+                        FederationServiceGrpc.getListRemotesMethod(),
+                        CallOptions.DEFAULT.withDeadlineAfter(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)),
+                ListRemotesRequest.getDefaultInstance(),
+                response -> adopted.addAll(response.getAdoptedNamespacesList()),
+                (status, trailers) -> {
+                    // A release without federation cannot have taken over a namespace.
+                    if (status.isOk() || status.getCode() == Status.Code.UNIMPLEMENTED) {
+                        onNamespaces.accept(adopted);
+                    } else {
+                        onFailure.accept(describe(namespace, status, trailers));
+                    }
+                });
     }
 
     private <Q, R> void start(

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,12 @@ public final class RemoteLinks {
     /** Like {@link #check}, but returns the reason why the old home may still accept a namespace that moves. */
     public CompletableFuture<Optional<LinkFailure>> checkMove(HomeMove move) {
         return run(check -> check.checkMove(move));
+    }
+
+    /** Passes the namespaces that a remote has taken over to {@code onAdopted}, or returns the reason why they cannot be read. */
+    public CompletableFuture<Optional<LinkFailure>> readAdopted(
+            RemoteCluster remote, Consumer<List<String>> onAdopted) {
+        return run(check -> check.readAdopted(remote, onAdopted));
     }
 
     /** Stops all imports. The future completes once the mirrors are saved. */

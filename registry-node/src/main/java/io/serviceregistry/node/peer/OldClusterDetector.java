@@ -3,6 +3,7 @@ package io.serviceregistry.node.peer;
 import io.grpc.Status;
 import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.membership.MembershipInfo;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
@@ -22,7 +23,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects, before a restore, whether the cluster from which a backup was taken is still running. Queries the peer addresses of both the old
+ * Detects, before a restore, whether the cluster from which a backup was taken is still running, or an earlier restore of it.
+ * Queries the peer addresses of both the old
  * and the new members. Two clusters that serve the same instances are rarely intended, and hard for an operator to notice.
  *
  * <p>An address counts as unused if the connection is refused, there is no route to the host, or the host name does not resolve. An
@@ -32,6 +34,9 @@ import java.util.concurrent.TimeUnit;
 public final class OldClusterDetector {
     /** How long an unresponsive node is retried. An overloaded machine takes seconds to respond, but rarely this long. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(20);
+
+    /** The timeout if unresponsive nodes count as stopped. */
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Executor RETRY_EXECUTOR = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
@@ -51,12 +56,26 @@ public final class OldClusterDetector {
         return findEvidence(backup, config, tls, DEFAULT_TIMEOUT);
     }
 
+    /** Like {@link #findEvidence}, but only a member that responds at a configured address counts. */
+    public static Optional<String> findRunningMember(BackupContents backup, NodeConfig config, NodeTls tls) {
+        return search(backup.clusterId(), config, targets(List.of(), config), tls, SHORT_TIMEOUT, false);
+    }
+
     static Optional<String> findEvidence(BackupContents backup, NodeConfig config, NodeTls tls, Duration timeout) {
+        return search(backup.clusterId(), config, targets(backup.peerAddresses(), config), tls, timeout, true);
+    }
+
+    private static Optional<String> search(
+            String clusterId,
+            NodeConfig config,
+            Map<String, HostPort> targets,
+            NodeTls tls,
+            Duration timeout,
+            boolean countsUnresponsive) {
         Clock clock = new SystemClock();
-        Map<String, HostPort> targets = targets(backup, config);
         // Use the full timeout for connecting too: the operating system takes seconds to report "no route to host".
         try (MembershipGrpcClient calls = new MembershipGrpcClient(
-                OriginSource.unidentified(backup.clusterId(), config.node().id()),
+                OriginSource.unidentified(clusterId, config.node().id()),
                 targets,
                 (target, address) -> new PeerChannel(NodeTls.ANY_NODE, address, tls, clock, timeout))) {
             OldClusterDetector cluster =
@@ -69,11 +88,25 @@ public final class OldClusterDetector {
                     MembershipInfo member = response.getValue().join();
                     if (isMember(member)) {
                         cluster.detected = true;
-                        return Optional.of("is still running: " + member.nodeId() + " of cluster " + backup.clusterId()
+                        return Optional.of("is still running: " + member.nodeId() + " of cluster " + clusterId
                                 + " runs at " + response.getKey());
                     }
                 } catch (CompletionException e) {
-                    if (isInconclusive(e)) {
+                    // A node of a related cluster may only be waiting for this one, so query it again with its own id.
+                    Optional<String> related = MembershipGrpcClient.findOtherClusterId(e)
+                            .filter(other -> !other.equals(clusterId) && isRelated(other, clusterId, config))
+                            .flatMap(other -> search(
+                                    other,
+                                    config,
+                                    Map.of(response.getKey(), HostPort.parse("peer", response.getKey())),
+                                    tls,
+                                    timeout,
+                                    countsUnresponsive));
+                    if (related.isPresent()) {
+                        cluster.detected = true;
+                        return related;
+                    }
+                    if (countsUnresponsive && isInconclusive(e)) {
                         unresponsive.add(response.getKey());
                     }
                 }
@@ -110,9 +143,15 @@ public final class OldClusterDetector {
         return phase == NodeMembershipPhase.FOUNDER || phase == NodeMembershipPhase.JOINED;
     }
 
-    private static Map<String, HostPort> targets(BackupContents backup, NodeConfig config) {
+    /** Returns true if a cluster has the configured id of the old or the new cluster. */
+    private static boolean isRelated(String other, String oldId, NodeConfig config) {
+        return config.cluster().isConfiguredOrRecovered(other)
+                || ClusterConfig.withoutRecoverySuffix(other).equals(ClusterConfig.withoutRecoverySuffix(oldId));
+    }
+
+    private static Map<String, HostPort> targets(List<String> oldAddresses, NodeConfig config) {
         Map<String, HostPort> targets = new TreeMap<>();
-        backup.peerAddresses().forEach(text -> targets.put(text, HostPort.parse("peer_addresses of the backup", text)));
+        oldAddresses.forEach(text -> targets.put(text, HostPort.parse("peer_addresses of the backup", text)));
         config.cluster().members().forEach(member -> targets.put(member.peer().toString(), member.peer()));
         targets.values().removeIf(OldClusterDetector::isUnresolvable);
         return targets;

@@ -13,9 +13,10 @@ import io.serviceregistry.node.replication.PeerTransport;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.read.ReadIndexHandler;
+import io.serviceregistry.node.replication.write.LeaderTask;
 import io.serviceregistry.node.replication.write.WritePath;
 import io.serviceregistry.node.time.Clock;
-import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * One node's replica of the registry: the applied state, the write path, the read barrier and the leader tasks.
@@ -34,6 +35,7 @@ public final class Replica {
      * Creates the write path and the read barrier for {@code state}.
      *
      * @param log the log whose entries are applied to {@code state}
+     * @param otherTasks the leader tasks that need more than the replica
      */
     public <P extends PeerTransport & PeerFeatureLevels> Replica(
             ReplicaSettings settings,
@@ -42,7 +44,8 @@ public final class Replica {
             ConsensusView consensus,
             P peers,
             Clock clock,
-            ReplicaThreads threads) {
+            ReplicaThreads threads,
+            LeaderTask... otherTasks) {
         this.state = state;
         LeaseExpirer expirer = new LeaseExpirer();
         CriticalInstanceRemover remover = new CriticalInstanceRemover();
@@ -54,15 +57,18 @@ public final class Replica {
                 consensus,
                 peers,
                 state.views(),
-                List.of(
-                        expirer,
-                        remover,
-                        new OverrideAndGrantExpirer(),
-                        new AccessControlEnabler(settings.enforceAccess()),
-                        new KeyValueLimitsProposer(settings.keyValueLimits()),
-                        new ConsistencyChecker(state.digests(), consensus, peers, clock),
-                        new FeatureLevelRaiser(settings.supportedLevel(), consensus, peers, clock),
-                        new BootstrapIdProposer(clock)),
+                Stream.concat(
+                                Stream.of(
+                                        expirer,
+                                        remover,
+                                        new OverrideAndGrantExpirer(),
+                                        new AccessControlEnabler(settings.enforceAccess()),
+                                        new KeyValueLimitsProposer(settings.keyValueLimits()),
+                                        new ConsistencyChecker(state.digests(), consensus, peers, clock),
+                                        new FeatureLevelRaiser(settings.supportedLevel(), consensus, peers, clock),
+                                        new BootstrapIdProposer(clock)),
+                                Stream.of(otherTasks))
+                        .toList(),
                 settings.writes(),
                 clock,
                 threads.timer(),

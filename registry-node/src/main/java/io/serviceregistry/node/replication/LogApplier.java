@@ -89,6 +89,7 @@ public final class LogApplier {
         if (unreported.isEmpty()) {
             unreportedSince = logIndex;
         }
+        boolean wasRestoring = views.current().locks().fence().restoring();
         state.beginEntry(entry.header(term, logIndex));
         List<CommandResult> results = new ArrayList<>(entry.commands().size());
         List<ChangeTopic> topics = new ArrayList<>(0);
@@ -103,6 +104,11 @@ public final class LogApplier {
             }
         }
         StateImage image = publish();
+        if (wasRestoring && !image.locks().fence().restoring()) {
+            // The revision has jumped, and subscribers expect consecutive revisions.
+            unreported.clear();
+            listener.onRestore(views.current());
+        }
         if (!topics.isEmpty()) {
             listener.onTopics(topics);
         }

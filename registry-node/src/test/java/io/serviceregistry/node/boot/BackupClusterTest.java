@@ -14,6 +14,7 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.datadir.BackupRestore;
+import io.serviceregistry.node.datadir.RestoreOptions;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.testkit.Concurrently;
@@ -107,7 +108,7 @@ class BackupClusterTest {
             awaitReady(next);
             String node = "n" + size;
             assertThat(next.status(node).getHeader().getRevision())
-                    .isEqualTo(backup.image().revision() + BackupRestorer.COUNTER_BUMP)
+                    .isEqualTo(next.status(node).getHeader().getFoundingId() / 1_000)
                     .isGreaterThan(seen);
             assertThat(discovered(next, node)).isEqualTo(catalog(backup));
             assertThat(renewed(next, node, leases.values()))
@@ -124,7 +125,7 @@ class BackupClusterTest {
             RegisterResponse registered = register(next, node, "new");
             assertThat(registered.getLeaseId()).isGreaterThan(BackupRestorer.COUNTER_BUMP);
             assertThat(registered.getHeader().getRevision())
-                    .isEqualTo(backup.image().revision() + BackupRestorer.COUNTER_BUMP + 1);
+                    .isEqualTo(registered.getHeader().getFoundingId() / 1_000 + 1);
             assertThat(next.faults()).isEmpty();
             next.stop(node); // the restored node must be able to restart from its own disk
             next.start(node);
@@ -185,7 +186,7 @@ class BackupClusterTest {
                 ExitCode.OLD_CLUSTER_RUNS,
                 "the cluster of the backup is still running: n1 of cluster test runs at 127.0.0.1:");
         assertThat(beside.config("n1").node().dataDir()).doesNotExist();
-        assertThat(BackupRestore.run(beside.config("n1"), file, true, step -> {}))
+        assertThat(BackupRestore.run(beside.config("n1"), file, new RestoreOptions(true, null), step -> {}))
                 .startsWith("restored 1 instances");
         old.close();
 
@@ -267,7 +268,7 @@ class BackupClusterTest {
     }
 
     private static void restore(InProcessCluster cluster, Path file) throws StartException {
-        BackupRestore.run(cluster.config("n1"), file, false, step -> {});
+        BackupRestore.run(cluster.config("n1"), file, RestoreOptions.DEFAULT, step -> {});
     }
 
     private static byte[] flipped(byte[] bytes) {

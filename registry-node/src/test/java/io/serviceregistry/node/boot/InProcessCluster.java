@@ -9,6 +9,7 @@ import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.datadir.BackupRestore;
+import io.serviceregistry.node.datadir.RestoreOptions;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.protocol.http.HttpServer;
 import io.serviceregistry.node.raft.RaftDependencies;
@@ -133,7 +134,7 @@ final class InProcessCluster implements AutoCloseable {
         }
         if (backup.isPresent()) {
             for (String id : ids) {
-                BackupRestore.run(config(id), backup.get(), false, step -> {});
+                BackupRestore.run(config(id), backup.get(), RestoreOptions.DEFAULT, step -> {});
             }
         }
         startTogether();

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.boot.NodeArguments.Mode;
+import io.serviceregistry.node.datadir.RestoreOptions;
 import io.serviceregistry.node.fault.StartException;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,10 +14,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NodeArgumentsTest {
     @Test
     void parsesOptionsInAnyOrder() throws StartException {
-        assertThat(NodeArguments.parse("--start", "--recover", "-", "--config=a=b.yaml", "--beside-old"))
-                .isEqualTo(new NodeArguments(Mode.RECOVER, "a=b.yaml", "-", true, true));
+        assertThat(NodeArguments.parse(
+                        "--start", "--recover", "-", "--config=a=b.yaml", "--beside-old", "--lock-wait", "20s"))
+                .isEqualTo(new NodeArguments(
+                        Mode.RECOVER, "a=b.yaml", "-", new RestoreOptions(true, Duration.ofSeconds(20)), true));
         assertThat(NodeArguments.parse("--config", "n.yaml"))
-                .isEqualTo(new NodeArguments(Mode.RUN, "n.yaml", "", false, false));
+                .isEqualTo(new NodeArguments(Mode.RUN, "n.yaml", "", RestoreOptions.DEFAULT, false));
     }
 
     @ParameterizedTest

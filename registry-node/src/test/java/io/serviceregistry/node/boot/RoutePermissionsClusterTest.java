@@ -103,6 +103,7 @@ class RoutePermissionsClusterTest {
             GET    /v1/namespaces/_/sessions          LOCK      READ
             DELETE /v1/namespaces/_/sessions/_        LOCK      LOCK
             POST   /v1/namespaces/_/locks/acquire     LOCK      LOCK     {'name': 'a', 'session_id': 1}
+            POST   /v1/locks/resume                   ADMIN     OVERRULE {}
             POST   /v1/namespaces/_/locks/release     LOCK      LOCK     {'name': 'a', 'session_id': 1}
             GET    /v1/namespaces/_/locks             LOCK      READ
             GET    /v1/namespaces/_/locks/holder?name=a LOCK      READ

@@ -52,6 +52,7 @@ import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import java.io.ByteArrayInputStream;
@@ -83,7 +84,7 @@ class GoldenFormatTest {
     private static final int FILE_FOOTER_BYTES = 48;
 
     /** The highest feature level that adds a field to snapshots. */
-    private static final int NEWEST_SNAPSHOT_LEVEL = FeatureLevel.FEDERATION;
+    private static final int NEWEST_SNAPSHOT_LEVEL = FeatureLevel.REPEATABLE_RECOVERY;
 
     /** The commands of each feature level that adds a domain. */
     private static final Map<Integer, List<Command>> DOMAIN_COMMANDS = Map.of(
@@ -92,7 +93,9 @@ class GoldenFormatTest {
             FeatureLevel.KEY_VALUE,
             LockAndKeySamples.KEY_COMMANDS,
             FeatureLevel.FEDERATION,
-            RemoteSamples.COMMANDS);
+            RemoteSamples.COMMANDS,
+            FeatureLevel.REPEATABLE_RECOVERY,
+            RecoverySamples.COMMANDS);
 
     @TempDir
     Path directory;
@@ -173,7 +176,7 @@ class GoldenFormatTest {
     }
 
     @Test
-    void levels7To9MatchTheGoldenFiles() throws IOException {
+    void levels7To10MatchTheGoldenFiles() throws IOException {
         for (int level : DOMAIN_COMMANDS.keySet()) {
             GoldenHexFile entries = entryFile("entry-level" + level + ".hex", domainEntry(level));
             assertThat(entries.text()).isEqualTo(entries.golden());
@@ -195,7 +198,8 @@ class GoldenFormatTest {
                 bootstrapEntry(),
                 domainEntry(FeatureLevel.LOCKS),
                 domainEntry(FeatureLevel.KEY_VALUE),
-                domainEntry(FeatureLevel.FEDERATION))) {
+                domainEntry(FeatureLevel.FEDERATION),
+                domainEntry(FeatureLevel.REPEATABLE_RECOVERY))) {
             byte[] logged = LogEntryCodec.encode(proposed);
 
             assertThat(committed.read(ByteBuffer.wrap(logged), proposed))

@@ -48,6 +48,7 @@ import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.federation.ConfirmHomes;
 import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.federation.RemoveRemote;
@@ -72,10 +73,12 @@ import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.LockFence;
 import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
+import io.serviceregistry.node.core.lock.ResumeLocks;
 import io.serviceregistry.node.core.lock.SessionName;
 import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.core.permission.AccessRule;
@@ -166,6 +169,8 @@ final class RandomValues {
             case 25 -> new SetKeyValueLimits(limits());
             case 26 -> new SetRemote(remote(), random.nextBoolean());
             case 27 -> new RemoveRemote(text());
+            case 28 -> new ResumeLocks(random.nextBoolean(), random.nextBoolean());
+            case 29 -> new ConfirmHomes(text(), list(4, this::text));
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }
@@ -310,7 +315,8 @@ final class RandomValues {
                 table(
                         () -> new LockClaim(
                                 new LockClaim.Position(name(), number()), number(), text(), number(), number()),
-                        LockClaim::position));
+                        LockClaim::position),
+                LockFence.NONE);
     }
 
     KeyValueImage keys() {

@@ -41,6 +41,7 @@ import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -48,6 +49,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * State images for codec tests. They are built directly rather than by applying commands, so that the golden files depend only on the
@@ -168,6 +170,11 @@ public final class SampleStateImages {
         }
         if (featureLevel >= FeatureLevel.FEDERATION) {
             contents.federation = RemoteSamples.image();
+        }
+        if (featureLevel >= FeatureLevel.REPEATABLE_RECOVERY) {
+            LockImage locks = contents.locks;
+            contents.locks = new LockImage(locks.revision(), locks.sessions(), locks.claims(), RecoverySamples.FENCE);
+            contents.federation = contents.federation.withAdopted(TreePSet.of("reports"));
         }
         contents.comparison = new DigestComparison(
                 4_700,

@@ -74,7 +74,8 @@ class StateImageCodecTest {
                     new LockImage(
                             image.locks().revision(),
                             reinserted(image.locks().sessions(), random),
-                            reinserted(image.locks().claims(), random)),
+                            reinserted(image.locks().claims(), random),
+                            image.locks().fence()),
                     KeyValueImage.of(
                             image.keys().scalars(),
                             reinserted(image.keys().entries(), random),

@@ -40,6 +40,19 @@ class BootstrapIdProposerTest {
     }
 
     @Test
+    void anOlderBackupContinuesAboveTheRestoresOfNewerOnes() {
+        StateImage oldest = run(StateImage.empty());
+        StateImage newest = run(BackupRestorer.of(run(BackupRestorer.of(oldest))));
+
+        StateImage last = run(BackupRestorer.of(oldest));
+
+        assertThat(last.bootstrapId())
+                .isGreaterThan(newest.locks().revision())
+                .isGreaterThan(newest.keys().revision());
+        assertThat(last.revision()).isGreaterThan(newest.revision());
+    }
+
+    @Test
     void theSameHoldsForTheBackupOfAClusterThatWasJustRestoredItself() {
         StateImage backup = run(StateImage.empty());
         for (int i = 0; i < 5; i++) {

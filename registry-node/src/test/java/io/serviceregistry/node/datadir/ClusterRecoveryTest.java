@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -101,6 +102,28 @@ class ClusterRecoveryTest {
         assertThat(config("n1").cluster().id()).startsWith("prod-r").isNotEqualTo(firstId);
     }
 
+    @Test
+    void aDamagedRecoveryIsNotReportedAsComplete() throws Exception {
+        Path backup = backupOf("prod");
+        recover("n1", backup);
+        for (Path file : files(directory.resolve("n1")).keySet()) {
+            if (file.getFileName().toString().startsWith("snapshot.")) {
+                Files.writeString(file, "damaged");
+            }
+        }
+
+        assertThatThrownBy(() -> recover("n1", backup)).hasMessageContaining("is now unreadable");
+    }
+
+    @Test
+    void theLockWaitCanBeCorrectedBeforeTheFirstStart() throws Exception {
+        Path backup = backupOf("prod");
+        assertThat(recover("n1", backup)).contains("lock wait 180 s");
+
+        assertThat(ClusterRecovery.run(config("n1"), backup, new RestoreOptions(true, Duration.ZERO), step -> {}))
+                .contains("lock wait 0 s");
+    }
+
     private Path survivor() throws Exception {
         Path data = directory.resolve("n1");
         DataDirectory.open(data, "prod", "n1").close();
@@ -109,7 +132,7 @@ class ClusterRecoveryTest {
     }
 
     private String recover(String node, Path backup) throws StartException {
-        return ClusterRecovery.run(config(node), backup, true, step -> {});
+        return ClusterRecovery.run(config(node), backup, new RestoreOptions(true, null), step -> {});
     }
 
     private NodeConfig config(String node) {

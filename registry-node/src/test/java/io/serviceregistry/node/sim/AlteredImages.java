@@ -96,7 +96,11 @@ final class AlteredImages {
         return with(
                 image,
                 image.scalars(),
-                new LockImage(revision, image.locks().sessions(), image.locks().claims()));
+                new LockImage(
+                        revision,
+                        image.locks().sessions(),
+                        image.locks().claims(),
+                        image.locks().fence()));
     }
 
     private static StateImage with(StateImage image, Scalars scalars) {

@@ -15,6 +15,7 @@ import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.LockFence;
 import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.OpenSession;
@@ -64,7 +65,8 @@ public final class LockAndKeySamples {
         return new LockImage(
                 24,
                 TreePMap.singleton(37L, new LockSession(37, SPEC, 20)),
-                TreePMap.singleton(claim.position(), claim));
+                TreePMap.singleton(claim.position(), claim),
+                LockFence.NONE);
     }
 
     public static KeyValueImage keys() {

@@ -47,7 +47,7 @@ record AccessControlModel(ModelState state) {
                         !command.hasCaller() && command.getSetClosed().getClosed();
                 yield enforcedByLeader ? Optional.empty() : authorize(caller, Verb.VERB_ADMIN, ALL, ALL);
             }
-            case SET_REMOTE, REMOVE_REMOTE ->
+            case SET_REMOTE, REMOVE_REMOTE, RESUME_LOCKS ->
                 authorize(caller, Verb.VERB_ADMIN, ALL, ALL)
                         .filter(denial ->
                                 state.access.getClosed() || denial == ErrorReason.ERROR_REASON_UNAUTHENTICATED);

@@ -12,6 +12,7 @@ record FederationModel(ModelState state) {
     static final int LEVEL = 9;
 
     private static final int MAX_REMOTES = 16;
+    private static final int MAX_HOMES = 1_000;
     private static final int MAX_PRIORITY = 1_000_000;
 
     /** Returns true if a command writes a namespace whose home is a remote. */
@@ -109,7 +110,30 @@ record FederationModel(ModelState state) {
                 .anyMatch(namespaces -> namespaces.anyMatch(namespace::equals));
     }
 
+    /** Makes a remote the home of a namespace that it took over, or blocks the locks of the namespace if that is not possible. */
+    void handOver(String name, String namespace) {
+        if (homeOf(namespace).isPresent()) {
+            return;
+        }
+        RemoteRecord remote = state.remotes.get(name);
+        if (remote == null || hasData(namespace) || remote.getHomeNamespacesCount() >= MAX_HOMES) {
+            state.movedNamespaces.add(namespace);
+            return;
+        }
+        var homes = Stream.concat(remote.getHomeNamespacesList().stream(), Stream.of(namespace))
+                .sorted()
+                .toList();
+        state.remotes.put(
+                name,
+                remote.toBuilder()
+                        .clearHomeNamespaces()
+                        .addAllHomeNamespaces(homes)
+                        .build());
+        changed();
+    }
+
     private Outcome changed() {
+        state.movedNamespaces.removeIf(namespace -> homeOf(namespace).isPresent());
         state.remotesRevision = state.revision + 1;
         return ModelOutcomes.DONE;
     }

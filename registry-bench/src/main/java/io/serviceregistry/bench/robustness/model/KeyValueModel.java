@@ -98,10 +98,14 @@ record KeyValueModel(ModelState state) {
             case CHECK_PREFIX_UNCHANGED ->
                 changesAfter(key, argument).filter(List::isEmpty).isPresent();
             case CHECK_LOCK ->
-                !state.queue(key).isEmpty() && state.queue(key).get(0).getToken() == argument;
+                !state.queue(key).isEmpty()
+                        && !state.isSuspended(key)
+                        && state.queue(key).get(0).getToken() == argument;
             case CHECK_SESSION -> copy.containsKey(key) && row.getSessionId() == argument;
             case ACQUIRE ->
-                !state.lockDelays.containsKey(key) && (row.getSessionId() == 0 || row.getSessionId() == argument);
+                !state.lockDelays.containsKey(key)
+                        && !state.isSuspended(key)
+                        && (row.getSessionId() == 0 || row.getSessionId() == argument);
             case RELEASE -> argument != 0 && row.getSessionId() == argument;
             case PUT ->
                 argument == 0

@@ -20,7 +20,7 @@ public final class LockAndKeyReadModel {
 
     public GetLockResponse getLock(ModelName lock) {
         GetLockResponse.Builder response = GetLockResponse.newBuilder();
-        List<LockClaimRecord> queue = state.queue(lock);
+        List<LockClaimRecord> queue = state.isSuspended(lock) ? List.of() : state.queue(lock);
         if (!queue.isEmpty()) {
             LockClaimRecord holder = queue.get(0);
             response.getLockBuilder()

@@ -66,7 +66,7 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
             }
             return ModelOutcomes.updated(own.get().getToken());
         }
-        if (!queue.isEmpty() && !command.getEnqueue()) {
+        if ((!queue.isEmpty() || state.isSuspended(lock)) && !command.getEnqueue()) {
             return ModelOutcomes.updated(0);
         }
         return checkLimits(queue.size() - 1, command.getSessionId()).orElseGet(() -> join(lock, command));
@@ -119,7 +119,7 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
         List<LockClaimRecord> queue = state.queue(lock);
         if (queue.isEmpty()) {
             state.queues.remove(lock);
-        } else if (queue.get(0).getToken() == 0) {
+        } else if (queue.get(0).getToken() == 0 && !state.isSuspended(lock)) {
             queue.set(
                     0,
                     queue.get(0).toBuilder()
@@ -147,5 +147,14 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
 
     static Outcome sessionNotFound(long sessionId) {
         return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_SESSION_NOT_FOUND, sessionId);
+    }
+
+    /** Grants the locks that are no longer suspended. */
+    void grantUnblocked() {
+        state.queues.forEach((lock, queue) -> {
+            if (queue.get(0).getToken() == 0 && !state.isSuspended(lock)) {
+                grantToFirst(lock, nextRevision());
+            }
+        });
     }
 }

@@ -24,6 +24,7 @@ record ModelCommandDispatcher(
         RegistrationModel registrations = new RegistrationModel(state, changes, preservation, leases, checks);
         OverrideModel overrides = new OverrideModel(state, changes, reads);
         LockModel locks = new LockModel(state, changes);
+        RecoveryModel recovery = new RecoveryModel(state, locks);
         return switch (command.getCommandCase()) {
             case REGISTER -> registrations.register(command.getRegister());
             case RENEW -> leases.renew(command.getRenew());
@@ -44,6 +45,8 @@ record ModelCommandDispatcher(
             }
             case SET_REMOTE -> federation.set(command.getSetRemote());
             case REMOVE_REMOTE -> federation.remove(command.getRemoveRemote().getName());
+            case RESUME_LOCKS -> recovery.resume(command.getResumeLocks());
+            case CONFIRM_HOMES -> recovery.confirm(command.getConfirmHomes());
             case BEGIN_TERM -> {
                 if (command.getBeginTerm().getProposerTerm() == state.term) {
                     state.startedTerm = state.term;
@@ -87,6 +90,7 @@ record ModelCommandDispatcher(
                     overrides.removeExpired();
                     preservation.due().forEach(leases::release);
                     grants.removeExpired();
+                    recovery.endWaitIfDue();
                 }
                 yield ModelOutcomes.DONE;
             }
@@ -102,6 +106,7 @@ record ModelCommandDispatcher(
                     state.bootstrapId = Math.max(
                             state.nextLeaseId, command.getFoundCluster().getFoundingId());
                     state.nextLeaseId = state.bootstrapId;
+                    recovery.onBootstrap();
                 }
                 yield ModelOutcomes.DONE;
             }

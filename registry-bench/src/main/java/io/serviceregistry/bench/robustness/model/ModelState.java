@@ -24,8 +24,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The mutable state of the model: the tables of docs/internals/model.md, with rows in the snapshot format. */
@@ -78,6 +80,10 @@ final class ModelState {
     final NavigableMap<RequestKey, RequestRecord> requests = new TreeMap<>();
 
     long lockRevision;
+    boolean restoring;
+    long lockWaitUntilMillis;
+    final Set<String> unconfirmedRemotes = new TreeSet<>();
+    final Set<String> movedNamespaces = new TreeSet<>();
     final SortedMap<Long, SessionRecord> sessions = new TreeMap<>();
     final SortedMap<ModelName, List<LockClaimRecord>> queues = new TreeMap<>();
 
@@ -248,7 +254,13 @@ final class ModelState {
                         ModelName.of(record.getLockDelay().getKey()),
                         record.getLockDelay().getUntilMillis());
             case REMOTE -> remotes.put(record.getRemote().getName(), record.getRemote());
-            case AGREEMENT, DEED, END -> {}
+            case LOCK_FENCE -> {
+                restoring = record.getLockFence().getRestoring();
+                lockWaitUntilMillis = record.getLockFence().getUntilMillis();
+                unconfirmedRemotes.addAll(record.getLockFence().getUnconfirmedRemotesList());
+                movedNamespaces.addAll(record.getLockFence().getMovedNamespacesList());
+            }
+            case AGREEMENT, ADOPTED_NAMESPACE, DEED, END -> {}
             case RECORD_NOT_SET -> throw new IllegalArgumentException("snapshot record without content");
         }
     }
@@ -291,5 +303,9 @@ final class ModelState {
         }
         long deadline = lease.getDeadlineMillis();
         return Math.max(deadline, Math.min(graceUntilMillis, deadline + lease.getTtlMillis()));
+    }
+
+    boolean isSuspended(ModelName lock) {
+        return lockWaitUntilMillis != 0 || !unconfirmedRemotes.isEmpty() || movedNamespaces.contains(lock.namespace());
     }
 }

@@ -106,6 +106,7 @@ public final class RegistryModel {
             case OPEN_SESSION, CLOSE_SESSION, ACQUIRE_LOCK, RELEASE_LOCK -> LockModel.LEVEL;
             case KEY_TRANSACTION -> KeyValueModel.requiredLevel(command.getKeyTransaction());
             case SET_KEY_VALUE_LIMITS -> KeyValueModel.LEVEL;
+            case RESUME_LOCKS, CONFIRM_HOMES -> RecoveryModel.LEVEL;
             case SET_REMOTE, REMOVE_REMOTE -> FederationModel.LEVEL;
             case RENEW -> command.getRenew().getRightsBefore() == 0 ? ModelState.FIRST_LEVEL : ACCESS_CONTROL_LEVEL;
             case REPORT_CHECK, REMOVE_CRITICAL -> HealthCheckModel.LEVEL;

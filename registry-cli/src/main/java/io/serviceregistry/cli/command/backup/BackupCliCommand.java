@@ -6,7 +6,7 @@ import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
-import io.serviceregistry.cli.command.option.RestoreBesideOldClusterOption;
+import io.serviceregistry.cli.command.option.RestoreArguments;
 import io.serviceregistry.cli.local.NodeCommandLine;
 import io.serviceregistry.cli.local.OfflineNodeCommand;
 import io.serviceregistry.cli.outcome.CliException;
@@ -148,7 +148,7 @@ public final class BackupCliCommand extends CommandGroup {
 
     /** Base class of the commands that write a backup into a node's data directory. */
     private abstract static class DataDirectoryCommand extends CliCommand {
-        private final BiFunction<Path, Boolean, List<String>> arguments;
+        private final BiFunction<Path, List<String>, List<String>> arguments;
 
         @Parameters(index = "0", paramLabel = "BACKUP", description = "Path of the backup file.")
         private Path backup = Path.of("");
@@ -161,9 +161,9 @@ public final class BackupCliCommand extends CommandGroup {
         private Path config = Path.of("");
 
         @Mixin
-        private RestoreBesideOldClusterOption beside = new RestoreBesideOldClusterOption();
+        private RestoreArguments restoreArguments = new RestoreArguments();
 
-        DataDirectoryCommand(BiFunction<Path, Boolean, List<String>> arguments) {
+        DataDirectoryCommand(BiFunction<Path, List<String>, List<String>> arguments) {
             this.arguments = arguments;
         }
 
@@ -176,7 +176,7 @@ public final class BackupCliCommand extends CommandGroup {
                         NodeCommandLine.ofThisProcess(),
                         session.nodeDistribution(),
                         config,
-                        arguments.apply(backup, beside.isAllowed()),
+                        arguments.apply(backup, restoreArguments.forNode()),
                         progress::step);
             }
             requireSuccess(result);

@@ -5,7 +5,7 @@ import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.command.backup.BackupCliCommand;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.NoRestartOption;
-import io.serviceregistry.cli.command.option.RestoreBesideOldClusterOption;
+import io.serviceregistry.cli.command.option.RestoreArguments;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalClusterSpec;
 import io.serviceregistry.cli.local.LocalNode;
@@ -94,7 +94,7 @@ public final class ClusterUpCommand extends CliCommand {
     private @Nullable Boolean allApis;
 
     @Mixin
-    private RestoreBesideOldClusterOption beside = new RestoreBesideOldClusterOption();
+    private RestoreArguments restoreArguments = new RestoreArguments();
 
     @Mixin
     private NoRestartOption restart = new NoRestartOption();
@@ -107,8 +107,9 @@ public final class ClusterUpCommand extends CliCommand {
             restore(backup);
         } else if (recoverFrom != null) {
             recover(recoverFrom);
-        } else if (beside.isAllowed()) {
-            throw new CliException(CliExitCode.USAGE, "USAGE", "--beside-old requires --restore or --recover");
+        } else if (!restoreArguments.forNode().isEmpty()) {
+            throw new CliException(
+                    CliExitCode.USAGE, "USAGE", restoreArguments.forNode().get(0) + " requires --restore or --recover");
         }
         LocalCluster cluster = LocalCluster.findOrCreate(session.stateFolder(), plan(), session.clock());
         try {
@@ -162,7 +163,7 @@ public final class ClusterUpCommand extends CliCommand {
                     NodeCommandLine.ofThisProcess(),
                     session.nodeDistribution(),
                     file.toAbsolutePath(),
-                    beside.isAllowed(),
+                    restoreArguments.forNode(),
                     session.clock(),
                     progress::step);
         }
@@ -178,7 +179,7 @@ public final class ClusterUpCommand extends CliCommand {
             results = cluster.runOffline(
                     NodeCommandLine.ofThisProcess(),
                     session.nodeDistribution(),
-                    OfflineNodeCommand.recover(file, beside.isAllowed()),
+                    OfflineNodeCommand.recover(file, restoreArguments.forNode()),
                     progress::step);
         }
         results.forEach((node, result) -> {

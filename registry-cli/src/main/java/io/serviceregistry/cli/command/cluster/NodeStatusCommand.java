@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -51,6 +52,7 @@ public final class NodeStatusCommand extends CliCommand {
         Map<String, String> errors = new LinkedHashMap<>();
         Set<String> denied = new HashSet<>();
         Set<String> repairing = new HashSet<>();
+        List<String> suspensions = new ArrayList<>();
         Map<String, List<RemoteLinkStatus>> links = new LinkedHashMap<>();
         CliCredentials credentials = nodes.isEmpty()
                 ? session.credentialsResolver().forDefaultNodes()
@@ -62,6 +64,9 @@ public final class NodeStatusCommand extends CliCommand {
                 try {
                     NodeDetails<NodeStatus> details = response.join();
                     statuses.put(address, details.value());
+                    if (!details.locksSuspendedReason().isEmpty()) {
+                        suspensions.add(details.locksSuspendedReason());
+                    }
                     if (details.repairing()) {
                         repairing.add(address);
                     }
@@ -77,9 +82,13 @@ public final class NodeStatusCommand extends CliCommand {
             });
             links.putAll(links(client, statuses));
         }
-        session.print(json(addresses, statuses, repairing, errors, links), () -> {
+        ObjectNode json = json(addresses, statuses, repairing, errors, links);
+        Optional<String> suspension = suspensions.stream().findFirst();
+        suspension.ifPresent(reason -> json.put("locks_suspended_reason", reason));
+        session.print(json, () -> {
             session.terminal().print(NodeStatusFormatter.table(addresses, statuses, denied));
             FederationFormatter.summary(links.values()).ifPresent(session.terminal()::print);
+            suspension.ifPresent(reason -> session.terminal().print("Locks are suspended: " + reason));
             errors.forEach((address, error) -> session.terminal().notice(address + ": " + error));
         });
 

@@ -26,6 +26,7 @@ import static io.serviceregistry.proto.v1.FederationServiceGrpc.getListRemotesMe
 import static io.serviceregistry.proto.v1.FederationServiceGrpc.getListServicesInClusterMethod;
 import static io.serviceregistry.proto.v1.FederationServiceGrpc.getRemoveRemoteMethod;
 import static io.serviceregistry.proto.v1.FederationServiceGrpc.getSetRemoteMethod;
+import static io.serviceregistry.proto.v1.LockServiceGrpc.getResumeLocksMethod;
 import static io.serviceregistry.proto.v1.RegistrationServiceGrpc.getDeregisterMethod;
 import static io.serviceregistry.proto.v1.RegistrationServiceGrpc.getRegisterMethod;
 import static io.serviceregistry.proto.v1.RegistrationServiceGrpc.getRenewMethod;
@@ -78,6 +79,8 @@ import io.serviceregistry.proto.v1.ReportCheckRequest;
 import io.serviceregistry.proto.v1.ReportCheckResponse;
 import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.ResumeLocksRequest;
+import io.serviceregistry.proto.v1.ResumeLocksResponse;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
 import io.serviceregistry.proto.v1.RevokeGrantResponse;
 import io.serviceregistry.proto.v1.SetAccessModeRequest;
@@ -329,6 +332,14 @@ public final class RegistryRpcs implements RegistrationRpcs {
                 getRemoveRemoteMethod(),
                 id -> request.setRequestId(id).build(),
                 RemoveRemoteResponse::getHeader,
+                limits(deadline));
+    }
+
+    public CompletableFuture<ResumeLocksResponse> resumeLocks(ResumeLocksRequest.Builder request) {
+        return writeWithId(
+                getResumeLocksMethod(),
+                id -> request.setRequestId(id).build(),
+                ResumeLocksResponse::getHeader,
                 limits(deadline));
     }
 

@@ -95,13 +95,21 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
         listening = true;
     }
 
+    private boolean isRestoring() {
+        return views.current().locks().fence().restoring();
+    }
+
     private boolean hasCaughtUp() {
         return barrier.ageMillis().isPresent();
     }
 
     @Override
     public boolean servesStaleReads() {
-        return !hasCaughtUp() && storage.isAlive() && !storage.isRepairing() && staleReads.areServed();
+        return !hasCaughtUp()
+                && storage.isAlive()
+                && !storage.isRepairing()
+                && !isRestoring()
+                && staleReads.areServed();
     }
 
     @Override
@@ -120,6 +128,9 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
         }
         if (storage.isRepairing()) {
             return Optional.of("the node is repairing its damaged log from the leader");
+        }
+        if (hasCaughtUp() && isRestoring()) {
+            return Optional.of("the restored cluster has not advanced its revisions yet");
         }
         return hasCaughtUp()
                 ? Optional.empty()
@@ -168,7 +179,8 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
                 tls.get(),
                 auth.effectiveAccess(view).enforced(),
                 storage.isRepairing(),
-                consulAddress);
+                consulAddress,
+                LockSuspensionFormatter.describe(image));
     }
 
     private ConsistencyCheckStatus consistencyStatus(DigestComparison compared) {

@@ -23,6 +23,7 @@ import java.util.function.Predicate;
  * @param closed true if the node enforces access control
  * @param repairing true while the node restores a damaged log from the leader
  * @param consulAddress {@code host:port} of the Consul API; empty if the node does not serve it
+ * @param locksSuspendedReason why a restored cluster does not grant locks yet; empty if it does
  */
 public record NodeStatusReport(
         String nodeId,
@@ -48,7 +49,8 @@ public record NodeStatusReport(
         NodeTlsStatus tls,
         boolean closed,
         boolean repairing,
-        String consulAddress) {
+        String consulAddress,
+        String locksSuspendedReason) {
     /** Maximum number of services in self-preservation that a status lists. More would not help, as so many share one cause. */
     public static final int MAX_HELD = 100;
 
@@ -79,6 +81,7 @@ public record NodeStatusReport(
                 tls,
                 false,
                 false,
+                "",
                 "");
     }
 
@@ -112,6 +115,7 @@ public record NodeStatusReport(
                 tls,
                 closed,
                 repairing,
-                consulAddress);
+                consulAddress,
+                locksSuspendedReason);
     }
 }

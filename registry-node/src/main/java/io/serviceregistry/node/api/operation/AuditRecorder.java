@@ -24,6 +24,7 @@ import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
+import io.serviceregistry.node.core.lock.ResumeLocks;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NoQuorumException;
@@ -124,6 +125,9 @@ record AuditRecorder(
         }
         if (command instanceof RemoveRemote remove) {
             return "remove remote " + remove.name();
+        }
+        if (command instanceof ResumeLocks resume) {
+            return "resume locks, skip wait: " + resume.skipWait() + ", skip remotes: " + resume.skipRemotes();
         }
         if (command instanceof OpenSession open) {
             return "open session " + open.spec().name();

@@ -23,6 +23,7 @@ import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
+import io.serviceregistry.node.core.lock.ResumeLocks;
 import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -121,6 +122,19 @@ public final class LockOperations {
         ReleaseLock command =
                 new ReleaseLock(LockAndKeyValidator.name("name", name), LockAndKeyValidator.sessionId(sessionId));
         return submit(caller, WritePriority.LEAVE, request, command).thenApply(CommandResult::position);
+    }
+
+    /** Lets a restored cluster grant locks early. */
+    public CompletableFuture<CommandPosition> resume(
+            ApiCaller caller, @Nullable RequestId request, boolean skipWait, boolean skipRemotes) {
+        return submissions
+                .submit(
+                        caller,
+                        ApiRequestKind.OVERRULE,
+                        WritePriority.LEAVE,
+                        request,
+                        new ResumeLocks(skipWait, skipRemotes))
+                .thenApply(CommandResult::position);
     }
 
     /** Returns the holder of a lock. */

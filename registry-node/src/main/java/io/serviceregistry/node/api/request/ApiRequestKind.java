@@ -15,7 +15,7 @@ public enum ApiRequestKind {
     REGISTER(true, CallerRateLimiter.Kind.WRITES),
     /** Renews leases. */
     RENEW(true, CallerRateLimiter.Kind.RENEWALS),
-    /** Sets or clears a status override, or ends self-preservation of a service. */
+    /** Sets or clears a status override, ends self-preservation of a service, or resumes locks after a restore. */
     OVERRULE(true, CallerRateLimiter.Kind.WRITES),
     /** Opens or closes a session, or acquires or releases a lock. */
     LOCK(true, CallerRateLimiter.Kind.WRITES),

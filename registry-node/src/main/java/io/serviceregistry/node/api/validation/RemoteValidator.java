@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 public final class RemoteValidator {
     static final int MAX_ADDRESSES = 16;
     static final int MAX_NAMESPACES = 32;
-    static final int MAX_HOME_NAMESPACES = 1_000;
+    static final int MAX_HOME_NAMESPACES = RemoteCluster.MAX_HOMES;
     static final int MAX_CA_BYTES = 32_768;
     static final int MAX_TOKEN_BYTES = 8_192;
 

@@ -32,7 +32,11 @@ final class ExportedTokens {
         for (RemoteCluster remote : state.federation().remotes()) {
             remotes = remotes.plus(remote.name(), remote.withToken(hash(remote.token())));
         }
-        return remotes.isEmpty() ? state : new RegistryState(state.withFederation(FederationImage.of(remotes))).image();
+        return remotes.isEmpty()
+                ? state
+                : new RegistryState(state.withFederation(FederationImage.of(remotes)
+                                .withAdopted(state.federation().adopted())))
+                        .image();
     }
 
     private static String hash(String token) {

@@ -59,6 +59,11 @@ public record ClusterConfig(String id, List<ClusterMember> members, String confi
         return isSameOrRecovered(configuredId, clusterId);
     }
 
+    /** Returns a cluster id without the suffix that a recovery adds. */
+    public static String withoutRecoverySuffix(String clusterId) {
+        return clusterId.replaceFirst("-r[0-9a-f]{8}$", "");
+    }
+
     public static boolean isSameOrRecovered(String configuredId, String clusterId) {
         return clusterId.equals(configuredId)
                 || clusterId.matches(Pattern.quote(recoveredPrefix(configuredId)) + "[0-9a-f]{8}");

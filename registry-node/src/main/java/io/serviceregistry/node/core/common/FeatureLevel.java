@@ -54,6 +54,9 @@ public final class FeatureLevel {
     /** The feature level from which one command adds a limited number of records to the change history. */
     public static final int BOUNDED_HISTORY_WRITES = 10;
 
+    /** The feature level from which a restored cluster suspends locks, and takes its revision from its bootstrap id. */
+    public static final int REPEATABLE_RECOVERY = 10;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 10;
 

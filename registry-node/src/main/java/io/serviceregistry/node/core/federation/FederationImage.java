@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * An immutable copy of the settings of all remote clusters. Successive views share one instance until a {@link FederationChange} or the
@@ -14,9 +15,16 @@ import org.pcollections.TreePMap;
  *
  * @param remotes the remote clusters in failover order; derived
  * @param homes the remote of each namespace whose home is not this cluster; derived
+ * @param adopted the namespaces that this cluster took over from another home, which a restore of that home would forget
  */
 public record FederationImage(
-        TreePMap<String, RemoteCluster> byName, List<RemoteCluster> remotes, TreePMap<String, RemoteCluster> homes) {
+        TreePMap<String, RemoteCluster> byName,
+        List<RemoteCluster> remotes,
+        TreePMap<String, RemoteCluster> homes,
+        TreePSet<String> adopted) {
+    /** Maximum number of adopted namespaces that are recorded. Their names must fit in one response. */
+    public static final int MAX_ADOPTED = 10_000;
+
     public static final FederationImage EMPTY = of(TreePMap.empty());
 
     public static FederationImage of(TreePMap<String, RemoteCluster> byName) {
@@ -26,7 +34,11 @@ public record FederationImage(
         }
         List<RemoteCluster> ordered = new ArrayList<>(byName.values());
         ordered.sort(Comparator.comparingInt(RemoteCluster::priority)); // stable, so ties stay ordered by name
-        return new FederationImage(byName, List.copyOf(ordered), TreePMap.fromSortedMap(homes));
+        return new FederationImage(byName, List.copyOf(ordered), TreePMap.fromSortedMap(homes), TreePSet.empty());
+    }
+
+    public FederationImage withAdopted(TreePSet<String> namespaces) {
+        return new FederationImage(byName, remotes, homes, namespaces);
     }
 
     public Optional<RemoteCluster> find(String name) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.federation;
 
 import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The settings of the link to a remote cluster.
@@ -29,6 +30,9 @@ public record RemoteCluster(
     /** The largest priority. */
     public static final int MAX_PRIORITY = 1_000_000;
 
+    /** Maximum number of home namespaces of one remote. Changing it requires a new feature level. */
+    public static final int MAX_HOMES = 1_000;
+
     public RemoteCluster {
         addresses = List.copyOf(addresses);
         namespaces = List.copyOf(namespaces);
@@ -43,6 +47,15 @@ public record RemoteCluster(
     public RemoteCluster withPriority(int newPriority) {
         return new RemoteCluster(
                 name, addresses, tls, caPem, serverName, token, namespaces, homeNamespaces, maxInstances, newPriority);
+    }
+
+    /** Returns a copy that is also the home of a namespace. */
+    public RemoteCluster withHome(String namespace) {
+        List<String> homes = Stream.concat(homeNamespaces.stream(), Stream.of(namespace))
+                .sorted()
+                .toList();
+        return new RemoteCluster(
+                name, addresses, tls, caPem, serverName, token, namespaces, homes, maxInstances, priority);
     }
 
     @Override

@@ -79,4 +79,9 @@ public final class ApplyContext {
     public void raiseFeatureLevel(int level) {
         featureLevel = Math.max(featureLevel, level);
     }
+
+    /** Skips to a revision without a change event. A lower revision is ignored. */
+    public void raiseRevision(long atLeast) {
+        revision = Math.max(revision, atLeast);
+    }
 }

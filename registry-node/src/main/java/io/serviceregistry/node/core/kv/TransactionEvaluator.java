@@ -127,7 +127,9 @@ public final class TransactionEvaluator {
                         .isPresent();
             case CHECK_SESSION -> current != null && current.sessionId() == argument;
             case ACQUIRE ->
-                !isDelayed(key) && (current == null || current.sessionId() == 0 || current.sessionId() == argument);
+                !isDelayed(key)
+                        && !locks.fence().blocks(namespace)
+                        && (current == null || current.sessionId() == 0 || current.sessionId() == argument);
             case RELEASE -> current != null && argument != 0 && current.sessionId() == argument;
             case PUT ->
                 !protectsLocks

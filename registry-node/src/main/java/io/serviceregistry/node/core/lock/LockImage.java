@@ -7,13 +7,16 @@ import java.util.Optional;
 import org.pcollections.TreePMap;
 
 /**
- * An immutable copy of all sessions and locks. A lock exists only while a session holds it.
+ * An immutable copy of all sessions and locks. A lock with waiters has a holder, unless the fence blocks its namespace.
  *
  * @param revision the lock domain's own revision counter, or 0 if no session was ever opened
  */
 public record LockImage(
-        long revision, TreePMap<Long, LockSession> sessions, TreePMap<LockClaim.Position, LockClaim> claims) {
-    public static final LockImage EMPTY = new LockImage(0, TreePMap.empty(), TreePMap.empty());
+        long revision,
+        TreePMap<Long, LockSession> sessions,
+        TreePMap<LockClaim.Position, LockClaim> claims,
+        LockFence fence) {
+    public static final LockImage EMPTY = new LockImage(0, TreePMap.empty(), TreePMap.empty(), LockFence.NONE);
 
     /** Returns the session, or empty if it has ended or belongs to another namespace. */
     public Optional<LockSession> findSession(String namespace, long id) {
@@ -34,16 +37,21 @@ public record LockImage(
 
     /** Returns the holder of a lock, or empty if the lock is free. */
     public Optional<LockClaim> findHolder(QualifiedName lock) {
-        return findHolderFrom(new LockClaim.Position(lock, 0))
+        return findFirst(lock).filter(LockClaim::isGranted);
+    }
+
+    /** Returns the first claim in the queue of a lock, or empty if there is none. */
+    public Optional<LockClaim> findFirst(QualifiedName lock) {
+        return findFrom(new LockClaim.Position(lock, 0))
                 .filter(claim -> claim.lock().equals(lock));
     }
 
-    /** Returns the holder of the first lock whose name sorts after the given one, or empty if there is none. */
+    /** Returns the holder of the first lock whose name sorts after the given one, or empty if there is none or it is blocked. */
     public Optional<LockClaim> findHolderAfter(QualifiedName lock) {
-        return findHolderFrom(new LockClaim.Position(lock, Long.MAX_VALUE));
+        return findFrom(new LockClaim.Position(lock, Long.MAX_VALUE)).filter(LockClaim::isGranted);
     }
 
-    private Optional<LockClaim> findHolderFrom(LockClaim.Position position) {
+    private Optional<LockClaim> findFrom(LockClaim.Position position) {
         return Optional.ofNullable(claims.ceilingEntry(position)).map(Map.Entry::getValue);
     }
 }

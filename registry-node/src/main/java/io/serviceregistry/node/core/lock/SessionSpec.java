@@ -19,6 +19,11 @@ public record SessionSpec(
         return new SessionSpec(name, ttlMillis, true, 0, "");
     }
 
+    /** Returns how long after its last renewal the session's locks stay unavailable to others, not counting a missing TTL. */
+    public long holdMillis() {
+        return ttlMillis + lockDelayMillis;
+    }
+
     @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint

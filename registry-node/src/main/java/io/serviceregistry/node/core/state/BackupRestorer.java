@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.kernel.DeduplicationSession;
@@ -20,6 +21,7 @@ import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.kv.KeyLockDelay;
 import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lock.LockFence;
 import io.serviceregistry.node.core.lock.LockImage;
 import java.util.Map;
 import java.util.SortedMap;
@@ -39,7 +41,10 @@ import org.pcollections.TreePMap;
  * lease gets a full TTL, and each expired instance gets its full removal delay.
  */
 public final class BackupRestorer {
-    /** Amount added to the revision and the next lease id on restore: eleven days at 1,000 changes per second. */
+    /** The shortest default wait for earlier lock holders. It covers sessions of which the backup has no record. */
+    public static final long MIN_LOCK_WAIT_MILLIS = 180_000;
+
+    /** Amount by which a restore advances a counter if it cannot rely on the clock: eleven days at 1,000 changes per second. */
     public static final long COUNTER_BUMP = 1_000_000_000;
 
     /** Amount added to registry time on restore: more than 100 days. */
@@ -47,15 +52,30 @@ public final class BackupRestorer {
 
     private final StateImage backup;
     private final long nowMillis;
+    private final long lockWaitMillis;
 
-    private BackupRestorer(StateImage backup) {
+    private BackupRestorer(StateImage backup, long lockWaitMillis) {
+        this.lockWaitMillis = lockWaitMillis;
         this.backup = backup;
         this.nowMillis = shifted(backup.timeMillis());
     }
 
     /** Returns the initial state of a cluster that is restored from the given backup. */
     public static StateImage of(StateImage backup) {
-        return new BackupRestorer(backup).image();
+        long unfinishedWait = backup.locks().fence().untilMillis() - backup.timeMillis();
+        return of(backup, Math.max(MIN_LOCK_WAIT_MILLIS, Math.max(longestHoldMillis(backup.locks()), unfinishedWait)));
+    }
+
+    /** Like {@link #of(StateImage)}, with the operator's choice of the wait for earlier lock holders. */
+    public static StateImage of(StateImage backup, long lockWaitMillis) {
+        return new BackupRestorer(backup, lockWaitMillis).image();
+    }
+
+    /** Includes the open sessions, because the fence does not record those that were opened below its feature level. */
+    private static long longestHoldMillis(LockImage locks) {
+        return locks.sessions().values().stream()
+                .mapToLong(session -> session.spec().holdMillis())
+                .reduce(locks.fence().longestHoldMillis(), Math::max);
     }
 
     private StateImage image() {
@@ -63,14 +83,15 @@ public final class BackupRestorer {
         StateImage.Scalars scalars = new StateImage.Scalars(
                 old.term(),
                 old.logIndex(),
-                Math.addExact(old.revision(), COUNTER_BUMP),
+                bumped(old.revision()),
                 nowMillis,
-                Math.addExact(old.nextLeaseId(), COUNTER_BUMP),
+                bumped(old.nextLeaseId()),
                 shifted(old.graceUntilMillis()),
                 old.startedTerm(),
                 nowMillis - 1,
                 old.settings(),
-                old.featureLevel(),
+                // Members bootstrap only with equal restored states, so all of them support this level.
+                Math.max(old.featureLevel(), FeatureLevel.REPEATABLE_RECOVERY),
                 // The first leader logs a new bootstrap id, so two restores of one backup grant different lease ids.
                 0);
         StateImage image = new StateImage(
@@ -104,12 +125,20 @@ public final class BackupRestorer {
         return state.image();
     }
 
-    private static LockImage restored(LockImage locks) {
-        return new LockImage(bumped(locks.revision()), locks.sessions(), locks.claims());
+    private LockImage restored(LockImage locks) {
+        LockFence fence = new LockFence(
+                true,
+                longestHoldMillis(locks),
+                lockWaitMillis == 0 ? 0 : Math.addExact(nowMillis, lockWaitMillis),
+                locks.fence()
+                        .unconfirmedRemotes()
+                        .plusAll(backup.federation().byName().keySet()),
+                locks.fence().movedNamespaces());
+        return new LockImage(bumped(locks.revision()), locks.sessions(), locks.claims(), fence);
     }
 
     /** Marks all earlier revisions as compacted, so that every watch reads its keys again. */
-    private static KeyValueImage restored(KeyValueImage keys) {
+    private KeyValueImage restored(KeyValueImage keys) {
         long revision = bumped(keys.scalars().writtenRevision());
         return KeyValueImage.of(
                 new KeyValueImage.Scalars(revision, revision, keys.scalars().limits()),
@@ -119,9 +148,14 @@ public final class BackupRestorer {
                 mapped(keys.lockDelays(), delay -> new KeyLockDelay(delay.key(), shifted(delay.untilMillis()))));
     }
 
-    /** An unused counter stays 0. It starts above the new cluster's bootstrap id, which is higher than that of the old one. */
-    private static long bumped(long revision) {
-        return revision == 0 ? 0 : Math.addExact(revision, COUNTER_BUMP);
+    /**
+     * Advances a used counter of a cluster that never had a bootstrap id. Other counters continue from the new bootstrap id. Advancing them
+     * here could put them ahead of the clock, and so above those of a later restore.
+     */
+    private long bumped(long counter) {
+        boolean followsClock =
+                backup.bootstrapId() != 0 || backup.locks().fence().restoring();
+        return counter == 0 || followsClock ? counter : Math.addExact(counter, COUNTER_BUMP);
     }
 
     private Service restored(Service service) {

@@ -68,14 +68,16 @@ public final class RegistryState implements ReplicatedState {
                 image.expiries(),
                 image.preserved(),
                 image.history());
-        cluster = new ClusterDomain(context, leases, image.comparison());
         locks = new LockDomain(context, leases, image.locks(), topics::add);
         keys = new KeyValueDomain(context, locks, table::bootstrapId, image.keys(), topics::add);
-        federation = new FederationDomain(image.federation(), () -> image().usedNamespaces());
+        federation = new FederationDomain(context, image.federation(), () -> image().usedNamespaces());
+        RecoveryDomain recovery = new RecoveryDomain(context, locks, federation);
+        federation.onChange(recovery::onHomesChanged);
+        cluster = new ClusterDomain(context, leases, image.comparison(), recovery::onBootstrap);
         StateMachineKernel.Authorizer authorizer =
                 logged -> access.authorize(logged, locks.sessionPermissions(logged.command()));
         kernel = new StateMachineKernel(
-                context, requests, authorizer, leases, catalog, access, cluster, locks, keys, federation);
+                context, requests, authorizer, leases, catalog, access, cluster, locks, keys, federation, recovery);
     }
 
     @Override

@@ -38,6 +38,7 @@ public final class NodeStatusMapper {
                 .setSnapshotIndex(status.snapshotIndex())
                 .setRepairing(status.repairing())
                 .setConsulAddress(status.consulAddress())
+                .setLocksSuspendedReason(status.locksSuspendedReason())
                 .setDiskSlowMillis(status.diskSlowMillis())
                 .setFeatureLevel(status.featureLevel())
                 .setSupportedFeatureLevel(status.supportedFeatureLevel())
@@ -85,7 +86,8 @@ public final class NodeStatusMapper {
                 TlsStatusMapper.fromSchema(status.getTls()),
                 status.getAccessMode() == AccessMode.ACCESS_MODE_CLOSED,
                 status.getRepairing(),
-                status.getConsulAddress());
+                status.getConsulAddress(),
+                status.getLocksSuspendedReason());
     }
 
     public static AccessMode accessMode(boolean closed) {

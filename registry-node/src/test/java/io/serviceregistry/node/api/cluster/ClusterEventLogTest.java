@@ -182,6 +182,7 @@ class ClusterEventLogTest {
                 NodeTlsStatus.OFF,
                 false,
                 false,
+                "",
                 "");
     }
 }

@@ -46,6 +46,7 @@ import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.CommandTypes;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
@@ -103,7 +104,8 @@ class AllCommandsTest {
                     CATALOG_AND_CLUSTER_COMMANDS,
                     LockAndKeySamples.LOCK_COMMANDS,
                     LockAndKeySamples.KEY_COMMANDS,
-                    RemoteSamples.COMMANDS)
+                    RemoteSamples.COMMANDS,
+                    RecoverySamples.COMMANDS)
             .flatMap(List::stream)
             .toList();
 

@@ -365,6 +365,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 NodeTlsStatus.OFF,
                 false,
                 false,
+                "",
                 "");
     }
 

@@ -65,6 +65,7 @@ class GrpcAuthorizationTest {
             new Row("OpenSession", RequiredPermission.LOCK, ApiRequestKind.LOCK),
             new Row("CloseSession", RequiredPermission.LOCK, ApiRequestKind.LOCK),
             new Row("AcquireLock", RequiredPermission.LOCK, ApiRequestKind.LOCK),
+            new Row("ResumeLocks", RequiredPermission.ADMIN, ApiRequestKind.OVERRULE),
             new Row("ReleaseLock", RequiredPermission.LOCK, ApiRequestKind.LOCK),
             new Row("ListSessions", RequiredPermission.LOCK, ApiRequestKind.READ),
             new Row("GetLock", RequiredPermission.LOCK, ApiRequestKind.READ),

@@ -83,6 +83,7 @@ class GrpcRequestValidationTest {
             "CloseSessionRequest",
             "AcquireLockRequest",
             "ReleaseLockRequest",
+            "ResumeLocksRequest",
             "PutKeyRequest",
             "DeleteKeyRequest",
             "TransactRequest");

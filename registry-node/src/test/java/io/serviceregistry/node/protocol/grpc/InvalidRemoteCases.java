@@ -7,8 +7,12 @@ import java.util.Set;
 /** Invalid values for the requests that change remote clusters, in the notation of {@link InvalidRequestCases}. */
 final class InvalidRemoteCases {
     /** Request fields that accept any value. */
-    static final Set<String> UNCONSTRAINED =
-            Set.of("SetRemoteRequest.skip_check", "SetRemoteRequest.remote.tls", "RemoveRemoteRequest.skip_check");
+    static final Set<String> UNCONSTRAINED = Set.of(
+            "SetRemoteRequest.skip_check",
+            "SetRemoteRequest.remote.tls",
+            "RemoveRemoteRequest.skip_check",
+            "ResumeLocksRequest.skip_wait",
+            "ResumeLocksRequest.skip_remotes");
 
     static final List<Row> ROWS = """
             SetRemoteRequest | remote | !remote | remote.name

@@ -87,6 +87,7 @@ final class InvalidRequestCases {
             Map.entry("OpenSessionRequest", "request_id { client_id: 'c' sequence: 1 } name: 'a'"),
             Map.entry("CloseSessionRequest", "request_id { client_id: 'c' sequence: 1 } session_id: 99"),
             Map.entry("AcquireLockRequest", "request_id { client_id: 'c' sequence: 1 } name: 'a' session_id: 99"),
+            Map.entry("ResumeLocksRequest", "request_id { client_id: 'c' sequence: 1 }"),
             Map.entry("ReleaseLockRequest", "request_id { client_id: 'c' sequence: 1 } name: 'a' session_id: 99"),
             Map.entry("ListSessionsRequest", ""),
             Map.entry("GetLockRequest", "name: 'a'"),

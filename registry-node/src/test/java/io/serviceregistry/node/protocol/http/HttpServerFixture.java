@@ -129,6 +129,7 @@ public final class HttpServerFixture implements AutoCloseable {
                 NodeTlsStatus.OFF,
                 false,
                 false,
+                "",
                 "");
     }
 

@@ -250,6 +250,7 @@ class HttpServerIntegrationTest {
                 NodeTlsStatus.OFF,
                 false,
                 false,
+                "",
                 "");
     }
 }

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.kernel.CommandHandlers;
 import io.serviceregistry.node.core.kernel.Domain;
 import io.serviceregistry.node.core.lease.state.LeaseDomain;
+import java.util.function.LongConsumer;
 
 /** The cluster domain: applies changes of the settings, the feature level and the bootstrap id, and records consistency checks. */
 public final class ClusterDomain implements Domain {
@@ -18,9 +19,12 @@ public final class ClusterDomain implements Domain {
 
     private final ApplyContext context;
     private final LeaseDomain leases;
+    private final LongConsumer onBootstrap;
     private DigestComparison comparison;
 
-    public ClusterDomain(ApplyContext context, LeaseDomain leases, DigestComparison comparison) {
+    public ClusterDomain(
+            ApplyContext context, LeaseDomain leases, DigestComparison comparison, LongConsumer onBootstrap) {
+        this.onBootstrap = onBootstrap;
         this.context = context;
         this.leases = leases;
         this.comparison = comparison;
@@ -29,7 +33,10 @@ public final class ClusterDomain implements Domain {
     @Override
     public void registerHandlers(CommandHandlers handlers) {
         handlers.addAlwaysDone(AdoptSettings.class, command -> context.adopt(command.settings()));
-        handlers.addAlwaysDone(FoundCluster.class, command -> leases.table().initBootstrapId(command.bootstrapId()));
+        handlers.addAlwaysDone(FoundCluster.class, command -> {
+            leases.table().initBootstrapId(command.bootstrapId());
+            onBootstrap.accept(leases.table().bootstrapId());
+        });
         handlers.addAlwaysDone(RaiseFeatureLevel.class, this::raiseFeatureLevel);
         handlers.addAlwaysDone(CompareStates.class, this::compareStates);
     }

@@ -5,11 +5,14 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.Change;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.federation.FederationChange;
 import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.federation.RemoveRemote;
 import io.serviceregistry.node.core.federation.SetRemote;
+import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.kernel.CommandHandlers;
 import io.serviceregistry.node.core.kernel.Domain;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePSet;
 
 /**
  * The federation domain: stores the remote clusters, and rejects every command for a namespace whose home is one of them.
@@ -29,17 +33,28 @@ public final class FederationDomain implements Domain {
     static final int MAX_REMOTES = 16;
 
     private static final int REMOTE = 25;
+    private static final int ADOPTED = 26;
 
     private final FingerprintedMap<String, RemoteCluster> remotes;
     private final Supplier<Predicate<String>> usedNamespaces;
+    private final ApplyContext context;
     private FederationImage image;
+    private long adoptedDigest;
     private boolean changed;
+    private Runnable onChange = () -> {};
 
     /** Creates the domain. {@code usedNamespaces} returns a test for the namespaces in which other domains currently store data. */
-    public FederationDomain(FederationImage image, Supplier<Predicate<String>> usedNamespaces) {
+    public FederationDomain(ApplyContext context, FederationImage image, Supplier<Predicate<String>> usedNamespaces) {
         this.remotes = new FingerprintedMap<>(REMOTE, image.byName());
         this.usedNamespaces = usedNamespaces;
         this.image = image;
+        this.context = context;
+        this.adoptedDigest = digestOf(image.adopted());
+    }
+
+    /** Sets the listener for changes of the remotes. It runs within the same command. */
+    public void onChange(Runnable listener) {
+        onChange = listener;
     }
 
     @Override
@@ -47,6 +62,27 @@ public final class FederationDomain implements Domain {
         handlers.add(SetRemote.class, this::set);
         handlers.add(RemoveRemote.class, this::remove);
         handlers.setPrecondition(this::checkHome);
+    }
+
+    /** Makes a remote the home of each of the namespaces that is unused and has no other remote as its home. */
+    public void handOver(String name, List<String> namespaces) {
+        RemoteCluster stored = remotes.find(name);
+        if (stored == null) {
+            return;
+        }
+        Predicate<String> used = usedNamespaces.get();
+        RemoteCluster remote = stored;
+        for (String namespace : TreePSet.from(namespaces)) {
+            if (image.homeOf(namespace).isEmpty()
+                    && !used.test(namespace)
+                    && remote.homeNamespaces().size() < RemoteCluster.MAX_HOMES) {
+                remote = remote.withHome(namespace);
+            }
+        }
+        if (!remote.equals(stored)) {
+            remotes.put(name, remote);
+            changed();
+        }
     }
 
     private @Nullable RejectionReason checkHome(Command command) {
@@ -103,8 +139,25 @@ public final class FederationDomain implements Domain {
     }
 
     private void changed() {
-        image = FederationImage.of(remotes.map());
+        FederationImage next = FederationImage.of(remotes.map());
+        TreePSet<String> adopted = image.adopted().minusAll(next.homes().keySet());
+        if (context.featureLevel() >= FeatureLevel.REPEATABLE_RECOVERY) {
+            for (String namespace : image.homes().keySet()) {
+                if (next.homeOf(namespace).isEmpty() && adopted.size() < FederationImage.MAX_ADOPTED) {
+                    adopted = adopted.plus(namespace);
+                }
+            }
+        }
+        image = next.withAdopted(adopted);
+        adoptedDigest = digestOf(adopted);
         changed = true;
+        onChange.run();
+    }
+
+    private static long digestOf(TreePSet<String> adopted) {
+        return adopted.stream()
+                .mapToLong(namespace -> new Fingerprint(ADOPTED).add(namespace).value())
+                .sum();
     }
 
     @Override
@@ -121,6 +174,6 @@ public final class FederationDomain implements Domain {
 
     @Override
     public long digest() {
-        return remotes.sum();
+        return remotes.sum() + adoptedDigest;
     }
 }

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ChangeTopic;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.kernel.ApplyContext;
@@ -17,6 +18,7 @@ import io.serviceregistry.node.core.lease.state.LeaseTable;
 import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.LockFence;
 import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.OpenSession;
@@ -55,6 +57,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
     private static final int SESSION = 17;
     private static final int CLAIM = 18;
     private static final int REVISION = 19;
+    private static final int FENCE = 27;
 
     private final ApplyContext context;
     private final LeaseTable leases;
@@ -67,12 +70,14 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
 
     private Consumer<LockSession> onSessionEnd = session -> {};
     private long revision;
+    private LockFence fence;
 
     public LockDomain(ApplyContext context, LeaseDomain leases, LockImage image, Consumer<ChangeTopic> topics) {
         this.context = context;
         this.leases = leases.table();
         this.topics = topics;
         this.revision = image.revision();
+        this.fence = image.fence();
         this.sessions = new FingerprintedMap<>(SESSION, image.sessions());
         this.claims = new FingerprintedMap<>(CLAIM, image.claims());
         image.sessions().keySet().forEach(id -> claimsBySession.put(id, new TreeMap<>()));
@@ -111,6 +116,28 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
                 .toList();
     }
 
+    public LockFence fence() {
+        return fence;
+    }
+
+    /** Replaces the fence, and grants each lock that it no longer blocks to its first waiter. */
+    public void setFence(LockFence next) {
+        if (next.equals(fence)) {
+            return;
+        }
+        fence = next;
+        QualifiedName previous = null;
+        for (LockClaim claim : claims.map().values()) {
+            if (!claim.lock().equals(previous)
+                    && !claim.isGranted()
+                    && !fence.blocks(claim.lock().namespace())) {
+                advanceRevision();
+                grant(claim);
+            }
+            previous = claim.lock();
+        }
+    }
+
     /** Ends all sessions, and so frees all locks. */
     public void closeAllSessions() {
         sessions.map().keySet().forEach(this::close);
@@ -122,12 +149,16 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
     }
 
     public LockImage image() {
-        return new LockImage(revision, sessions.map(), claims.map());
+        return new LockImage(revision, sessions.map(), claims.map(), fence);
     }
 
     @Override
     public long digest() {
-        return revision == 0 ? 0 : new Fingerprint(REVISION).add(revision).value() + sessions.sum() + claims.sum();
+        long tables =
+                revision == 0 ? 0 : new Fingerprint(REVISION).add(revision).value() + sessions.sum() + claims.sum();
+        return fence.equals(LockFence.NONE)
+                ? tables
+                : tables + new Fingerprint(FENCE).add(fence).value();
     }
 
     private CommandOutcome inSession(String namespace, long sessionId, Supplier<CommandOutcome> handler) {
@@ -141,6 +172,9 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
             return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_SESSIONS, MAX_SESSIONS);
         }
         SessionSpec spec = command.spec();
+        if (context.featureLevel() >= FeatureLevel.REPEATABLE_RECOVERY) {
+            fence = fence.withSession(spec);
+        }
         Lease lease = leases.grant(new SessionName(spec.name()), spec.ttlMillis(), context.timeMillis());
         sessions.put(lease.id(), new LockSession(lease.id(), spec, advanceRevision()));
         claimsBySession.put(lease.id(), new TreeMap<>());
@@ -173,7 +207,8 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
             return new CommandOutcome.Updated(own.token());
         }
         int queued = image().queue(command.lock()).size();
-        if (queued > 0 && !command.enqueue()) {
+        boolean available = queued == 0 && !fence.blocks(command.lock().namespace());
+        if (!available && !command.enqueue()) {
             return new CommandOutcome.Updated(0);
         }
         if (queued > MAX_WAITERS) {
@@ -186,7 +221,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
             return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_LOCKS, MAX_CLAIMS);
         }
         advanceRevision();
-        long token = queued == 0 ? revision : 0;
+        long token = available ? revision : 0;
         put(new LockClaim(
                 new LockClaim.Position(command.lock(), revision),
                 command.sessionId(),
@@ -214,13 +249,17 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
             topics.accept(ChangeTopic.lockWaiter(claim.lock(), claim.sessionId()));
             return;
         }
-        LockClaim next = image().findHolder(claim.lock()).orElse(null);
+        LockClaim next = image().findFirst(claim.lock()).orElse(null);
         if (next == null) {
             topics.accept(ChangeTopic.lockHolder(claim.lock()));
         } else {
-            put(new LockClaim(next.position(), next.sessionId(), next.value(), revision, revision));
-            topics.accept(ChangeTopic.lockWaiter(next.lock(), next.sessionId()));
+            grant(next);
         }
+    }
+
+    private void grant(LockClaim waiter) {
+        put(new LockClaim(waiter.position(), waiter.sessionId(), waiter.value(), revision, revision));
+        topics.accept(ChangeTopic.lockWaiter(waiter.lock(), waiter.sessionId()));
     }
 
     private void put(LockClaim claim) {

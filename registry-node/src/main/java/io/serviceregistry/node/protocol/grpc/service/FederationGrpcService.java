@@ -30,6 +30,8 @@ final class FederationGrpcService extends FederationServiceGrpc.FederationServic
                 listing -> ListRemotesResponse.newBuilder()
                         .setHeader(headers.of(listing.from()))
                         .addAllRemotes(RemoteStatusMapper.remotes(listing))
+                        .addAllAdoptedNamespaces(
+                                listing.from().view().federation().adopted())
                         .build());
     }
 

@@ -26,6 +26,8 @@ import io.serviceregistry.proto.v1.OpenSessionRequest;
 import io.serviceregistry.proto.v1.OpenSessionResponse;
 import io.serviceregistry.proto.v1.ReleaseLockRequest;
 import io.serviceregistry.proto.v1.ReleaseLockResponse;
+import io.serviceregistry.proto.v1.ResumeLocksRequest;
+import io.serviceregistry.proto.v1.ResumeLocksResponse;
 import io.serviceregistry.proto.v1.Session;
 import io.serviceregistry.proto.v1.WatchLockRequest;
 import io.serviceregistry.proto.v1.WatchLockResponse;
@@ -113,6 +115,20 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                         .setHeader(headers.of(result.position()))
                         .setAcquired(result.token() != 0)
                         .setToken(result.token())
+                        .build());
+    }
+
+    @Override
+    public void resumeLocks(ResumeLocksRequest request, StreamObserver<ResumeLocksResponse> observer) {
+        UnaryResponder.write(
+                observer,
+                caller -> locks.resume(
+                        caller,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        request.getSkipWait(),
+                        request.getSkipRemotes()),
+                position -> ResumeLocksResponse.newBuilder()
+                        .setHeader(headers.of(position))
                         .build());
     }
 

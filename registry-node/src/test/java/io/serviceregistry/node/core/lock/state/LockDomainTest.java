@@ -199,6 +199,19 @@ class LockDomainTest {
     }
 
     @Test
+    void aRestoreWaitsForTheLongestSessionSoFarAndItsLockDelay() {
+        registry.apply(new RaiseFeatureLevel(registry.image().scalars().term(), FeatureLevel.NEWEST));
+        long session = registry.image().scalars().nextLeaseId();
+        registry.apply(new OpenSession(new SessionSpec(LOCK, 3_600_000, false, 15_000, "")));
+        registry.apply(new CloseSession("default", session));
+
+        StateImage restored = BackupRestorer.of(BackupRestorer.of(registry.image(), 0));
+
+        assertThat(restored.locks().fence().untilMillis() - restored.timeMillis())
+                .isEqualTo(3_615_000);
+    }
+
+    @Test
     void tokensStartAboveTheBootstrapId() {
         registry.apply(new FoundCluster(1_000_000));
 

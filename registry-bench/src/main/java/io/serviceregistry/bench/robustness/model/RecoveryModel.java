@@ -1,0 +1,50 @@
+package io.serviceregistry.bench.robustness.model;
+
+import io.serviceregistry.proto.log.v1.ConfirmHomes;
+import io.serviceregistry.proto.log.v1.Outcome;
+import io.serviceregistry.proto.log.v1.ResumeLocks;
+
+/** Models the suspension of locks in a restored cluster, and the jump of its revision. */
+record RecoveryModel(ModelState state, LockModel locks) {
+    static final int LEVEL = 10;
+    private static final long REVISION_BUMP = 1_000_000_000;
+
+    void onBootstrap() {
+        if (state.restoring) {
+            long millis = state.bootstrapId / 1_000;
+            state.revision = millis > state.revision ? millis : state.revision + REVISION_BUMP;
+            state.restoring = false;
+        }
+    }
+
+    void endWaitIfDue() {
+        if (state.lockWaitUntilMillis <= state.nowMillis) {
+            state.lockWaitUntilMillis = 0;
+            locks.grantUnblocked();
+        }
+    }
+
+    Outcome resume(ResumeLocks command) {
+        if (command.getSkipWait()) {
+            state.lockWaitUntilMillis = 0;
+            locks.grantUnblocked();
+        }
+        if (command.getSkipRemotes()) {
+            state.unconfirmedRemotes.clear();
+            state.movedNamespaces.clear();
+            locks.grantUnblocked();
+        }
+        return ModelOutcomes.DONE;
+    }
+
+    Outcome confirm(ConfirmHomes command) {
+        if (state.unconfirmedRemotes.remove(command.getRemote())) {
+            FederationModel federation = new FederationModel(state);
+            command.getAdoptedNamespacesList().stream()
+                    .sorted()
+                    .forEach(namespace -> federation.handOver(command.getRemote(), namespace));
+            locks.grantUnblocked();
+        }
+        return ModelOutcomes.DONE;
+    }
+}

@@ -1,0 +1,36 @@
+package io.serviceregistry.cli.command.backup;
+
+import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.json.WriteResultJson;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The {@code backup resume-locks} command. */
+@Command(
+        name = "resume-locks",
+        description = {
+            "Let a restored or recovered cluster grant locks early.",
+            "'registryctl status' shows why locks are suspended."
+        })
+public final class ResumeLocksCommand extends CliCommand {
+    @Option(names = "--skip-wait", description = "Confirm that all lock holders from before the restore have stopped.")
+    private boolean skipWait;
+
+    @Option(
+            names = "--skip-remotes",
+            description = "Confirm that no remote cluster grants the locks of this cluster's namespaces.")
+    private boolean skipRemotes;
+
+    @Override
+    protected void execute() {
+        if (!skipWait && !skipRemotes) {
+            throw new CliException(CliExitCode.USAGE, "USAGE", "give --skip-wait, --skip-remotes, or both");
+        }
+        var unused = session.client().resumeLocks(skipWait, skipRemotes);
+        session.print(
+                WriteResultJson.empty().put("skip_wait", skipWait).put("skip_remotes", skipRemotes),
+                "Confirmed. 'registryctl status' shows whether locks are still suspended for another reason.");
+    }
+}
