@@ -123,7 +123,7 @@ final class RandomValues {
         return new LoggedCommand(
                 request,
                 number(),
-                bareCommand(random.nextInt(28)),
+                bareCommand(random.nextInt(30)),
                 orNull(() -> new CallerIdentity(list(3, this::text), text(), text(), text())));
     }
 

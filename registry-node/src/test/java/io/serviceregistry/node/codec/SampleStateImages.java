@@ -172,8 +172,7 @@ public final class SampleStateImages {
             contents.federation = RemoteSamples.image();
         }
         if (featureLevel >= FeatureLevel.REPEATABLE_RECOVERY) {
-            LockImage locks = contents.locks;
-            contents.locks = new LockImage(locks.revision(), locks.sessions(), locks.claims(), RecoverySamples.FENCE);
+            contents.locks = RecoverySamples.withFence(contents.locks);
             contents.federation = contents.federation.withAdopted(TreePSet.of("reports"));
         }
         contents.comparison = new DigestComparison(

@@ -3,6 +3,7 @@ package io.serviceregistry.node.testkit;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.federation.ConfirmHomes;
 import io.serviceregistry.node.core.lock.LockFence;
+import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.lock.ResumeLocks;
 import java.util.List;
 import org.pcollections.TreePSet;
@@ -11,8 +12,12 @@ import org.pcollections.TreePSet;
 public final class RecoverySamples {
     public static final List<Command> COMMANDS =
             List.of(new ResumeLocks(true, true), new ConfirmHomes("west", List.of("jobs")));
-    public static final LockFence FENCE =
+    private static final LockFence FENCE =
             new LockFence(true, 15_000, 180_000, TreePSet.of("west"), TreePSet.of("jobs"));
 
     private RecoverySamples() {}
+
+    public static LockImage withFence(LockImage locks) {
+        return new LockImage(locks.revision(), locks.sessions(), locks.claims(), FENCE);
+    }
 }

@@ -46,9 +46,10 @@ class BackupRestorerTest {
         StateImage restored = BackupRestorer.of(backup);
         StateInvariants.check(restored);
         assertThat(BackupRestorer.of(backup)).isEqualTo(restored);
-        assertThat(restored.revision()).isEqualTo(backup.revision() + BackupRestorer.COUNTER_BUMP);
-        assertThat(restored.scalars().nextLeaseId())
-                .isEqualTo(backup.scalars().nextLeaseId() + BackupRestorer.COUNTER_BUMP);
+        // Counters that follow the clock advance only with the new bootstrap id.
+        long bump = backup.bootstrapId() == 0 ? BackupRestorer.COUNTER_BUMP : 0;
+        assertThat(restored.revision()).isEqualTo(backup.revision() == 0 ? 0 : backup.revision() + bump);
+        assertThat(restored.scalars().nextLeaseId()).isEqualTo(backup.scalars().nextLeaseId() + bump);
         assertThat(restored.logIndex()).isEqualTo(backup.logIndex());
         assertThat(restored.services().keySet()).isEqualTo(backup.services().keySet());
         assertThat(restored.leases().keySet())

@@ -38,6 +38,7 @@ import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
 import java.util.Arrays;
@@ -47,6 +48,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /** Tests that the state digest, which nodes use to detect divergence, covers every replicated field. */
 class StateDigestTest {
@@ -159,9 +161,9 @@ class StateDigestTest {
                         1L,
                         new ChangeHistoryRecord(
                                 1, 2, 3, key, ChangeReason.UPDATED, "token:a", "10.0.0.9", "weight 1 to 2")),
-                LockAndKeySamples.locks(),
+                RecoverySamples.withFence(LockAndKeySamples.locks()),
                 LockAndKeySamples.keys(),
-                RemoteSamples.image(),
+                RemoteSamples.image().withAdopted(TreePSet.of("reports")),
                 0);
     }
 
