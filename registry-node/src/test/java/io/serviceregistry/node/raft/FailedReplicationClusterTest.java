@@ -30,6 +30,7 @@ class FailedReplicationClusterTest {
     private final List<TestRaftMember> running = new ArrayList<>();
     private final CompletableFuture<AppendEntriesRequestProto> afterFailure = new CompletableFuture<>();
     private TestRaftGroupConfig group;
+    private Duration joinTimeout = TIMEOUT;
 
     @BeforeEach
     void createGroup(@TempDir Path directory) {
@@ -62,6 +63,19 @@ class FailedReplicationClusterTest {
         failNextAppend();
 
         assertThatJoinFails();
+    }
+
+    @Test
+    void aJoinContinuesAfterItsAppenderHasFailed() {
+        joinTimeout = MAX_WAIT.multipliedBy(2);
+        start("n2", 0);
+        TestRaftMember leader = start("n1", 1);
+        leader.becomeLeader();
+        failNextAppend();
+
+        assertThat(leader.node().changeVoters(leader.node().members(), group.all()))
+                .succeedsWithin(MAX_WAIT);
+        assertThat(afterFailure).isCompleted();
     }
 
     @Test
@@ -101,7 +115,7 @@ class FailedReplicationClusterTest {
     private TestRaftMember start(String nodeId, int voters) {
         RaftSettings settings = group.settings(nodeId, TIMEOUT, TIMEOUT.multipliedBy(2));
         RaftProperties properties = ManualElections.withoutRatisTimer(settings);
-        RaftServerConfigKeys.setStagingTimeout(properties, ManualElections.millis(TIMEOUT));
+        RaftServerConfigKeys.setStagingTimeout(properties, ManualElections.millis(joinTimeout));
         TestRaftMember member = new TestRaftMember(
                 ManualElections.withoutPromptElection(settings),
                 group.all().subList(0, voters),

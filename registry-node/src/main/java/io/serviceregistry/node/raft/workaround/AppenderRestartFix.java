@@ -17,7 +17,7 @@ import org.apache.ratis.server.leader.LogAppender;
  * no entries.
  */
 final class AppenderRestartFix {
-    private static final long POLL_MILLIS = 100;
+    private static final long RETRY_MILLIS = 100;
 
     private AppenderRestartFix() {}
 
@@ -34,15 +34,21 @@ final class AppenderRestartFix {
         }
     }
 
-    /** Blocks the thread of a failed appender until its follower is a voter, or the join has timed out. */
-    static void awaitJoin(LogAppender failed, MemberJoinTimeout timeout) {
+    /**
+     * Returns true, after a delay, if a failed appender must run again because its follower is still joining. Failures can be transient:
+     * Ratis changes the follower's next index without a lock, while the appender builds a request from it.
+     */
+    static boolean awaitRetry(LogAppender failed, MemberJoinTimeout timeout) {
+        if (!failed.isRunning() || isVoter(failed.getServer(), failed.getFollower())) {
+            return false;
+        }
+        timeout.check();
         try {
-            while (failed.isRunning() && !isVoter(failed.getServer(), failed.getFollower())) {
-                timeout.check();
-                var unused = failed.getEventAwaitForSignal().await(POLL_MILLIS, TimeUnit.MILLISECONDS);
-            }
+            var unused = failed.getEventAwaitForSignal().await(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return false;
         }
     }
 

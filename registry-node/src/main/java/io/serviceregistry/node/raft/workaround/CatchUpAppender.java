@@ -11,6 +11,8 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A Ratis log appender that lets a follower catch up over a slow link, by snapshot or by log.
@@ -23,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the appender's thread, except that any thread may call {@link #getWaitTimeMs}.
  */
 class CatchUpAppender extends GrpcLogAppender {
+    private static final Logger LOG = LoggerFactory.getLogger(CatchUpAppender.class);
+
     /** Maximum size of a batch of entries, which takes less than a second at 1.5 Mbit/s. A larger entry is sent alone. */
     private static final int MAX_BATCH_BYTES = 128 << 10;
 
@@ -44,11 +48,18 @@ class CatchUpAppender extends GrpcLogAppender {
 
     @Override
     public void run() throws IOException {
-        try {
-            super.run();
-        } catch (IOException | RuntimeException e) {
-            AppenderRestartFix.awaitJoin(this, joinTimeout);
-            throw e;
+        for (boolean first = true; ; first = false) {
+            try {
+                super.run();
+                return;
+            } catch (IOException | RuntimeException e) {
+                if (!AppenderRestartFix.awaitRetry(this, joinTimeout)) {
+                    throw e;
+                }
+                if (first) {
+                    LOG.warn("Failed to replicate to the joining node {}; retrying", getFollowerId(), e);
+                }
+            }
         }
     }
 
