@@ -158,6 +158,12 @@ public class NodeProcesses implements AutoCloseable {
                 .awaitExit();
     }
 
+    /** Replaces the data of a stopped node with a backup of its own cluster, without a wait for locks. Returns the exit code. */
+    public final int recover(String id, Path backup) {
+        return run(id, java, "--recover", backup.toString(), "--lock-wait", "0s")
+                .awaitExit();
+    }
+
     /** Exports the Raft log of a stopped node to a file. Returns the exit code. */
     public final int exportLog(String id, Path file) {
         return startTool(id, "--export-log", file.toString()).awaitExit();

@@ -36,7 +36,7 @@ public final class SeededProperty {
         } catch (AssertionError | RuntimeException failure) {
             throw new AssertionError(
                     "seed " + seed + " broke it; to do the same again: mvn verify -Dcluster -Dgroups='any() | none()'"
-                            + " -pl registry-node -am -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test="
+                            + " -pl " + module() + " -am -Dfailsafe.failIfNoSpecifiedTests=false -Dit.test="
                             + test.getSimpleName() + " -Dseed=" + seed,
                     failure);
         }

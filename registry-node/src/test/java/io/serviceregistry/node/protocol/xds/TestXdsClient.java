@@ -165,6 +165,10 @@ public final class TestXdsClient implements AutoCloseable {
         return responses.size();
     }
 
+    public boolean isClosed() {
+        return status.isDone();
+    }
+
     /** Waits until the stream is closed, and returns its status as {@code CODE: description}. */
     public String awaitStatus() {
         Status closed = status.orTimeout(30, TimeUnit.SECONDS).join();
