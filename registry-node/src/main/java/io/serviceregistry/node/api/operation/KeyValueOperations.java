@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api.operation;
 
+import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.KeyValueDisabledException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
@@ -13,6 +14,7 @@ import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.kv.KeyOperation;
 import io.serviceregistry.node.core.kv.KeyRevision;
@@ -88,6 +90,7 @@ public final class KeyValueOperations {
             ApiCaller caller, @Nullable RequestId request, String namespace, List<KeyOperation> operations) {
         requireEnabled();
         KeyTransaction command = LockAndKeyValidator.transaction(namespace, operations);
+        requireReadableByAllNodes(operations);
         KeyOperation first = operations.get(0);
         boolean release = operations.size() == 1
                 && first.type() == KeyOperation.Type.RELEASE
@@ -232,6 +235,17 @@ public final class KeyValueOperations {
     private boolean isAttached(KeyTransaction command, KeyOperation release) {
         KeyValue entry = reads.localView().keys().entries().get(new QualifiedName(command.namespace(), release.key()));
         return entry != null && entry.sessionId() != 0 && entry.sessionId() == release.sessionId();
+    }
+
+    /** Rejects the write of a long key while a member may run a version that could neither read nor delete it. */
+    private void requireReadableByAllNodes(List<KeyOperation> operations) {
+        int level = reads.localView().featureLevel();
+        if (level < FeatureLevel.LARGER_KEY_LIMITS
+                && operations.stream()
+                        .anyMatch(operation -> operation.key().getBytes(StandardCharsets.UTF_8).length
+                                > LockAndKeyValidator.MAX_NAME_BYTES)) {
+            throw new FeatureLevelRequiredException(FeatureLevel.LARGER_KEY_LIMITS, level);
+        }
     }
 
     private void requireEnabled() {

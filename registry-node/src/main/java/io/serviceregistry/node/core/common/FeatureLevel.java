@@ -45,7 +45,7 @@ public final class FeatureLevel {
     /** The feature level from which a native write neither frees nor takes over a key that a Consul client has locked. */
     public static final int PROTECTED_KEY_LOCKS = 10;
 
-    /** The feature level that allows more keys per session, and more operations per key transaction. */
+    /** The feature level that allows longer keys, more keys per session, and more operations per key transaction. */
     public static final int LARGER_KEY_LIMITS = 10;
 
     /** The feature level from which every node forwards its renewals apart from the writes that the leader may delay. */

@@ -74,6 +74,11 @@ record WriteCost(Kind kind, long rows) {
         return rows > MAX_LIGHT_ROWS;
     }
 
+    /** Returns a cost for the same command that exempts it from the pauses between heavy commands. */
+    WriteCost asLight() {
+        return new WriteCost(kind == Kind.HEAVY ? Kind.VARIABLE : kind, Math.min(rows, MAX_LIGHT_ROWS));
+    }
+
     private static WriteCost ofKeys(KeyTransaction transaction, int bytes, KeyValueImage keys) {
         long rows = 0;
         boolean setsValues = false;

@@ -156,8 +156,10 @@ public final class WritePath implements CommandSubmitter {
             WritePriority priority, LoggedCommand command, Duration timeout, boolean forwarded) {
         long deadlineNanos = clock.monotonicNanos() + timeout.toNanos();
         int bytes = replicator.sizeOf(command);
-        WriteCost cost =
+        WriteCost estimate =
                 WriteCost.of(priority, command.command(), bytes, views.current().image());
+        // A pause would also delay the renewals that an older node has forwarded in the same call.
+        WriteCost cost = forwarded && isUpgrading() ? estimate.asLight() : estimate;
         PendingWrite write =
                 new PendingWrite(priority, command, bytes, cost, forwarded, deadlineNanos, loops.current());
         if (stopping && !forwarded) {
@@ -177,10 +179,12 @@ public final class WritePath implements CommandSubmitter {
 
     /** Returns how long a write may wait for a limit. The rest of its timeout is left for the commit, so that its outcome is known. */
     private Duration maxThrottled(Duration timeout, boolean forwarded) {
-        Duration limit = forwarded && views.current().image().featureLevel() < FeatureLevel.SEPARATE_FORWARDING
-                ? MAX_THROTTLED_DURING_UPGRADE
-                : WriteQueues.MAX_THROTTLED;
+        Duration limit = forwarded && isUpgrading() ? MAX_THROTTLED_DURING_UPGRADE : WriteQueues.MAX_THROTTLED;
         return Duration.ofNanos(Math.min(limit.toNanos(), timeout.toNanos() / 4 * 3));
+    }
+
+    private boolean isUpgrading() {
+        return views.current().featureLevel() < FeatureLevel.SEPARATE_FORWARDING;
     }
 
     private Reason timeoutReason() {
@@ -190,7 +194,7 @@ public final class WritePath implements CommandSubmitter {
     private void onFailure(PendingWrite write, @Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         boolean again = cause instanceof NotProposedException notProposed
-                ? write.onNotProposed(notProposed.reason())
+                ? onNotProposed(write, notProposed.reason())
                 : write.onIndeterminate();
         if (again) {
             var unused = timer.schedule(
@@ -202,6 +206,13 @@ public final class WritePath implements CommandSubmitter {
                     config.retryDelay().toNanos(),
                     TimeUnit.NANOSECONDS);
         }
+    }
+
+    /** During an upgrade, the leader rejects a key write instead of delaying it, so this node retries it. */
+    private boolean onNotProposed(PendingWrite write, Reason reason) {
+        return reason == Reason.KEY_WRITE_RATE_LIMIT && isUpgrading()
+                ? write.onRateLimited()
+                : write.onNotProposed(reason);
     }
 
     private static ForwardedOutcome outcome(@Nullable CommandResult result, @Nullable Throwable failure) {

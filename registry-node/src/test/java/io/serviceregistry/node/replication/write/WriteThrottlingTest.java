@@ -123,17 +123,22 @@ class WriteThrottlingTest {
             var unused = submit(WritePriority.KEY_VALUE, new KeyTransaction("default", puts));
         }
         runFor(10);
-        var first = write(Type.DELETE_PREFIX, ByteValue.EMPTY);
+        var first = write(Type.CHECK_PREFIX_UNCHANGED, ByteValue.EMPTY);
         var second = write(Type.DELETE_PREFIX, ByteValue.EMPTY);
         writes.runOnce();
         clock.advance(Duration.ofMillis(200));
         runFor(10);
 
         var renewal = renew();
+        var ofOlderNode = writes.submitForwarded(new ForwardedCommand(
+                WritePriority.KEY_VALUE,
+                LoggedCommand.internal(transaction(Type.CHECK_PREFIX_UNCHANGED, ByteValue.EMPTY)),
+                TIMEOUT));
         runFor(500);
 
         assertThat(first).isCompleted();
         assertThat(renewal).isCompleted();
+        assertThat(ofOlderNode).isCompletedWithValueMatching(outcome -> outcome.result() != null);
         assertThat(second).isNotDone();
         runFor(200);
         assertThat(second).isCompleted();
@@ -147,6 +152,23 @@ class WriteThrottlingTest {
         writes.runOnce();
 
         assertThat(peers.forwards()).hasSize(2);
+    }
+
+    @Test
+    void aFollowerRetriesAWriteThatAnOlderLeaderHasRateLimited() {
+        consensus.becomeFollower("n2", 2);
+        var write = write(Type.SET, ByteValue.EMPTY);
+        for (int attempt = 0; attempt < 6; attempt++) {
+            runFor(50);
+            assertThat(write).isNotDone();
+            peers.forwards()
+                    .get(attempt)
+                    .response()
+                    .complete(List.of(new ForwardedOutcome(null, NotProposedException.Reason.KEY_WRITE_RATE_LIMIT)));
+        }
+        runFor(10);
+
+        assertThat(write).isCompletedExceptionally();
     }
 
     private CompletableFuture<CommandResult> renew() {
