@@ -24,10 +24,10 @@ final class InvalidLockAndKeyCases {
             OpenSession AcquireLock ReleaseLock GetLock WatchLock | name | name: '@513@' | name
             OpenSession AcquireLock ReleaseLock GetLock WatchLock | name | name: '\\000' | name
             GetKey PutKey DeleteKey | key | !key | key
-            GetKey PutKey DeleteKey | key | key: '@513@' | key
+            GetKey PutKey DeleteKey | key | key: '@1025@' | key
             GetKey PutKey DeleteKey | key | key: '\\000' | key
             GetKey PutKey DeleteKey | key | key: 'a\\357\\277\\277' | key
-            ListLocks ListKeys WatchKeys | prefix | prefix: '@513@' | prefix
+            ListLocks ListKeys WatchKeys | prefix | prefix: '@1025@' | prefix
             ListLocks ListKeys WatchKeys | prefix | prefix: 'a\\000' | prefix
             ListSessions ListLocks ListKeys | page_size | page_size: 1001 | page_size
             ListSessions ListLocks ListKeys | page_token | page_token: 'x' | page token
@@ -48,8 +48,8 @@ final class InvalidLockAndKeyCases {
             Transact | writes.value | *2(writes { key: 'k#' value: '@262145@' })* | value
             Transact | writes.session_id | writes { key: 'b' session_id: 18446744073709551615 } | session_id
             Transact | deletions.key | deletions { key: '' } | key
-            Transact | conditions.key | conditions { key: '@513@' } | key
-            Transact | conditions.lock | conditions { lock: '@513@' token: 1 } | lock
+            Transact | conditions.key | conditions { key: '@1025@' } | key
+            Transact | conditions.lock | conditions { lock: '@1025@' token: 1 } | lock
             Transact | conditions.token | conditions { lock: 'a' } | conditions[0]
             Transact | conditions.revision | conditions { lock: 'a' token: 1 revision: 1 } | conditions[0]
             """;
