@@ -294,9 +294,11 @@ public final class AsyncRegistryClient {
     }
 
     /** Lets a restored cluster grant locks early; see {@link RegistryClient#resumeLocks}. */
-    public CompletableFuture<AnswerHeader> resumeLocks(boolean skipWait, boolean skipRemotes) {
-        return calls().resumeLocks(
-                        ResumeLocksRequest.newBuilder().setSkipWait(skipWait).setSkipRemotes(skipRemotes))
+    public CompletableFuture<AnswerHeader> resumeLocks(boolean skipWait, boolean skipRemotes, String reclaimNamespace) {
+        return calls().resumeLocks(ResumeLocksRequest.newBuilder()
+                        .setSkipWait(skipWait)
+                        .setSkipRemotes(skipRemotes)
+                        .setReclaimNamespace(reclaimNamespace))
                 .thenApply(response -> header(response.getHeader()));
     }
 

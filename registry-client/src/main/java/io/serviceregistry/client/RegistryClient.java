@@ -494,10 +494,11 @@ public final class RegistryClient implements AutoCloseable {
      * Lets a cluster that was restored from a backup grant locks early. Requires the admin permission.
      *
      * @param skipWait true if all holders from before the restore have stopped
-     * @param skipRemotes true if no remote cluster grants the locks of this cluster's namespaces
+     * @param skipRemotes true if the remotes that have not reported took over no namespace of this cluster
+     * @param reclaimNamespace a suspended namespace that has not moved to another cluster, or an empty string
      */
-    public AnswerHeader resumeLocks(boolean skipWait, boolean skipRemotes) {
-        return join(async.resumeLocks(skipWait, skipRemotes), true);
+    public AnswerHeader resumeLocks(boolean skipWait, boolean skipRemotes, String reclaimNamespace) {
+        return join(async.resumeLocks(skipWait, skipRemotes, reclaimNamespace), true);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.federation.FederationChange;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
+import io.serviceregistry.node.link.AdoptionReport;
 import io.serviceregistry.node.link.LinkContext;
 import io.serviceregistry.node.link.MirrorFiles;
 import io.serviceregistry.node.link.RemoteLinks;
@@ -79,7 +80,7 @@ final class MirrorWiring implements ChangeSubscriber {
         return links().checkMove(move);
     }
 
-    CompletableFuture<Optional<LinkFailure>> readAdopted(RemoteCluster remote, Consumer<List<String>> onAdopted) {
+    CompletableFuture<Optional<LinkFailure>> readAdopted(RemoteCluster remote, Consumer<AdoptionReport> onAdopted) {
         return links().readAdopted(remote, onAdopted);
     }
 

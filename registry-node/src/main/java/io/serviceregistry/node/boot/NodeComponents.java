@@ -185,15 +185,9 @@ final class NodeComponents {
         MembershipClient.Factory dialler = nodes -> new MembershipGrpcClient(origin, nodes, tls, clock);
         this.removal = new MemberRemovalDetector(config.node().id(), roster, config.cluster(), membership, dialler);
         this.peers = PeerGrpcClient.of(roster, origin, tls, clock);
+        HomeConfirmationTask homes = new HomeConfirmationTask(federation, roster, clock);
         this.replica = new Replica(
-                settings,
-                state,
-                hooks.replicator(raft, views),
-                raft.consensus(),
-                peers,
-                clock,
-                replicaThreads,
-                new HomeConfirmationTask(federation, clock));
+                settings, state, hooks.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads, homes);
         this.repair = new LogRepairMonitor(raft, replica.writes(), views, threads.snapshot(), faults);
         this.checks = new HealthCheckCoordinator(
                 config,
@@ -220,6 +214,7 @@ final class NodeComponents {
                         threads.disk()),
                 tls::status,
                 auth,
+                homes::failures,
                 clock);
         this.eventLog = new ClusterEventLog(self::status, this::peerIds, raft::isInContact, peers, clock);
         this.reads = new ConsistentViewProvider(

@@ -4,10 +4,12 @@ import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
 import static io.serviceregistry.node.codec.DecodedFieldValidator.require;
 import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 
+import io.serviceregistry.node.core.federation.AdoptedNamespace;
 import io.serviceregistry.node.core.federation.ConfirmHomes;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.federation.RemoveRemote;
 import io.serviceregistry.node.core.federation.SetRemote;
+import io.serviceregistry.proto.log.v1.AdoptedNamespaceRecord;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
 import io.serviceregistry.proto.log.v1.RemoteRecord;
@@ -33,11 +35,14 @@ final class FederationCodec {
         formats.encoder(ConfirmHomes.class, (command, out) -> {
             var proto = out.getConfirmHomesBuilder().setRemote(text(command.remote(), "remote"));
             command.adoptedNamespaces().forEach(name -> proto.addAdoptedNamespaces(text(name, "adoptedNamespaces")));
+            command.uncertainNamespaces()
+                    .forEach(name -> proto.addUncertainNamespaces(text(name, "uncertainNamespaces")));
         });
         formats.decoder(
                 CommandCase.CONFIRM_HOMES,
                 LoggedCommand::getConfirmHomes,
-                proto -> new ConfirmHomes(proto.getRemote(), proto.getAdoptedNamespacesList()));
+                proto -> new ConfirmHomes(
+                        proto.getRemote(), proto.getAdoptedNamespacesList(), proto.getUncertainNamespacesList()));
     }
 
     static RemoteRecord.Builder toProto(RemoteCluster remote) {
@@ -53,6 +58,17 @@ final class FederationCodec {
         remote.namespaces().forEach(namespace -> proto.addNamespaces(text(namespace, "namespaces")));
         remote.homeNamespaces().forEach(namespace -> proto.addHomeNamespaces(text(namespace, "homeNamespaces")));
         return proto;
+    }
+
+    static AdoptedNamespaceRecord.Builder toProto(AdoptedNamespace adopted) {
+        return AdoptedNamespaceRecord.newBuilder()
+                .setNamespace(adopted.namespace())
+                .addAllFormerAddresses(adopted.formerAddresses());
+    }
+
+    static AdoptedNamespace adopted(AdoptedNamespaceRecord proto) {
+        rejectUnknown(proto);
+        return new AdoptedNamespace(proto.getNamespace(), proto.getFormerAddressesList());
     }
 
     /** Decodes a snapshot record, in which the token is always present. */

@@ -32,11 +32,12 @@ final class LockCodec {
                 ResumeLocks.class,
                 (command, out) -> out.getResumeLocksBuilder()
                         .setSkipWait(command.skipWait())
-                        .setSkipRemotes(command.skipRemotes()));
+                        .setSkipRemotes(command.skipRemotes())
+                        .setReclaimNamespace(text(command.reclaimNamespace(), "reclaimNamespace")));
         formats.decoder(
                 CommandCase.RESUME_LOCKS,
                 LoggedCommand::getResumeLocks,
-                proto -> new ResumeLocks(proto.getSkipWait(), proto.getSkipRemotes()));
+                proto -> new ResumeLocks(proto.getSkipWait(), proto.getSkipRemotes(), proto.getReclaimNamespace()));
         formats.encoder(OpenSession.class, (command, out) -> out.setOpenSession(toProto(command.spec())));
         formats.decoder(CommandCase.OPEN_SESSION, LoggedCommand::getOpenSession, proto -> new OpenSession(spec(proto)));
         formats.encoder(

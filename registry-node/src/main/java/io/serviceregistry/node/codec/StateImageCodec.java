@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
+import io.serviceregistry.node.core.federation.AdoptedNamespace;
 import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lock.LockFence;
 import io.serviceregistry.node.core.lock.LockImage;
@@ -66,8 +67,8 @@ public final class StateImageCodec {
         writeLocks(image.locks(), writer);
         writeKeys(image.keys(), writer);
         writer.writeAll(image.federation().byName(), row -> next().setRemote(FederationCodec.toProto(row)));
-        for (String namespace : image.federation().adopted()) {
-            writer.write(next().setAdoptedNamespace(namespace));
+        for (AdoptedNamespace adopted : image.federation().adopted().values()) {
+            writer.write(next().setAdoptedNamespace(FederationCodec.toProto(adopted)));
         }
         if (!image.locks().fence().equals(LockFence.NONE)) {
             writer.write(next().setLockFence(LockCodec.toProto(image.locks().fence())));

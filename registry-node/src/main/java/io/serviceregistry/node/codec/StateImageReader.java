@@ -15,6 +15,7 @@ import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.federation.AdoptedNamespace;
 import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
@@ -42,7 +43,6 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
-import org.pcollections.TreePSet;
 
 /**
  * Rebuilds the replicated state from the records of a snapshot, one record at a time.
@@ -82,7 +82,8 @@ final class StateImageReader {
     private final PresortedMapBuilder<QualifiedName, KeyLockDelay> lockDelays =
             new PresortedMapBuilder<>(KeyLockDelay::key);
     private final PresortedMapBuilder<String, RemoteCluster> remotes = new PresortedMapBuilder<>(RemoteCluster::name);
-    private final PresortedMapBuilder<String, String> adopted = new PresortedMapBuilder<>(name -> name);
+    private final PresortedMapBuilder<String, AdoptedNamespace> adopted =
+            new PresortedMapBuilder<>(AdoptedNamespace::namespace);
     private final Map<String, String> clientIds = new HashMap<>();
     private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
     private @Nullable PendingService pending;
@@ -210,7 +211,7 @@ final class StateImageReader {
                 prefixTombstones.append(KeyValueCodec.tombstone(proto.getPrefixTombstone()), proto);
             case LOCK_DELAY -> lockDelays.append(KeyValueCodec.lockDelay(proto.getLockDelay()), proto);
             case REMOTE -> remotes.append(FederationCodec.remote(proto.getRemote()), proto);
-            case ADOPTED_NAMESPACE -> adopted.append(proto.getAdoptedNamespace(), proto);
+            case ADOPTED_NAMESPACE -> adopted.append(FederationCodec.adopted(proto.getAdoptedNamespace()), proto);
             case LOCK_FENCE -> fence = LockCodec.fence(proto.getLockFence());
             case END -> end(proto.getEnd());
             case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
@@ -285,9 +286,7 @@ final class StateImageReader {
                         TreePMap.fromSortedMap(tombstones),
                         TreePMap.fromSortedMap(prefixTombstones),
                         TreePMap.fromSortedMap(lockDelays)),
-                FederationImage.of(TreePMap.fromSortedMap(remotes))
-                        .withAdopted(
-                                TreePSet.from(TreePMap.fromSortedMap(adopted).keySet())),
+                FederationImage.of(TreePMap.fromSortedMap(remotes)).withAdopted(TreePMap.fromSortedMap(adopted)),
                 0);
         RegistryState state = new RegistryState(read);
         long digest = state.image().digest();

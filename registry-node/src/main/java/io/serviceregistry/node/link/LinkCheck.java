@@ -95,17 +95,17 @@ final class LinkCheck {
     }
 
     /** Passes the namespaces that a remote has taken over to {@code onAdopted}, or returns the reason why they cannot be read. */
-    CompletableFuture<Optional<LinkFailure>> readAdopted(RemoteCluster remote, Consumer<List<String>> onAdopted) {
+    CompletableFuture<Optional<LinkFailure>> readAdopted(RemoteCluster remote, Consumer<AdoptionReport> onAdopted) {
         List<String> any = Stream.concat(remote.namespaces().stream(), remote.homeNamespaces().stream())
                 .limit(1)
                 .toList();
-        return atAnyAddress(remote, any, (connection, namespace, result) -> {
-            Consumer<LinkFailure> fail = failure -> result.accept(Optional.of(failure));
-            Runnable list =
-                    () -> connection.readAdopted(namespace, onAdopted.andThen(names -> result.accept(PASSED)), fail);
-            // The linearizable read brings the remote node up to date.
-            connection.read(namespace, position -> list.run(), wrongCluster -> list.run(), fail);
-        });
+        return atAnyAddress(
+                remote,
+                any,
+                (connection, namespace, result) -> connection.readAdopted(
+                        namespace,
+                        onAdopted.andThen(report -> result.accept(PASSED)),
+                        failure -> result.accept(Optional.of(failure))));
     }
 
     /** Fails a move of namespaces that the old home still accepts, unless the link only gets new addresses of that same cluster. */

@@ -23,6 +23,7 @@ import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.ListRemotesRequest;
+import io.serviceregistry.proto.v1.ListRemotesResponse;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.ListServicesResponse;
 import io.serviceregistry.proto.v1.ReadOptions;
@@ -36,8 +37,6 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -55,6 +54,9 @@ final class RemoteConnection {
 
     /** Maximum size of a received message. No release sends more than 256 Ki characters and one instance. */
     private static final int MAX_MESSAGE_BYTES = 1 << 20;
+
+    /** Maximum size of a list of remotes, with all their homes and all adopted namespaces. */
+    static final int MAX_LISTING_BYTES = 16 << 20;
 
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
@@ -181,21 +183,32 @@ final class RemoteConnection {
         channel.shutdownNow();
     }
 
-    /** Reads the namespaces that the remote has taken over from another home, from the local state of its node. */
-    void readAdopted(String namespace, Consumer<List<String>> onNamespaces, Consumer<LinkFailure> onFailure) {
-        List<String> adopted = new ArrayList<>();
+    /** Reads the namespaces that the remote has taken over from another home, with a linearizable read. */
+    void readAdopted(String namespace, Consumer<AdoptionReport> onReport, Consumer<LinkFailure> onFailure) {
+        ListRemotesResponse[] response = {ListRemotesResponse.getDefaultInstance()};
         start(
                 channel.newCall(
                         FederationServiceGrpc.getListRemotesMethod(),
-                        CallOptions.DEFAULT.withDeadlineAfter(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)),
-                ListRemotesRequest.getDefaultInstance(),
-                response -> adopted.addAll(response.getAdoptedNamespacesList()),
+                        CallOptions.DEFAULT
+                                .withDeadlineAfter(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                                .withMaxInboundMessageSize(MAX_LISTING_BYTES)),
+                ListRemotesRequest.newBuilder().setIncludeAdopted(true).build(),
+                message -> response[0] = message,
                 (status, trailers) -> {
-                    // A release without federation cannot have taken over a namespace.
-                    if (status.isOk() || status.getCode() == Status.Code.UNIMPLEMENTED) {
-                        onNamespaces.accept(adopted);
-                    } else {
-                        onFailure.accept(describe(namespace, status, trailers));
+                    try {
+                        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+                            // A release without federation has taken over nothing. The read shows that it is a
+                            // registry.
+                            read(namespace, position -> onReport.accept(AdoptionReport.NONE), onFailure);
+                        } else if (!status.isOk()) {
+                            onFailure.accept(describe(namespace, status, trailers));
+                        } else if (context.isLocalCluster(RemoteMessageDecoder.position(response[0].getHeader()))) {
+                            onFailure.accept(LinkFailure.ownAddress(address));
+                        } else {
+                            onReport.accept(AdoptionReport.of(response[0]));
+                        }
+                    } catch (MirrorImportException e) {
+                        onFailure.accept(e.failure());
                     }
                 });
     }

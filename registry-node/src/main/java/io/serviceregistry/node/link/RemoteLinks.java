@@ -67,7 +67,7 @@ public final class RemoteLinks {
 
     /** Passes the namespaces that a remote has taken over to {@code onAdopted}, or returns the reason why they cannot be read. */
     public CompletableFuture<Optional<LinkFailure>> readAdopted(
-            RemoteCluster remote, Consumer<List<String>> onAdopted) {
+            RemoteCluster remote, Consumer<AdoptionReport> onAdopted) {
         return run(check -> check.readAdopted(remote, onAdopted));
     }
 

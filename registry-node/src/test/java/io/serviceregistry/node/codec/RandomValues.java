@@ -169,8 +169,8 @@ final class RandomValues {
             case 25 -> new SetKeyValueLimits(limits());
             case 26 -> new SetRemote(remote(), random.nextBoolean());
             case 27 -> new RemoveRemote(text());
-            case 28 -> new ResumeLocks(random.nextBoolean(), random.nextBoolean());
-            case 29 -> new ConfirmHomes(text(), list(4, this::text));
+            case 28 -> new ResumeLocks(random.nextBoolean(), random.nextBoolean(), text());
+            case 29 -> new ConfirmHomes(text(), list(4, this::text), list(4, this::text));
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }

@@ -49,7 +49,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
-import org.pcollections.TreePSet;
 
 /**
  * State images for codec tests. They are built directly rather than by applying commands, so that the golden files depend only on the
@@ -173,7 +172,7 @@ public final class SampleStateImages {
         }
         if (featureLevel >= FeatureLevel.REPEATABLE_RECOVERY) {
             contents.locks = RecoverySamples.withFence(contents.locks);
-            contents.federation = contents.federation.withAdopted(TreePSet.of("reports"));
+            contents.federation = contents.federation.withAdopted(RecoverySamples.ADOPTED);
         }
         contents.comparison = new DigestComparison(
                 4_700,

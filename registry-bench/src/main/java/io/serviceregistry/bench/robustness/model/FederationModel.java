@@ -93,7 +93,7 @@ record FederationModel(ModelState state) {
                 && !(newAddress && command.getCaPem().isEmpty());
     }
 
-    private Optional<String> homeOf(String namespace) {
+    Optional<String> homeOf(String namespace) {
         return state.remotes.values().stream()
                 .filter(remote -> remote.getHomeNamespacesList().contains(namespace))
                 .map(RemoteRecord::getName)

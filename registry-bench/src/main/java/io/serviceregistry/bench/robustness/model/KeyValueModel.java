@@ -67,6 +67,8 @@ record KeyValueModel(ModelState state) {
 
     Outcome transact(KeyTransaction command) {
         SortedMap<ModelName, KeyValueRecord> copy = new TreeMap<>(state.keys);
+        boolean conditional = false;
+        boolean suspended = false;
         for (int i = 0; i < command.getOperationsCount(); i++) {
             KeyOperation operation = command.getOperations(i);
             OperationType type = OperationType.of(operation);
@@ -80,10 +82,18 @@ record KeyValueModel(ModelState state) {
             if (attaches && !state.hasSession(key.namespace(), argument)) {
                 return LockModel.sessionNotFound(argument);
             }
-            if (!holds(type, key, argument, copy)) {
+            conditional |= type == OperationType.CHECK_REVISION || type == OperationType.CHECK_PREFIX_UNCHANGED;
+            boolean takesLock = conditional && attaches && !holds(OperationType.CHECK_SESSION, key, argument, copy);
+            if (!holds(type, key, argument, copy) || (takesLock && state.isSuspended(key))) {
                 return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_CONDITION_FAILED, i);
             }
             write(operation, key, copy);
+            boolean deletes = type == OperationType.DELETE || type == OperationType.DELETE_PREFIX;
+            boolean moved = !deletes && state.movedNamespaces.contains(key.namespace());
+            suspended |= type.isWrite() && (moved || !state.unconfirmedRemotes.isEmpty());
+        }
+        if (suspended) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_NAMESPACE_IN_USE);
         }
         return checkCapacity(copy).orElseGet(() -> {
             commit(copy);

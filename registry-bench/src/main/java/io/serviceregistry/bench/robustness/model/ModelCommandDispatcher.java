@@ -44,7 +44,8 @@ record ModelCommandDispatcher(
                 yield ModelOutcomes.DONE;
             }
             case SET_REMOTE -> federation.set(command.getSetRemote());
-            case REMOVE_REMOTE -> federation.remove(command.getRemoveRemote().getName());
+            case REMOVE_REMOTE ->
+                recovery.removeRemote(command.getRemoveRemote().getName());
             case RESUME_LOCKS -> recovery.resume(command.getResumeLocks());
             case CONFIRM_HOMES -> recovery.confirm(command.getConfirmHomes());
             case BEGIN_TERM -> {

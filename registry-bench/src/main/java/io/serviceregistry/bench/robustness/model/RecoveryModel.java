@@ -31,10 +31,18 @@ record RecoveryModel(ModelState state, LockModel locks) {
         }
         if (command.getSkipRemotes()) {
             state.unconfirmedRemotes.clear();
-            state.movedNamespaces.clear();
+        }
+        state.movedNamespaces.remove(command.getReclaimNamespace());
+        locks.grantUnblocked();
+        return ModelOutcomes.DONE;
+    }
+
+    Outcome removeRemote(String name) {
+        Outcome outcome = new FederationModel(state).remove(name);
+        if (state.unconfirmedRemotes.remove(name)) {
             locks.grantUnblocked();
         }
-        return ModelOutcomes.DONE;
+        return outcome;
     }
 
     Outcome confirm(ConfirmHomes command) {
@@ -43,6 +51,9 @@ record RecoveryModel(ModelState state, LockModel locks) {
             command.getAdoptedNamespacesList().stream()
                     .sorted()
                     .forEach(namespace -> federation.handOver(command.getRemote(), namespace));
+            command.getUncertainNamespacesList().stream()
+                    .filter(namespace -> federation.homeOf(namespace).isEmpty())
+                    .forEach(state.movedNamespaces::add);
             locks.grantUnblocked();
         }
         return ModelOutcomes.DONE;

@@ -9,6 +9,9 @@ import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.QualifiedName;
+import io.serviceregistry.node.core.federation.ConfirmHomes;
+import io.serviceregistry.node.core.federation.RemoveRemote;
+import io.serviceregistry.node.core.federation.SetRemote;
 import io.serviceregistry.node.core.kv.KeyOperation;
 import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.kv.KeyValueLimits;
@@ -16,10 +19,13 @@ import io.serviceregistry.node.core.kv.SetKeyValueLimits;
 import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.OpenSession;
+import io.serviceregistry.node.core.lock.ResumeLocks;
 import io.serviceregistry.node.core.lock.SessionSpec;
+import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.RandomLog.LogEntry;
+import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.List;
@@ -32,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the model with the node at the limits of locks, lock delays and tombstones, which random logs do not reach. */
 class LockAndKeyLimitsModelTest {
-    private final RegistryState node = new RegistryState(StateImage.empty());
+    private RegistryState node = new RegistryState(StateImage.empty());
     private RegistryModel model = new RegistryModel();
 
     @BeforeEach
@@ -123,6 +129,36 @@ class LockAndKeyLimitsModelTest {
         assertThat(applyToBoth(put(1, i -> "b", 2))).isEqualTo(ErrorReason.ERROR_REASON_TOO_MANY_LOCKS);
         assertThat(Stream.of(put(1, i -> "a", 2), put(1, i -> "b", 1)).map(this::applyToBoth))
                 .containsOnly(ErrorReason.ERROR_REASON_UNSPECIFIED);
+    }
+
+    @Test
+    void bothSuspendKeyWritesAfterARestore() {
+        node = new RegistryState(BackupRestorer.of(node.image()));
+        fill(Stream.of("west", "north").map(name -> new SetRemote(RemoteSamples.remote(name), false)));
+        node = new RegistryState(BackupRestorer.of(node.image()));
+        fill(Stream.of(open()));
+        model = new RegistryModel(ModelMatchesNodeTest.records(node.image()));
+        long session = node.image().locks().sessions().firstKey();
+        KeyOperation absent = KeyOperation.of(KeyOperation.Type.CHECK_REVISION, "lock", 0);
+        KeyOperation attach = KeyOperation.of(KeyOperation.Type.PUT, "lock", session);
+        Command lock = new KeyTransaction("default", List.of(absent, attach));
+        List<Command> writes = List.of(lock, put(1, i -> "k", 0), deletePrefix(""));
+
+        Stream<Command> steps = Stream.of(
+                new ConfirmHomes("west", List.of(), List.of("default")),
+                new RemoveRemote("north"),
+                new ResumeLocks(false, true, ""),
+                new ResumeLocks(false, false, "default"),
+                new ResumeLocks(true, false, ""));
+        assertThat(steps.map(step -> countAcceptedAfter(step, writes))).containsExactly(0L, 1L, 1L, 2L, 3L);
+    }
+
+    private long countAcceptedAfter(Command step, List<Command> writes) {
+        applyToBoth(step);
+        return writes.stream()
+                .map(this::applyToBoth)
+                .filter(ErrorReason.ERROR_REASON_UNSPECIFIED::equals)
+                .count();
     }
 
     private void assertSameTombstones() {

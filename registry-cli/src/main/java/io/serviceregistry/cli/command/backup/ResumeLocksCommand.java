@@ -20,17 +20,26 @@ public final class ResumeLocksCommand extends CliCommand {
 
     @Option(
             names = "--skip-remotes",
-            description = "Confirm that no remote cluster grants the locks of this cluster's namespaces.")
+            description = "Confirm that the remotes that have not reported took over no namespace of this cluster.")
     private boolean skipRemotes;
+
+    @Option(
+            names = "--reclaim",
+            paramLabel = "NAMESPACE",
+            description = "Confirm that this suspended namespace has not moved to another cluster.")
+    private String reclaim = "";
 
     @Override
     protected void execute() {
-        if (!skipWait && !skipRemotes) {
-            throw new CliException(CliExitCode.USAGE, "USAGE", "give --skip-wait, --skip-remotes, or both");
+        if (!skipWait && !skipRemotes && reclaim.isEmpty()) {
+            throw new CliException(CliExitCode.USAGE, "USAGE", "give --skip-wait, --skip-remotes or --reclaim");
         }
-        var unused = session.client().resumeLocks(skipWait, skipRemotes);
+        var unused = session.client().resumeLocks(skipWait, skipRemotes, reclaim);
         session.print(
-                WriteResultJson.empty().put("skip_wait", skipWait).put("skip_remotes", skipRemotes),
+                WriteResultJson.empty()
+                        .put("skip_wait", skipWait)
+                        .put("skip_remotes", skipRemotes)
+                        .put("reclaim", reclaim),
                 "Confirmed. 'registryctl status' shows whether locks are still suspended for another reason.");
     }
 }

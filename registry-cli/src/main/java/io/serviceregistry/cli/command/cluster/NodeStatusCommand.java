@@ -17,6 +17,7 @@ import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.federation.RemoteLinkStatus;
 import io.serviceregistry.client.federation.RemoteLinks;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -83,7 +84,8 @@ public final class NodeStatusCommand extends CliCommand {
             links.putAll(links(client, statuses));
         }
         ObjectNode json = json(addresses, statuses, repairing, errors, links);
-        Optional<String> suspension = suspensions.stream().findFirst();
+        // Only the leader adds why a remote cannot be queried.
+        Optional<String> suspension = suspensions.stream().max(Comparator.comparingInt(String::length));
         suspension.ifPresent(reason -> json.put("locks_suspended_reason", reason));
         session.print(json, () -> {
             session.terminal().print(NodeStatusFormatter.table(addresses, statuses, denied));

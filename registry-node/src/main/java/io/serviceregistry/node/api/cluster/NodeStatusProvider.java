@@ -7,12 +7,14 @@ import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import io.serviceregistry.node.time.Clock;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
     private final StaleReadPolicy staleReads;
     private final Supplier<NodeTlsStatus> tls;
     private final AuthServices auth;
+    private final Supplier<Map<String, LinkFailure.Kind>> remoteFailures;
     private final Clock clock;
     private final long startedAtNanos;
     private volatile boolean listening;
@@ -61,6 +64,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
             StaleReadPolicy staleReads,
             Supplier<NodeTlsStatus> tls,
             AuthServices auth,
+            Supplier<Map<String, LinkFailure.Kind>> remoteFailures,
             Clock clock) {
         this.version = version;
         this.consulAddress = consulAddress;
@@ -73,6 +77,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
         this.staleReads = staleReads;
         this.tls = tls;
         this.auth = auth;
+        this.remoteFailures = remoteFailures;
         this.clock = clock;
         this.startedAtNanos = clock.monotonicNanos();
     }
@@ -180,7 +185,10 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
                 auth.effectiveAccess(view).enforced(),
                 storage.isRepairing(),
                 consulAddress,
-                LockSuspensionFormatter.describe(image));
+                LockSuspensionFormatter.describe(
+                        image.locks().fence(),
+                        image.timeMillis(),
+                        leader.equals(consensus.nodeId()) ? remoteFailures.get() : Map.of()));
     }
 
     private ConsistencyCheckStatus consistencyStatus(DigestComparison compared) {

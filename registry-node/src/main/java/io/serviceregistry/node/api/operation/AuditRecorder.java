@@ -127,7 +127,8 @@ record AuditRecorder(
             return "remove remote " + remove.name();
         }
         if (command instanceof ResumeLocks resume) {
-            return "resume locks, skip wait: " + resume.skipWait() + ", skip remotes: " + resume.skipRemotes();
+            return "resume locks, skip wait: " + resume.skipWait() + ", skip remotes: " + resume.skipRemotes()
+                    + ", reclaim: " + resume.reclaimNamespace();
         }
         if (command instanceof OpenSession open) {
             return "open session " + open.spec().name();

@@ -126,14 +126,15 @@ public final class LockOperations {
 
     /** Lets a restored cluster grant locks early. */
     public CompletableFuture<CommandPosition> resume(
-            ApiCaller caller, @Nullable RequestId request, boolean skipWait, boolean skipRemotes) {
+            ApiCaller caller, @Nullable RequestId request, boolean skipWait, boolean skipRemotes, String reclaim) {
+        String namespace = reclaim.isEmpty() ? "" : InstanceValidator.namespace("reclaim_namespace", reclaim);
         return submissions
                 .submit(
                         caller,
                         ApiRequestKind.OVERRULE,
                         WritePriority.LEAVE,
                         request,
-                        new ResumeLocks(skipWait, skipRemotes))
+                        new ResumeLocks(skipWait, skipRemotes, namespace))
                 .thenApply(CommandResult::position);
     }
 

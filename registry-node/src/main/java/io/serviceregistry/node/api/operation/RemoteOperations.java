@@ -52,8 +52,14 @@ public final class RemoteOperations {
      *
      * @param withAddresses false if the caller may not see the addresses of remote nodes
      * @param withDetails false if the caller may not see the CA, the server name and error messages
+     * @param visible tests whether the caller may see the name of a namespace
      */
-    public record Listing(AuthorizedReadView from, List<Link> links, boolean withAddresses, boolean withDetails) {}
+    public record Listing(
+            AuthorizedReadView from,
+            List<Link> links,
+            boolean withAddresses,
+            boolean withDetails,
+            Predicate<String> visible) {}
 
     /** Checks a change against the current links, and returns the error if it must not be proposed. */
     private interface Precheck {
@@ -116,15 +122,15 @@ public final class RemoteOperations {
                         : rejected);
     }
 
-    /** Returns the links from this node's state. A caller without ADMIN sees only the namespaces that it may discover, and their remotes. */
-    public CompletableFuture<Listing> list(ApiCaller caller) {
+    /** Returns the links. A caller without ADMIN sees only the namespaces that it may discover, and their remotes. */
+    public CompletableFuture<Listing> list(ApiCaller caller, ReadConsistencyParameters read) {
         AdmittedRequest ticket = reads.admission()
                 .admitRead(
                         caller,
                         ApiRequestKind.READ,
-                        ReadConsistencyParameters.LOCAL,
+                        read,
                         RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE));
-        return reads.view(ticket, ReadConsistencyParameters.LOCAL).thenApply(from -> {
+        return reads.view(ticket, read).thenApply(from -> {
             Permissions permissions = from.permissions();
             boolean admin = permissions.allows(SetRemote.PERMISSION);
             Predicate<String> visible = namespace -> admin
@@ -136,7 +142,8 @@ public final class RemoteOperations {
                     .filter(link -> !link.remote().namespaces().isEmpty()
                             || !link.remote().homeNamespaces().isEmpty())
                     .toList();
-            return new Listing(from, links, admin || !ticket.isAnonymousUnderAccessControl(permissions), admin);
+            return new Listing(
+                    from, links, admin || !ticket.isAnonymousUnderAccessControl(permissions), admin, visible);
         });
     }
 

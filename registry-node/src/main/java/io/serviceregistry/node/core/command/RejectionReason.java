@@ -68,7 +68,10 @@ public enum RejectionReason {
     WRONG_CLUSTER(53),
     /** The limit of remote clusters is reached. The detail is the limit. */
     TOO_MANY_REMOTES(55),
-    /** A namespace has another home, or data in this cluster. The detail is its zero-based index among the command's home namespaces. */
+    /**
+     * A namespace has another home, or data in this cluster. The detail is its zero-based index among the command's home namespaces. For a
+     * key write, the namespace may have another home since the backup from which this cluster was restored.
+     */
     NAMESPACE_IN_USE(56);
 
     private final int number;

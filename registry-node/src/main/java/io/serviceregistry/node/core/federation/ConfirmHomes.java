@@ -6,12 +6,16 @@ import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.List;
 
 /**
- * Records which namespaces a remote has taken over from another home. Only the first response of each remote after a restore takes effect,
- * so the command is valid in any term.
+ * Records the response of a remote to a restored cluster.
+ *
+ * @param adoptedNamespaces the namespaces that the remote has taken over from this cluster
+ * @param uncertainNamespaces the namespaces that may have left this cluster, but whose former or current home is uncertain
  */
-public record ConfirmHomes(String remote, List<String> adoptedNamespaces) implements Command {
+public record ConfirmHomes(String remote, List<String> adoptedNamespaces, List<String> uncertainNamespaces)
+        implements Command {
     public ConfirmHomes {
         adoptedNamespaces = List.copyOf(adoptedNamespaces);
+        uncertainNamespaces = List.copyOf(uncertainNamespaces);
     }
 
     @Override
@@ -23,5 +27,7 @@ public record ConfirmHomes(String remote, List<String> adoptedNamespaces) implem
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(39).add(remote).add(adoptedNamespaces.size());
         adoptedNamespaces.forEach(fingerprint::add);
+        fingerprint.add(uncertainNamespaces.size());
+        uncertainNamespaces.forEach(fingerprint::add);
     }
 }

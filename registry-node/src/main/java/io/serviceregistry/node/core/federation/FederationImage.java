@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.pcollections.TreePMap;
-import org.pcollections.TreePSet;
 
 /**
  * An immutable copy of the settings of all remote clusters. Successive views share one instance until a {@link FederationChange} or the
@@ -21,9 +20,9 @@ public record FederationImage(
         TreePMap<String, RemoteCluster> byName,
         List<RemoteCluster> remotes,
         TreePMap<String, RemoteCluster> homes,
-        TreePSet<String> adopted) {
-    /** Maximum number of adopted namespaces that are recorded. Their names must fit in one response. */
-    public static final int MAX_ADOPTED = 10_000;
+        TreePMap<String, AdoptedNamespace> adopted) {
+    /** Maximum number of adopted namespaces that are recorded. They must fit in one response, and their names in one command. */
+    public static final int MAX_ADOPTED = 1_000;
 
     public static final FederationImage EMPTY = of(TreePMap.empty());
 
@@ -34,10 +33,10 @@ public record FederationImage(
         }
         List<RemoteCluster> ordered = new ArrayList<>(byName.values());
         ordered.sort(Comparator.comparingInt(RemoteCluster::priority)); // stable, so ties stay ordered by name
-        return new FederationImage(byName, List.copyOf(ordered), TreePMap.fromSortedMap(homes), TreePSet.empty());
+        return new FederationImage(byName, List.copyOf(ordered), TreePMap.fromSortedMap(homes), TreePMap.empty());
     }
 
-    public FederationImage withAdopted(TreePSet<String> namespaces) {
+    public FederationImage withAdopted(TreePMap<String, AdoptedNamespace> namespaces) {
         return new FederationImage(byName, remotes, homes, namespaces);
     }
 

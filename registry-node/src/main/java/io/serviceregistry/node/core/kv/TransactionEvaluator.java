@@ -42,6 +42,9 @@ public final class TransactionEvaluator {
 
     private int index = -1;
 
+    /** True after a condition on a revision, with which a key of a session can serve as a lock. */
+    private boolean conditional;
+
     public TransactionEvaluator(
             String namespace, KeyValueImage before, LockImage locks, long timeMillis, int featureLevel) {
         this.protectsLocks = featureLevel >= FeatureLevel.PROTECTED_KEY_LOCKS;
@@ -135,7 +138,9 @@ public final class TransactionEvaluator {
                 !protectsLocks
                         || argument == 0
                         || (current != null && current.sessionId() == argument)
-                        || !(isDelayed(key) || isLocked(current));
+                        || !(isDelayed(key)
+                                || isLocked(current)
+                                || (conditional && locks.fence().blocks(namespace)));
             case SET, DELETE, DELETE_PREFIX -> true;
         };
     }
@@ -178,7 +183,8 @@ public final class TransactionEvaluator {
             case RELEASE -> put(operation, key, 0, lockIndex);
             case DELETE -> delete(key);
             case DELETE_PREFIX -> deletePrefix(key);
-            case CHECK_REVISION, CHECK_PREFIX_UNCHANGED, CHECK_LOCK, CHECK_SESSION -> {}
+            case CHECK_REVISION, CHECK_PREFIX_UNCHANGED -> conditional = true;
+            case CHECK_LOCK, CHECK_SESSION -> {}
         }
     }
 

@@ -12,7 +12,7 @@ import org.pcollections.TreePSet;
  * @param longestHoldMillis the largest {@link SessionSpec#holdMillis} so far, which sets the wait after a later restore
  * @param untilMillis the registry time until which earlier holders may act, or 0 if that wait has ended
  * @param unconfirmedRemotes the remotes that have not yet reported which namespaces they took over
- * @param movedNamespaces the namespaces that a remote took over, but that have local data
+ * @param movedNamespaces the namespaces that a remote may have taken over, and whose home is not set
  */
 public record LockFence(
         boolean restoring,
@@ -26,6 +26,11 @@ public record LockFence(
     /** Returns true if no lock of a namespace may be granted. */
     public boolean blocks(String namespace) {
         return untilMillis != 0 || !unconfirmedRemotes.isEmpty() || movedNamespaces.contains(namespace);
+    }
+
+    /** Returns true if a key write must be rejected. Deletes are allowed in a moved namespace, which must be empty to get its new home. */
+    public boolean blocksKeyWrite(String namespace, boolean delete) {
+        return !unconfirmedRemotes.isEmpty() || (!delete && movedNamespaces.contains(namespace));
     }
 
     public LockFence bootstrapped() {

@@ -11,9 +11,10 @@ import io.serviceregistry.node.core.permission.RequiredPermission;
  * An operator's decision to lift parts of the {@link LockFence}.
  *
  * @param skipWait true to end the wait for earlier holders
- * @param skipRemotes true to disregard unconfirmed remotes and moved namespaces
+ * @param skipRemotes true to disregard unconfirmed remotes
+ * @param reclaimNamespace a moved namespace that belongs to this cluster after all, or empty
  */
-public record ResumeLocks(boolean skipWait, boolean skipRemotes) implements Command {
+public record ResumeLocks(boolean skipWait, boolean skipRemotes, String reclaimNamespace) implements Command {
     @Override
     public int requiredLevel() {
         return FeatureLevel.REPEATABLE_RECOVERY;
@@ -26,6 +27,6 @@ public record ResumeLocks(boolean skipWait, boolean skipRemotes) implements Comm
 
     @Override
     public void addTo(Fingerprint fingerprint) {
-        fingerprint.add(38).add(skipWait).add(skipRemotes);
+        fingerprint.add(38).add(skipWait).add(skipRemotes).add(reclaimNamespace);
     }
 }

@@ -37,7 +37,7 @@ record RecoveryDomain(ApplyContext context, LockDomain locks, FederationDomain f
         }
     }
 
-    /** Stops blocking the moved namespaces whose home has been set. */
+    /** Stops blocking the moved namespaces whose home has been set, and stops waiting for removed remotes. */
     void onHomesChanged() {
         setHomes(locks.fence().unconfirmedRemotes(), locks.fence().movedNamespaces());
     }
@@ -51,9 +51,10 @@ record RecoveryDomain(ApplyContext context, LockDomain locks, FederationDomain f
         if (command.skipWait()) {
             locks.setFence(locks.fence().withoutWait());
         }
-        if (command.skipRemotes()) {
-            setHomes(TreePSet.empty(), TreePSet.empty());
-        }
+        LockFence fence = locks.fence();
+        setHomes(
+                command.skipRemotes() ? TreePSet.empty() : fence.unconfirmedRemotes(),
+                fence.movedNamespaces().minus(command.reclaimNamespace()));
     }
 
     private void confirm(ConfirmHomes command) {
@@ -62,13 +63,18 @@ record RecoveryDomain(ApplyContext context, LockDomain locks, FederationDomain f
             federation.handOver(command.remote(), command.adoptedNamespaces());
             setHomes(
                     fence.unconfirmedRemotes().minus(command.remote()),
-                    fence.movedNamespaces().plusAll(command.adoptedNamespaces()));
+                    fence.movedNamespaces()
+                            .plusAll(command.adoptedNamespaces())
+                            .plusAll(command.uncertainNamespaces()));
         }
     }
 
     private void setHomes(TreePSet<String> unconfirmed, TreePSet<String> moved) {
+        TreePSet<String> removed =
+                unconfirmed.minusAll(federation.image().byName().keySet());
         locks.setFence(locks.fence()
                 .withHomes(
-                        unconfirmed, moved.minusAll(federation.image().homes().keySet())));
+                        unconfirmed.minusAll(removed),
+                        moved.minusAll(federation.image().homes().keySet())));
     }
 }

@@ -271,7 +271,7 @@ public final class ApiErrors {
             case LOCK_NOT_HELD -> "the session neither holds the lock nor waits for it";
             case CONDITION_FAILED ->
                 "condition " + rejected.detail() + " (counted from 0) does not hold, or that operation attaches a key"
-                        + " that a Consul client has locked: nothing was changed";
+                        + " that a Consul client has locked, or while locks are suspended: nothing was changed";
             case KV_STORE_FULL ->
                 "the key-value store would exceed its limit of " + rejected.detail()
                         + " bytes: delete keys, or raise kv.max-size";
@@ -283,7 +283,9 @@ public final class ApiErrors {
             case UNKNOWN_CLUSTER -> "there is no such remote cluster";
             case WRONG_CLUSTER -> "the home of the namespace changed during the request; send a new request";
             case TOO_MANY_REMOTES -> "the cluster has reached its limit of " + rejected.detail() + " remote clusters";
-            case NAMESPACE_IN_USE -> "a namespace has another home, or data in this cluster";
+            case NAMESPACE_IN_USE ->
+                "key writes are suspended after a restore, because the namespace may have another home:"
+                        + " see registryctl status";
             case SERVICE_NOT_HELD -> "the service is not in self-preservation";
             case TOO_MANY_OVERRIDES ->
                 "the registry has reached its limit of " + rejected.detail() + " service and zone overrides";

@@ -8,8 +8,10 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.QualifiedName;
+import io.serviceregistry.node.core.federation.AdoptedNamespace;
 import io.serviceregistry.node.core.federation.ConfirmHomes;
 import io.serviceregistry.node.core.federation.RemoveRemote;
 import io.serviceregistry.node.core.federation.SetRemote;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 class RecoveryDomainTest {
     private static final QualifiedName LOCK = new QualifiedName("jobs", "a");
+    private static final CommandOutcome SUSPENDED = CommandOutcome.rejected(RejectionReason.NAMESPACE_IN_USE);
     private RegistryState state = new RegistryState(StateImage.empty());
 
     @Test
@@ -50,10 +53,10 @@ class RecoveryDomainTest {
         restoreWithRemote();
         long waiter = enqueue(LOCK);
 
-        apply(new ResumeLocks(true, false));
+        apply(new ResumeLocks(true, false, ""));
         assertThat(holder(LOCK)).isZero();
 
-        apply(new ResumeLocks(false, true));
+        apply(new ResumeLocks(false, true, ""));
         assertThat(holder(LOCK)).isEqualTo(waiter);
     }
 
@@ -64,7 +67,7 @@ class RecoveryDomainTest {
         long blocked = enqueue(LOCK);
         long granted = enqueue(other);
 
-        apply(new ConfirmHomes("west", List.of("jobs", "unused")));
+        apply(new ConfirmHomes("west", List.of("jobs", "unused"), List.of()));
         assertThat(holder(LOCK)).isZero();
         assertThat(holder(other)).isEqualTo(granted);
         assertThat(state.image().federation().homeOf("unused")).isPresent();
@@ -75,15 +78,76 @@ class RecoveryDomainTest {
     }
 
     @Test
-    void aNamespaceIsAdoptedUntilItMovesAgain() {
+    void aNamespaceIsAdoptedUntilItReturnsToItsFormerHome() {
         restoreWithRemote();
         SetRemote moveAway = new SetRemote(RemoteSamples.WEST.withHome("jobs"), false);
         apply(moveAway);
         apply(new RemoveRemote("west"));
-        assertThat(state.image().federation().adopted()).contains("jobs");
+        assertThat(state.image().federation().adopted())
+                .containsEntry("jobs", new AdoptedNamespace("jobs", RemoteSamples.WEST.addresses()));
 
         apply(moveAway);
         assertThat(state.image().federation().adopted()).isEmpty();
+    }
+
+    @Test
+    void aNamespaceThatMovesOnKeepsItsRecord() {
+        restoreWithRemote();
+        apply(new RemoveRemote("west"));
+        apply(new SetRemote(RemoteSamples.remote("north", "far"), false));
+        assertThat(state.image().federation().adopted()).containsKey("far");
+
+        apply(new RemoveRemote("north"));
+        assertThat(state.image().federation().adopted()).containsEntry("far", new AdoptedNamespace("far", List.of()));
+    }
+
+    @Test
+    void anUncertainNamespaceAllowsOnlyDeletesUntilItIsReclaimed() {
+        restoreWithRemote();
+        apply(new ConfirmHomes("west", List.of(), List.of("jobs")));
+        long waiter = enqueue(LOCK);
+
+        apply(new ResumeLocks(true, true, "other"));
+        apply(new RemoveRemote("west"));
+        assertThat(holder(LOCK)).isZero();
+        assertThat(write(KeyOperation.Type.PUT, 0)).isEqualTo(SUSPENDED);
+        assertThat(write(KeyOperation.Type.DELETE, 0)).isInstanceOf(CommandOutcome.Updated.class);
+
+        apply(new ResumeLocks(false, false, "jobs"));
+        assertThat(holder(LOCK)).isEqualTo(waiter);
+        assertThat(write(KeyOperation.Type.PUT, 0)).isInstanceOf(CommandOutcome.Updated.class);
+    }
+
+    @Test
+    void keyWritesWaitForARemoteUntilItIsDisconnected() {
+        restoreWithRemote();
+        long waiter = enqueue(LOCK);
+        assertThat(write(KeyOperation.Type.SET, 0)).isEqualTo(SUSPENDED);
+        assertThat(write(KeyOperation.Type.DELETE, 0)).isEqualTo(SUSPENDED);
+
+        apply(new RemoveRemote("west"));
+        assertThat(holder(LOCK)).isEqualTo(waiter);
+        assertThat(write(KeyOperation.Type.SET, 0)).isInstanceOf(CommandOutcome.Updated.class);
+    }
+
+    @Test
+    void anEphemeralKeyWaitsForEarlierHoldersOnlyIfItIsConditional() {
+        state = new RegistryState(BackupRestorer.of(state.image()));
+        long session = enqueue(LOCK);
+        var ifAbsent = new KeyTransaction(
+                "jobs",
+                List.of(
+                        KeyOperation.of(KeyOperation.Type.CHECK_REVISION, "leader", 0),
+                        KeyOperation.of(KeyOperation.Type.PUT, "leader", session)));
+        assertThat(apply(ifAbsent)).isEqualTo(new CommandOutcome.Rejected(RejectionReason.CONDITION_FAILED, 1));
+        assertThat(write(KeyOperation.Type.PUT, session)).isInstanceOf(CommandOutcome.Updated.class);
+
+        passSeconds(180);
+        assertThat(apply(ifAbsent)).isInstanceOf(CommandOutcome.Updated.class);
+    }
+
+    private CommandOutcome write(KeyOperation.Type type, long session) {
+        return apply(new KeyTransaction("jobs", List.of(KeyOperation.of(type, "k", session))));
     }
 
     private void restoreWithRemote() {

@@ -48,7 +48,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
-import org.pcollections.TreePSet;
 
 /** Tests that the state digest, which nodes use to detect divergence, covers every replicated field. */
 class StateDigestTest {
@@ -163,7 +162,7 @@ class StateDigestTest {
                                 1, 2, 3, key, ChangeReason.UPDATED, "token:a", "10.0.0.9", "weight 1 to 2")),
                 RecoverySamples.withFence(LockAndKeySamples.locks()),
                 LockAndKeySamples.keys(),
-                RemoteSamples.image().withAdopted(TreePSet.of("reports")),
+                RemoteSamples.image().withAdopted(RecoverySamples.ADOPTED),
                 0);
     }
 

@@ -11,6 +11,7 @@ final class InvalidRemoteCases {
             "SetRemoteRequest.skip_check",
             "SetRemoteRequest.remote.tls",
             "RemoveRemoteRequest.skip_check",
+            "ListRemotesRequest.include_adopted",
             "ResumeLocksRequest.skip_wait",
             "ResumeLocksRequest.skip_remotes");
 
@@ -34,6 +35,7 @@ final class InvalidRemoteCases {
             SetRemoteRequest | remote.max_instances | remote { max_instances: 4294967295 } | remote.max_instances
             SetRemoteRequest | remote.priority | remote { priority: 1000001 } | remote.priority
             RemoveRemoteRequest | name | !name | name
+            ResumeLocksRequest | reclaim_namespace | reclaim_namespace: 'a b' | reclaim_namespace
             """.lines().map(InvalidRequestCases::row).toList();
 
     private InvalidRemoteCases() {}

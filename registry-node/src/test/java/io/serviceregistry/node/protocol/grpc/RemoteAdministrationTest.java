@@ -12,6 +12,7 @@ import com.google.rpc.ErrorInfo;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.core.federation.RemoveRemote;
 import io.serviceregistry.node.core.federation.SetRemote;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -165,6 +166,21 @@ class RemoteAdministrationTest {
                         .toString())
                 .contains("west")
                 .doesNotContain("10.1.0.1");
+    }
+
+    @Test
+    void adoptedNamespacesAreReadLinearizablyAndAFilteredListIsMarked() {
+        fixture.applyAsOperator(new SetRemote(WEST, false), new RemoveRemote("west"));
+        var query = ListRemotesRequest.newBuilder().setIncludeAdopted(true).build();
+
+        var whole = stub("admin").listRemotes(query);
+        assertThat(whole.getHeader().hasAgeMillis()).as("a LOCAL read").isFalse();
+        assertThat(whole.getAdoptedFiltered()).isFalse();
+        assertThat(whole.getAdoptedNamespaces(0).getFormerAddressesList()).isEqualTo(WEST.addresses());
+
+        var filtered = stub("reader").listRemotes(query);
+        assertThat(filtered.getAdoptedFiltered()).isTrue();
+        assertThat(filtered.toString()).doesNotContain("shop", "far");
     }
 
     private static MirrorReport report(String namespace) {

@@ -6,7 +6,7 @@ import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.Change;
 import io.serviceregistry.node.core.common.FeatureLevel;
-import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.federation.AdoptedNamespace;
 import io.serviceregistry.node.core.federation.FederationChange;
 import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.federation.RemoteCluster;
@@ -36,10 +36,10 @@ public final class FederationDomain implements Domain {
     private static final int ADOPTED = 26;
 
     private final FingerprintedMap<String, RemoteCluster> remotes;
+    private final FingerprintedMap<String, AdoptedNamespace> adopted;
     private final Supplier<Predicate<String>> usedNamespaces;
     private final ApplyContext context;
     private FederationImage image;
-    private long adoptedDigest;
     private boolean changed;
     private Runnable onChange = () -> {};
 
@@ -49,7 +49,7 @@ public final class FederationDomain implements Domain {
         this.usedNamespaces = usedNamespaces;
         this.image = image;
         this.context = context;
-        this.adoptedDigest = digestOf(image.adopted());
+        this.adopted = new FingerprintedMap<>(ADOPTED, image.adopted());
     }
 
     /** Sets the listener for changes of the remotes. It runs within the same command. */
@@ -140,24 +140,28 @@ public final class FederationDomain implements Domain {
 
     private void changed() {
         FederationImage next = FederationImage.of(remotes.map());
-        TreePSet<String> adopted = image.adopted().minusAll(next.homes().keySet());
         if (context.featureLevel() >= FeatureLevel.REPEATABLE_RECOVERY) {
-            for (String namespace : image.homes().keySet()) {
-                if (next.homeOf(namespace).isEmpty() && adopted.size() < FederationImage.MAX_ADOPTED) {
-                    adopted = adopted.plus(namespace);
-                }
-            }
+            recordMoves(next);
         }
-        image = next.withAdopted(adopted);
-        adoptedDigest = digestOf(adopted);
+        image = next.withAdopted(adopted.map());
         changed = true;
         onChange.run();
     }
 
-    private static long digestOf(TreePSet<String> adopted) {
-        return adopted.stream()
-                .mapToLong(namespace -> new Fingerprint(ADOPTED).add(namespace).value())
-                .sum();
+    /** A record stays until its namespace returns to the former home, which must also learn of a move through this cluster to a third. */
+    private void recordMoves(FederationImage next) {
+        for (AdoptedNamespace known : image.adopted().values()) {
+            RemoteCluster home = next.homes().get(known.namespace());
+            if (home != null && known.cameFrom(home.addresses())) {
+                adopted.remove(known.namespace());
+            }
+        }
+        image.homes().forEach((namespace, former) -> {
+            boolean again = adopted.find(namespace) != null;
+            if (next.homeOf(namespace).isEmpty() && (again || adopted.size() < FederationImage.MAX_ADOPTED)) {
+                adopted.put(namespace, new AdoptedNamespace(namespace, again ? List.of() : former.addresses()));
+            }
+        });
     }
 
     @Override
@@ -174,6 +178,6 @@ public final class FederationDomain implements Domain {
 
     @Override
     public long digest() {
-        return remotes.sum() + adoptedDigest;
+        return remotes.sum() + adopted.sum();
     }
 }

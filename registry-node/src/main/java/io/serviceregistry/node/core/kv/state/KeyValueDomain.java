@@ -172,6 +172,9 @@ public final class KeyValueDomain implements Domain {
                 return rejected;
             }
         }
+        if (isSuspended(transaction)) {
+            return CommandOutcome.rejected(RejectionReason.NAMESPACE_IN_USE);
+        }
         List<KeyChange> changed = evaluator.changes();
         if (changed.isEmpty()) {
             return new CommandOutcome.Updated(before.revision());
@@ -182,6 +185,18 @@ public final class KeyValueDomain implements Domain {
         }
         commit(changed);
         return new CommandOutcome.Updated(writtenRevision);
+    }
+
+    /** Returns true if a transaction writes to a namespace that may have moved since the backup of this cluster. */
+    private boolean isSuspended(KeyTransaction transaction) {
+        for (KeyOperation operation : transaction.operations()) {
+            KeyOperation.Type type = operation.type();
+            boolean delete = type == KeyOperation.Type.DELETE || type == KeyOperation.Type.DELETE_PREFIX;
+            if (!type.isCondition() && locks.fence().blocksKeyWrite(transaction.namespace(), delete)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns a rejection if the changes would exceed a limit, otherwise null. Changes that free space are always allowed. */

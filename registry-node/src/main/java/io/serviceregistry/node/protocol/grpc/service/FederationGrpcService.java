@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.api.operation.RemoteOperations;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
@@ -11,6 +12,7 @@ import io.serviceregistry.proto.v1.RemoveRemoteRequest;
 import io.serviceregistry.proto.v1.RemoveRemoteResponse;
 import io.serviceregistry.proto.v1.SetRemoteRequest;
 import io.serviceregistry.proto.v1.SetRemoteResponse;
+import java.util.List;
 
 /** Serves the gRPC {@code FederationService}. The methods that manage remote clusters call {@link RemoteOperations}. */
 final class FederationGrpcService extends FederationServiceGrpc.FederationServiceImplBase {
@@ -24,15 +26,32 @@ final class FederationGrpcService extends FederationServiceGrpc.FederationServic
 
     @Override
     public void listRemotes(ListRemotesRequest request, StreamObserver<ListRemotesResponse> observer) {
-        UnaryResponder.read(
-                observer,
-                remotes::list,
-                listing -> ListRemotesResponse.newBuilder()
-                        .setHeader(headers.of(listing.from()))
-                        .addAllRemotes(RemoteStatusMapper.remotes(listing))
-                        .addAllAdoptedNamespaces(
-                                listing.from().view().federation().adopted())
-                        .build());
+        ReadConsistencyParameters read =
+                request.getIncludeAdopted() ? ReadConsistencyParameters.LINEARIZABLE : ReadConsistencyParameters.LOCAL;
+        UnaryResponder.read(observer, caller -> remotes.list(caller, read), listing -> {
+            ListRemotesResponse.Builder response = ListRemotesResponse.newBuilder()
+                    .setHeader(headers.of(listing.from()))
+                    .addAllRemotes(RemoteStatusMapper.remotes(listing));
+            listing.from().view().locks().fence().movedNamespaces().stream()
+                    .filter(listing.visible())
+                    .forEach(response::addSuspendedNamespaces);
+            if (request.getIncludeAdopted()) {
+                addAdopted(listing, response);
+            }
+            return response.build();
+        });
+    }
+
+    private static void addAdopted(RemoteOperations.Listing listing, ListRemotesResponse.Builder response) {
+        listing.from().view().federation().adopted().forEach((namespace, adopted) -> {
+            if (listing.visible().test(namespace)) {
+                response.addAdoptedNamespacesBuilder()
+                        .setNamespace(namespace)
+                        .addAllFormerAddresses(listing.withAddresses() ? adopted.formerAddresses() : List.of());
+            } else {
+                response.setAdoptedFiltered(true);
+            }
+        });
     }
 
     @Override

@@ -126,7 +126,8 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                         caller,
                         GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         request.getSkipWait(),
-                        request.getSkipRemotes()),
+                        request.getSkipRemotes(),
+                        request.getReclaimNamespace()),
                 position -> ResumeLocksResponse.newBuilder()
                         .setHeader(headers.of(position))
                         .build());
