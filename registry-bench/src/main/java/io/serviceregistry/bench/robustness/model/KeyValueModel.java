@@ -133,6 +133,13 @@ record KeyValueModel(ModelState state) {
                 && (row.getLockIndex() > 0 || !session.getSpec().getAttributes().isEmpty());
     }
 
+    private boolean hasNativeSession(KeyValueRecord row) {
+        SessionRecord session = state.sessions.get(row.getSessionId());
+        return state.level >= PROTECTED_LOCKS_LEVEL
+                && session != null
+                && session.getSpec().getAttributes().isEmpty();
+    }
+
     private void write(KeyOperation operation, ModelName key, Map<ModelName, KeyValueRecord> copy) {
         KeyValueRecord old = copy.get(key);
         KeyValueRecord.Builder row = old != null
@@ -148,10 +155,12 @@ record KeyValueModel(ModelState state) {
                     flags = row.getFlags();
                 }
             }
-            case SET -> row.setLockIndex(0);
-            case ACQUIRE ->
-                row.setLockIndex(row.getLockIndex() + (row.getSessionId() == 0 ? 1 : 0))
+            case SET -> row.setLockIndex(hasNativeSession(row.build()) ? row.getLockIndex() : 0);
+            case ACQUIRE -> {
+                boolean ephemeral = hasNativeSession(row.build()) && row.getLockIndex() == 0;
+                row.setLockIndex(row.getLockIndex() + (row.getSessionId() == 0 || ephemeral ? 1 : 0))
                         .setSessionId(operation.getArgument());
+            }
             case RELEASE -> row.setSessionId(0);
             default -> {
                 copy.keySet()

@@ -22,7 +22,7 @@ public record KeyOperation(Type type, String key, ByteValue value, long flags, l
         CHECK_SESSION(4),
         /** Writes the key, and attaches it to the given session, or to none if that is 0. A locked key keeps its holder. */
         PUT(5),
-        /** Consul's {@code set}: writes the key if that changes it, keeps its session, and resets its lock index. */
+        /** Consul's {@code set}: writes the key if that changes it, and keeps its session. May reset its lock index. */
         SET(6),
         /** Consul's {@code lock}: writes the key and attaches it to the given session, unless another session or a lock delay holds it. */
         ACQUIRE(7),

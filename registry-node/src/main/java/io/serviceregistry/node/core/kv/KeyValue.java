@@ -8,7 +8,7 @@ import io.serviceregistry.node.core.common.QualifiedName;
  *
  * @param flags an unsigned number that the store does not interpret
  * @param sessionId the session to which the key is attached, or 0
- * @param lockIndex Consul's count of acquisitions, which a plain write resets; not a fencing token
+ * @param lockIndex Consul's count of acquisitions, which a plain write may reset; not a fencing token
  */
 public record KeyValue(
         QualifiedName key,

@@ -145,15 +145,19 @@ public final class TransactionEvaluator {
         };
     }
 
-    /**
-     * Returns true if the session of a key holds it as a lock, and false if the key is merely ephemeral. Consul's {@code set} resets the lock
-     * index, so the session also counts: only those of the Consul API have attributes.
-     */
+    /** Returns true if the session of a key holds it as a lock, and false if the key is merely ephemeral. */
     private boolean isLocked(@Nullable KeyValue entry) {
-        return entry != null
-                && locks.findSession(namespace, entry.sessionId())
-                        .filter(session -> entry.lockIndex() > 0
-                                || !session.spec().attributes().isEmpty())
+        return entry != null && entry.sessionId() != 0 && (entry.lockIndex() > 0 || !needsLockIndex(entry.sessionId()));
+    }
+
+    /**
+     * Returns true for a native session, whose locks differ from its ephemeral keys only by a positive lock index. A session of the Consul
+     * API, which has attributes, holds all its keys as locks.
+     */
+    private boolean needsLockIndex(long sessionId) {
+        return protectsLocks
+                && locks.findSession(namespace, sessionId)
+                        .filter(session -> session.spec().attributes().isEmpty())
                         .isPresent();
     }
 
@@ -178,8 +182,8 @@ public final class TransactionEvaluator {
                     put(operation, key, operation.argument(), 0);
                 }
             }
-            case SET -> put(operation, key, session, 0);
-            case ACQUIRE -> put(operation, key, operation.argument(), session == 0 ? lockIndex + 1 : lockIndex);
+            case SET -> put(operation, key, session, needsLockIndex(session) ? lockIndex : 0);
+            case ACQUIRE -> put(operation, key, operation.argument(), isLocked(current) ? lockIndex : lockIndex + 1);
             case RELEASE -> put(operation, key, 0, lockIndex);
             case DELETE -> delete(key);
             case DELETE_PREFIX -> deletePrefix(key);

@@ -203,6 +203,34 @@ class KeyValueDomainTest {
     }
 
     @Test
+    void theLockOfANativeSessionSurvivesWritesOfBothApis() {
+        long holder = open(SessionSpec.of(name("s"), 0));
+        long other = open(SessionSpec.of(name("s"), 0));
+        written(write(Type.ACQUIRE, "set", holder), write(Type.SET, "set", 0));
+        written(write(Type.PUT, "ephemeral", holder), write(Type.ACQUIRE, "ephemeral", holder));
+
+        for (String key : List.of("set", "ephemeral")) {
+            written(put(key, "edited"));
+            assertThat(apply(write(Type.ACQUIRE, key, other))).isEqualTo(conditionFailed(0));
+            assertThat(apply(write(Type.PUT, key, other))).isEqualTo(conditionFailed(0));
+
+            written(write(Type.RELEASE, key, holder), write(Type.PUT, key, other));
+            written(write(Type.SET, key, 0), put(key, "permanent"));
+            assertThat(entry(key).sessionId()).isZero();
+        }
+    }
+
+    @Test
+    void aNativeKeyOfAConsulSessionFollowsItsBehavior() {
+        long session = open(new SessionSpec(name("s"), 0, false, 0, "{}"));
+        written(write(Type.PUT, "k", session));
+
+        registry.apply(new CloseSession("default", session));
+
+        assertThat(entry("k").sessionId()).isZero();
+    }
+
+    @Test
     void level9KeepsItsRulesForSessionsAndTransactions() {
         registry = StateMachineDriver.started();
         registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.FEDERATION));
@@ -217,6 +245,8 @@ class KeyValueDomainTest {
         assertThat(apply(Arrays.copyOf(many, 101)))
                 .isEqualTo(new CommandOutcome.Rejected(RejectionReason.SESSION_FULL, 100));
         assertThat(apply(many)).isEqualTo(new CommandOutcome.Rejected(RejectionReason.FEATURE_LEVEL_TOO_LOW, 10));
+        written(write(Type.ACQUIRE, "k", session), write(Type.SET, "k", 0), write(Type.ACQUIRE, "k", session));
+        assertThat(entry("k").lockIndex()).isZero();
     }
 
     @Test
