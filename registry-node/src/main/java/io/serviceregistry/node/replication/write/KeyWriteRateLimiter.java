@@ -16,6 +16,10 @@ final class KeyWriteRateLimiter {
     private final double bytesPerSecond;
     private double commands;
     private double bytes;
+
+    /** The balance of bytes if only locks were charged. Locks wait for this one, but are charged to both, so the total rate holds. */
+    private double lockBytes;
+
     private long refilledAtNanos;
 
     KeyWriteRateLimiter(WriteQueueLimits limits, long nowNanos) {
@@ -23,30 +27,39 @@ final class KeyWriteRateLimiter {
         this.bytesPerSecond = (double) limits.keyBytesPerSecond();
         this.commands = commandsPerSecond;
         this.bytes = BURST_SECONDS * bytesPerSecond;
+        this.lockBytes = bytes;
         this.refilledAtNanos = nowNanos;
     }
 
-    /**
-     * Returns true if a write is within the limits. It may exceed the remaining bytes, which then delays later writes.
-     *
-     * @param size the bytes to charge, or 0 if the write is exempt from their limit
-     */
-    boolean tryAcquire(long size, long nowNanos) {
+    /** Returns true if a write is within the limits. It may exceed the remaining bytes, which then delays later writes. */
+    boolean tryAcquire(WriteCost.Kind kind, long size, long nowNanos) {
         refill(nowNanos);
-        if (commands < 1 || (size > 0 && bytes <= 0)) {
+        if (commands < 1 || bytesFor(kind) <= 0) {
             return false;
         }
         commands--;
-        bytes -= (double) size;
+        if (kind == WriteCost.Kind.LARGE_KEY_LOCK) {
+            lockBytes -= (double) size;
+        }
+        if (kind.isLarge()) {
+            bytes -= (double) size;
+        }
         return true;
     }
 
     /** Returns true if the limits let a backlog pass within the given time. */
-    boolean canDrain(int queuedCommands, long queuedBytes, Duration within, long nowNanos) {
+    boolean canDrain(WriteCost.Kind kind, int queuedCommands, long queuedBytes, Duration within, long nowNanos) {
         refill(nowNanos);
         double seconds = (double) within.toNanos() / NANOS_PER_SECOND;
         return queuedCommands < commands + seconds * commandsPerSecond
-                && (queuedBytes == 0 || (double) queuedBytes < bytes + seconds * bytesPerSecond);
+                && (queuedBytes == 0 || (double) queuedBytes < bytesFor(kind) + seconds * bytesPerSecond);
+    }
+
+    private double bytesFor(WriteCost.Kind kind) {
+        if (!kind.isLarge()) {
+            return Double.POSITIVE_INFINITY;
+        }
+        return kind == WriteCost.Kind.LARGE_KEY_LOCK ? lockBytes : bytes;
     }
 
     private void refill(long nowNanos) {
@@ -54,6 +67,7 @@ final class KeyWriteRateLimiter {
         double seconds = (double) elapsedNanos / NANOS_PER_SECOND;
         refilledAtNanos += elapsedNanos;
         commands = Math.min(commandsPerSecond, commands + seconds * commandsPerSecond);
+        lockBytes = Math.min(BURST_SECONDS * bytesPerSecond, lockBytes + seconds * bytesPerSecond);
         bytes = Math.min(BURST_SECONDS * bytesPerSecond, bytes + seconds * bytesPerSecond);
     }
 }

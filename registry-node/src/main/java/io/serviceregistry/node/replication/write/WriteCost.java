@@ -41,9 +41,15 @@ record WriteCost(Kind kind, long rows) {
         HEAVY,
         /** A small key write that only acquires, releases or deletes. */
         KEY_LOCK,
+        /** Like {@link #KEY_LOCK}, but counts against the rate limit of bytes. Only the bytes of its own kind delay it. */
+        LARGE_KEY_LOCK,
         SMALL_KEY_WRITE,
         /** A key write that counts against the rate limit of bytes. It may also be heavy. */
-        LARGE_KEY_WRITE
+        LARGE_KEY_WRITE;
+
+        boolean isLarge() {
+            return this == LARGE_KEY_LOCK || this == LARGE_KEY_WRITE;
+        }
     }
 
     static WriteCost of(WritePriority priority, Command command, int bytes, StateImage state) {
@@ -91,7 +97,8 @@ record WriteCost(Kind kind, long rows) {
             setsValues |= operation.type() == KeyOperation.Type.PUT || operation.type() == KeyOperation.Type.SET;
         }
         if (bytes > MAX_SMALL_BYTES) {
-            return new WriteCost(Kind.LARGE_KEY_WRITE, rows);
+            Kind large = setsValues || rows > MAX_LIGHT_ROWS ? Kind.LARGE_KEY_WRITE : Kind.LARGE_KEY_LOCK;
+            return new WriteCost(large, rows);
         }
         Kind light = setsValues ? Kind.SMALL_KEY_WRITE : Kind.KEY_LOCK;
         return new WriteCost(rows > MAX_LIGHT_ROWS ? Kind.HEAVY : light, rows);

@@ -44,10 +44,6 @@ final class WriteQueues {
             this.priority = priority;
             this.kind = kind;
         }
-
-        private boolean isLarge() {
-            return kind == WriteCost.Kind.LARGE_KEY_WRITE;
-        }
     }
 
     /** The queues that have been used, about ten. Guards all mutable state. */
@@ -109,7 +105,7 @@ final class WriteQueues {
                 for (PendingWrite next = peek(queued); next != null && rows < MAX_BATCH_ROWS; next = peek(queued)) {
                     // The largest value fills a batch alone. It may exceed the limit, or any steady load would starve
                     // it.
-                    long needed = queued.isLarge() ? 1 : next.bytes();
+                    long needed = queued.kind.isLarge() ? 1 : next.bytes();
                     if (!taken.isEmpty() && (taken.size() >= maxCommands || bytes + needed > maxBytes)) {
                         return taken;
                     }
@@ -185,12 +181,12 @@ final class WriteQueues {
         }
         return queued.priority != WritePriority.KEY_VALUE
                 || keyWrites.canDrain(
-                        queued.writes.size(), queued.isLarge() ? queued.bytes : 0, MAX_THROTTLED, nanos.getAsLong());
+                        queued.kind, queued.writes.size(), queued.bytes, MAX_THROTTLED, nanos.getAsLong());
     }
 
     private boolean tryAcquire(BoundedQueue queued, PendingWrite write) {
         return queued.priority != WritePriority.KEY_VALUE
-                || keyWrites.tryAcquire(queued.isLarge() ? write.bytes() : 0, nanos.getAsLong());
+                || keyWrites.tryAcquire(queued.kind, write.bytes(), nanos.getAsLong());
     }
 
     /** Drops the completed writes at the head of a queue, and returns the next write, or null if there is none. */

@@ -30,9 +30,22 @@ class KeyWriteRateLimiterTest {
         assertThat(accepted(1_000, 3 * SECOND)).isOne();
     }
 
+    @Test
+    void locksIgnoreTheDebtOfOtherWritesButAddToIt() {
+        assertThat(accepted(8_000, 0)).isOne();
+
+        assertThat(accepted(WriteCost.Kind.LARGE_KEY_LOCK, 2_000, 0)).isEqualTo(4);
+        assertThat(accepted(1_000, 8 * SECOND)).isZero();
+        assertThat(accepted(1_000, 9 * SECOND)).isOne();
+    }
+
     private long accepted(int size, long nowNanos) {
+        return accepted(size == 0 ? WriteCost.Kind.SMALL_KEY_WRITE : WriteCost.Kind.LARGE_KEY_WRITE, size, nowNanos);
+    }
+
+    private long accepted(WriteCost.Kind kind, int size, long nowNanos) {
         return IntStream.range(0, 100)
-                .filter(i -> limiter.tryAcquire(size, nowNanos))
+                .filter(i -> limiter.tryAcquire(kind, size, nowNanos))
                 .count();
     }
 }

@@ -78,6 +78,20 @@ class WriteThrottlingTest {
     }
 
     @Test
+    void locksWithLargeValuesOvertakeABacklogOfLargeWrites() {
+        var backlog = Stream.generate(() -> write(Type.SET, LARGEST)).limit(30).toList();
+        runFor(300);
+
+        var locks = Stream.of(Type.ACQUIRE, Type.RELEASE, Type.ACQUIRE)
+                .map(type -> write(type, ByteValue.wrap(new byte[5_000])))
+                .toList();
+        runFor(10);
+
+        assertThat(locks).allSatisfy(lock -> assertThat(lock).isCompleted());
+        assertThat(backlog.get(23)).isNotDone();
+    }
+
+    @Test
     void aLockOvertakesABacklogOfSmallWrites() {
         var backlog = Stream.generate(() -> write(Type.SET, ByteValue.EMPTY))
                 .limit(900)
