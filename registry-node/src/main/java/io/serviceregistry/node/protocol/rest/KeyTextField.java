@@ -34,11 +34,14 @@ final class KeyTextField {
 
     /** Sets the value of a write. The write may already have the same value, as a response has both fields. */
     static void read(Message.Builder write, String path, JsonNode text) {
+        FieldDescriptor value = write.getDescriptorForType().findFieldByName("value");
+        if (text.isNull() && write.hasField(value)) {
+            return; // generated clients send null for the alternative that they do not use
+        }
         if (!text.isTextual()) {
             throw FieldValidationException.describing(path, "not a string", "a string in quotes");
         }
         ByteString bytes = ByteString.copyFromUtf8(FieldValueParser.string(path, text.asText()));
-        FieldDescriptor value = write.getDescriptorForType().findFieldByName("value");
         if (write.hasField(value) && !write.getField(value).equals(bytes)) {
             throw FieldValidationException.describing(path, "differs from value", "either text or value");
         }

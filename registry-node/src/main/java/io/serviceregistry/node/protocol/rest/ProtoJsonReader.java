@@ -46,7 +46,7 @@ final class ProtoJsonReader {
                 set(message, field, path, entry.getValue());
             }
         }
-        if (acceptsText && object.hasNonNull(KeyTextField.NAME)) {
+        if (acceptsText && object.has(KeyTextField.NAME)) {
             KeyTextField.read(message, prefix + KeyTextField.NAME, object.get(KeyTextField.NAME));
         }
     }

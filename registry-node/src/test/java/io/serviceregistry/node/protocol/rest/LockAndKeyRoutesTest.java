@@ -61,8 +61,17 @@ class LockAndKeyRoutesTest {
     }
 
     @Test
+    void nullTextIsAcceptedOnlyBesideAValue() throws Exception {
+        String path = NAMESPACE + "/keys/transaction";
+        rest.ok(rest.send("POST", path, "{\"writes\": [{\"key\": \"a\", \"text\": null, \"value\": \"NXM=\"}]}"));
+        rest.problem(rest.send("POST", path, "{\"writes\": [{\"key\": \"a\", \"text\": null}]}"), 400, "INVALID_FIELD");
+
+        assertThat(rest.get(NAMESPACE + "/keys/value?key=a").body()).contains("\"text\":\"5s\"");
+    }
+
+    @Test
     void rejectsTextThatIsNoStringOrContradictsTheValue() throws Exception {
-        for (String text : List.of("1.10", "\"\\ud800\"", "\"8s\", \"value\": \"NXM=\"")) {
+        for (String text : List.of("null", "1.10", "\"\\ud800\"", "\"8s\", \"value\": \"NXM=\"")) {
             var response = rest.send("PUT", NAMESPACE + "/keys/value", "{\"key\": \"a\", \"text\": " + text + "}");
             assertThat(rest.problem(response, 400, "INVALID_FIELD").toString()).contains("\"text\"");
         }
