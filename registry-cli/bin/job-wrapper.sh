@@ -45,7 +45,7 @@ has_second_operand() {
 # run_wrapped JAVA ARGUMENT...: runs the JVM, reports this process's signals to it, and exits with its exit code.
 run_wrapped() {
   set +euo pipefail
-  local stdin stdout stderr events requests to_parent witness jvm signal
+  local stdin stdout stderr events requests to_parent witness jvm signal code interrupted=''
   [ -e /proc/self/fd/0 ] || exec </dev/null
   [ -e /proc/self/fd/1 ] || exec >/dev/null
   [ -e /proc/self/fd/2 ] || exec 2>/dev/null
@@ -65,6 +65,7 @@ run_wrapped() {
     # shellcheck disable=SC2064 # each trap reports its own signal
     trap "echo signal $signal >&$events" "$signal"
   done
+  trap 'interrupted=1; echo signal INT >&"$events"' INT
   echo >&"$events"
   # If two signals arrive together, the wait builtin can miss a trap, lose the exit code or crash. So wait for EOF from the
   # witness, which exits with the JVM. The timeout runs the trap of a signal that arrived just before the read.
@@ -73,7 +74,13 @@ run_wrapped() {
   done
   trap '' "${job_signals[@]}"
   wait "$jvm"
-  exit
+  code=$?
+  # A shell continues its script after Ctrl-C unless its child has died from the signal. Process 1 cannot kill itself.
+  if [ -n "$interrupted" ] && ((code == 130 && $$ != 1)); then
+    trap - INT
+    kill -INT $$
+  fi
+  exit "$code"
 }
 
 run_jvm() {

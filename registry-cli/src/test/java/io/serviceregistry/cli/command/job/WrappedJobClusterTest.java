@@ -127,6 +127,22 @@ class WrappedJobClusterTest {
     }
 
     @Test
+    void jobInheritsTheVariablesThatBashResets() throws Exception {
+        start("exec env PS1=x IFS=: %s", "lock reset --", "cat /proc/$$/environ; echo $$ >child");
+        assertThat(exitCode()).isZero();
+        assertThat(folder.resolve("log")).content().contains("PS1=x\0", "IFS=:\0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-, 130", "exit 42, 43"})
+    void ctrlCStopsTheCallingScriptUnlessTheJobHandlesIt(String handler, int expected) throws Exception {
+        String job = "trap '" + handler + "' INT; echo $$ >child; while :; do read -t 0.05; done";
+        start("%s; exit $(($? + 1))", "lock script --", job);
+        TestProcesses.signal("INT", -launcher.pid());
+        assertThat(exitCode()).isEqualTo(expected);
+    }
+
+    @Test
     void lostLockEndsTheWholeProcessTree() throws Exception {
         start("lock lost --ttl=9s --", STUBBORN);
         run("session close "
@@ -156,6 +172,11 @@ class WrappedJobClusterTest {
     }
 
     private void start(String arguments, String script) throws IOException {
+        start("exec %s", arguments, script);
+    }
+
+    /** Runs the shell script {@code caller}, in which {@code %s} stands for the launcher's command line. */
+    private void start(String caller, String arguments, String script) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                 "env",
                 "--default-signal",
@@ -163,7 +184,7 @@ class WrappedJobClusterTest {
                 "bash",
                 "--norc",
                 "-c",
-                "exec \"$0\" --timeout 60s " + arguments + " bash --norc -c \"$1\"",
+                caller.replace("%s", "\"$0\" --timeout 60s " + arguments + " bash --norc -c \"$1\""),
                 Path.of("bin/registryctl").toAbsolutePath().toString(),
                 script);
         Map<String, String> environment = builder.environment();
