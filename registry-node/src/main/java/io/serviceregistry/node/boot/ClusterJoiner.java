@@ -154,7 +154,12 @@ final class ClusterJoiner {
                 : "no automatic replacement: " + obstacle + "; ";
     }
 
-    private static String reasonOf(ClusterBootstrap.Decision decision) {
+    private String reasonOf(ClusterBootstrap.Decision decision) {
+        if (decision instanceof ClusterBootstrap.AwaitInvitation outsider
+                && membership.info().record().isRestored()) {
+            return "the data directory was restored, but " + outsider.reason()
+                    + "; to join it, move this directory aside, start the node, and run registryctl members add or members replace";
+        }
         return decision instanceof ClusterBootstrap.AwaitInvitation outsider
                 ? "the data directory is empty and " + outsider.reason() + "; waiting to be added"
                 : ((ClusterBootstrap.Wait) decision).reason();

@@ -7,6 +7,7 @@ import io.serviceregistry.node.identity.IdentityMonitor;
 import io.serviceregistry.node.membership.address.AddressBookEntry;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -30,8 +31,12 @@ record IdentityStartupCheck(NodeConfig config, IdentityMonitor monitor, WaitingN
     /** How long the check waits for the remaining nodes after one has responded, so that an unresponsive node hardly delays a restart. */
     private static final long STRAGGLER_MILLIS = 300;
 
-    /** @param book the stored addresses, including the one at which this directory ran last, where the original of a clone responds */
-    void await(Collection<AddressBookEntry> book) throws IOException, PortInUseException, InterruptedException {
+    /**
+     * @param book the stored addresses, including the one at which this directory ran last, where the original of a clone responds
+     * @param listenTime how long a sole voter listens for calls, in case it is a copy from before its cluster grew
+     */
+    void await(Collection<AddressBookEntry> book, Duration listenTime)
+            throws IOException, PortInUseException, InterruptedException {
         Set<String> voters = new HashSet<>(monitor.identity().lastMembers());
         if (voters.isEmpty()) {
             config.cluster().members().forEach(member -> voters.add(member.id()));
@@ -50,10 +55,11 @@ record IdentityStartupCheck(NodeConfig config, IdentityMonitor monitor, WaitingN
                 .filter(node -> node.id().equals(config.node().id()))
                 .flatMap(node -> Stream.ofNullable(probes.get(node.peer())))
                 .forEach(CompletableFuture::join);
-        if (!mayStart(voters)) {
+        Duration delay = voters.size() == 1 ? listenTime : Duration.ZERO;
+        if (!mayStart(voters) || !delay.isZero()) {
             waiting.await(monitor.identity(), waited -> {
-                var unused = monitor.poll(probes.keySet());
-                return mayStart(voters);
+                awaitResponses(monitor.poll(probes.keySet()).values());
+                return mayStart(voters) && waited.compareTo(delay) >= 0;
             });
         }
     }

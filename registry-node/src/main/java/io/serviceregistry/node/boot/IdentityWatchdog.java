@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Stops a running node whose data directory the cluster rejects, and otherwise stores the directory versions. Blocks on disk I/O. */
 record IdentityWatchdog(NodeComponents node) implements Runnable {
@@ -24,7 +25,8 @@ record IdentityWatchdog(NodeComponents node) implements Runnable {
         IdentityMonitor monitor = node.identities;
         monitor.identity().onConfiguration(node.raft.voters());
         List<ClusterMember> members = node.roster.members();
-        Set<HostPort> addresses = members.stream()
+        // The addresses in the log include those from before a move, where an old copy may start.
+        Set<HostPort> addresses = Stream.concat(members.stream(), node.raft.members().stream())
                 .filter(member -> !member.id().equals(node.config.node().id()))
                 .map(ClusterMember::peer)
                 .collect(Collectors.toSet());

@@ -65,7 +65,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
                 identities = identityMonitor(directory, membership, tls);
                 if (!isNew) {
                     new IdentityStartupCheck(config, identities, waiting)
-                            .await(directory.addresses(Runnable::run).load());
+                            .await(directory.addresses(Runnable::run).load(), listenTime);
                 }
                 identities.onRunning();
                 node = new Node(new NodeComponents(

@@ -11,6 +11,7 @@ import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.peer.MembershipGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.OriginSource;
 import io.serviceregistry.node.peer.PeerServer;
@@ -25,6 +26,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,8 @@ final class WaitingNode {
 
     /** Timeout for closing a temporary server. Long enough for a slow machine, because the node binds the same ports right afterwards. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration OWN_CALL_TIMEOUT = Duration.ofSeconds(5);
 
     /** Checks whether the node may proceed. */
     interface Condition {
@@ -76,6 +80,7 @@ final class WaitingNode {
                 List.of(new MembershipGrpcService(
                         self, true, membership, List::of, announced -> List.of(), supportedLevel)));
         peerServer.start();
+        callOwnPort();
         NodeMembershipPhase phase = membership.phase();
         List<ProtocolServer> clientServers = List.of();
         long startedAtNanos = clock.monotonicNanos();
@@ -96,6 +101,18 @@ final class WaitingNode {
             for (ProtocolServer server : clientServers) {
                 server.close(CLOSE_TIMEOUT);
             }
+        }
+    }
+
+    /** Loads the classes that serve a call, which takes seconds on a busy machine. That time must not count as listening. */
+    private void callOwnPort() {
+        String id = config.node().id();
+        try (MembershipGrpcClient own = new MembershipGrpcClient(
+                OriginSource.unidentified(config.cluster().id(), id),
+                Map.of(id, config.self().peer()),
+                tls,
+                clock)) {
+            own.fetchInfo(id, OWN_CALL_TIMEOUT).handle((info, failure) -> true).join();
         }
     }
 

@@ -23,7 +23,8 @@ public enum IdentityConflict {
     /** Returns the cause and the remedy for the operator of the rejected node. */
     String explain(String nodeId, Collection<String> reporters) {
         String replace = "move this directory aside, start " + nodeId
-                + " with an empty one, and run registryctl members replace " + nodeId;
+                + " with an empty one and with all members in cluster.members, and run registryctl members replace "
+                + nodeId;
         String remedy = switch (this) {
             case FOREIGN ->
                 "Check node.data-dir and the volume of every node, and restart those that run on a wrong directory. If the other nodes have the right data, "

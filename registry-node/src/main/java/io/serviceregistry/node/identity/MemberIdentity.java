@@ -71,7 +71,9 @@ public final class MemberIdentity implements IdentityCheck {
         Optional<String> rejection = checkSender(sender, header)
                 .map(conflict -> conflict.describe(sender))
                 .or(() -> checkSelf(header).map(conflict -> conflict.describe(nodeId)));
-        if (rejection.isPresent() && conflictingCallers.size() < MAX_CALLERS) {
+        // A sole voter expects no calls. It may be a copy from before its cluster grew.
+        boolean isSuspect = rejection.isPresent() || (stored.members().size() <= 1 && !sender.equals(nodeId));
+        if (isSuspect && conflictingCallers.size() < MAX_CALLERS) {
             header.findAddress().ifPresent(conflictingCallers::add);
         }
         return rejection;
@@ -169,7 +171,7 @@ public final class MemberIdentity implements IdentityCheck {
         return node.equals(nodeId) ? own : others.get(node);
     }
 
-    /** Returns the live set of the peer addresses from which messages were rejected. */
+    /** Returns the live set of the peer addresses from which rejected or unexpected messages came. */
     Set<HostPort> conflictingCallers() {
         return conflictingCallers;
     }

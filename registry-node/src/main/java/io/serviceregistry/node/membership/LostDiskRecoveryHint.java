@@ -25,10 +25,10 @@ public final class LostDiskRecoveryHint {
         List<MembershipInfo> members = others.stream()
                 .filter(node -> node.record().phase() != NodeMembershipPhase.NEW)
                 .toList();
-        long size = Stream.concat(self.configured().stream(), others.stream().map(MembershipInfo::nodeId))
-                .distinct()
-                .count();
-        boolean noMajority = 2L * empty.size() >= size;
+        boolean isListOutdated =
+                others.stream().anyMatch(other -> !self.configured().contains(other.nodeId()));
+        boolean noMajority =
+                !isListOutdated && 2 * empty.size() >= self.configured().size();
         String lost = String.join(", ", empty);
         if (members.isEmpty()) {
             return noMajority && empty.size() < self.configured().size()

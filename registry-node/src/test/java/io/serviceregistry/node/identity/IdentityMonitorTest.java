@@ -144,7 +144,9 @@ class IdentityMonitorTest {
         }
 
         assertThat(n2.accepts(copy)).isFalse();
-        assertThat(copy.refusal(Set.of("n1"))).contains("outdated copy");
+        copy.identity.findRejection("n2", n2.identity.headerFor("*")); // a probe of the former address of n1
+        copy.monitor.poll(Set.of());
+        assertThat(copy.monitor.findRefusal(Set.of("n1")).orElseThrow()).contains("outdated copy");
     }
 
     @Test
