@@ -74,9 +74,10 @@ final class ClusterInspector implements AutoCloseable {
     /** Returns an inspector of any cluster. The member list is fetched from one of the given nodes. */
     static ClusterInspector of(CliInvocationContext session, List<String> addresses) {
         try (RegistryClient client = session.connect(addresses)) {
-            List<MemberDescriptor> targets = client.listMembers().members().stream()
-                    .map(ClusterInspector::target)
-                    .toList();
+            List<Member> members = client.listMembers().members();
+            RejectedMembers.printReasons(session, members);
+            List<MemberDescriptor> targets =
+                    members.stream().map(ClusterInspector::target).toList();
             return new ClusterInspector(
                     session, addresses, session.credentialsResolver().of(addresses), () -> targets);
         }

@@ -25,6 +25,7 @@ public final class MembersCliCommand extends CommandGroup {
         protected void execute() {
             Members members = session.client().listMembers();
             session.print(json(members), table(members));
+            RejectedMembers.printReasons(session, members.members());
         }
 
         private static TextTable table(Members members) {

@@ -55,7 +55,9 @@ final class MembershipChangeRunner {
     /** Returns the member's last log index, or a dash if the member did not report its status. */
     static String logIndex(Member member) {
         NodeStatus status = member.status();
-        return status == null ? "-" : Long.toString(status.header().logIndex());
+        return status == null || RejectedMembers.findReason(member).isPresent()
+                ? "-"
+                : Long.toString(status.header().logIndex());
     }
 
     /**
@@ -126,7 +128,9 @@ final class MembershipChangeRunner {
             case REMOVED -> !known.isEmpty() && voter.isEmpty();
             // A member with an empty data directory is also listed as a voter until it is removed, but reports no
             // status.
-            case REPLACED -> voter.map(Member::status).isPresent();
+            case REPLACED ->
+                voter.map(Member::status).isPresent()
+                        && voter.flatMap(RejectedMembers::findReason).isEmpty();
         };
     }
 
