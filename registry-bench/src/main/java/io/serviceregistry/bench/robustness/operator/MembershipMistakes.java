@@ -124,7 +124,9 @@ final class MembershipMistakes {
         cluster.step(victim + " loses its disk, and lists only itself");
         machines.get(victim).kill();
         volumes.unmount(victim);
-        machines.start(cluster.launch(victim).listing(List.of()).expecting(Expectation.OTHER_CLUSTER));
+        // Without automatic replacement: emptying a directory in the middle of one needs members replace.
+        machines.start(
+                cluster.launch(victim).listing(List.of()).withAutoReplace(false).expecting(Expectation.OTHER_CLUSTER));
         cluster.expose();
         cluster.markers().write();
 
