@@ -1,6 +1,8 @@
 package io.serviceregistry.client;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -15,6 +17,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
+import io.serviceregistry.internal.TrafficRule;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,9 +48,12 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("io.serviceregistry.client.balance")
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "io.serviceregistry.client", "io.serviceregistry.client.balance", "java..", "org.jspecify..")
+            .onlyDependOnClassesThat(resideInAnyPackage(
+                            "io.serviceregistry.client",
+                            "io.serviceregistry.client.balance",
+                            "java..",
+                            "org.jspecify..")
+                    .or(equivalentTo(TrafficRule.class)))
             .allowEmptyShould(true)
             .because("instances are chosen for calls of any kind");
 

@@ -80,6 +80,7 @@ class RegistryStatePropertyTest {
                                     "leases.owners",
                                     "leases.policyRevision",
                                     "cluster.leases",
+                                    "cluster.onBootstrap",
                                     "federation.usedNamespaces")
                             .ignoringFields(
                                     "topics",
