@@ -57,6 +57,7 @@ final class HelpExamples {
         federation status
         backup save registry.backup
         backup verify registry.backup
+        backup resume-locks --skip-wait
         backup inspect registry.backup
         backup salvage registry.backup --config node.yaml
         backup recover registry.backup --config node.yaml
