@@ -27,6 +27,7 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.ReleaseLockRequest;
 import io.serviceregistry.proto.v1.RenewRequest;
+import io.serviceregistry.proto.v1.ResumeLocksRequest;
 import io.serviceregistry.proto.v1.WatchKeysRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
@@ -259,6 +260,9 @@ class LocksAndKeysClusterTest {
         try (InProcessCluster restored =
                 new InProcessCluster(1, directory.resolve("restored"), SETTINGS, "restored", Optional.of(backup))) {
             awaitNewestLevel(restored);
+            locks(restored, "n1")
+                    .resumeLocks(
+                            ResumeLocksRequest.newBuilder().setSkipWait(true).build());
 
             assertThat(locks(restored, "n1")
                             .acquireLock(acquire("restored", open(restored, "n1", LONG_TTL), 0))
