@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
+import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.federation.AdoptedNamespace;
@@ -248,7 +249,7 @@ final class StateImageReader {
         if (pending.instances.isEmpty()) {
             throw new CorruptLogException("service " + pending.key + " has no instance");
         }
-        TreePMap<String, Instance> instances = TreePMap.fromSortedMap(pending.instances);
+        PersistentSortedMap<String, Instance> instances = PersistentSortedMap.from(pending.instances);
         Service service = new Service(pending.key, instances, pending.expired, pending.modifiedRevision);
         services.append(service, ServiceRecord.getDefaultInstance());
         pending = null;

@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -82,17 +83,19 @@ public record MirrorContent(
                 .map(this::viewOf);
     }
 
-    /** Returns a copy in which an instance was added, replaced, or removed if {@code after} is null. */
+    /**
+     * Returns a copy in which an instance was added, replaced, or removed if {@code after} is null. Another override or self-preservation
+     * flag must come with a new {@link Instance} object, because readers detect changes by identity.
+     */
     public MirrorContent with(InstanceKey key, @Nullable InstanceView after, long revision) {
         InstanceView before = find(key);
         ServiceKey name = key.service();
-        Service service = services.getOrDefault(name, new Service(name, TreePMap.empty(), 0, 0));
-        TreePMap<String, Instance> instances = after == null
+        Service service = services.getOrDefault(name, new Service(name, PersistentSortedMap.empty(), 0, 0));
+        PersistentSortedMap<String, Instance> instances = after == null
                 ? service.instances().minus(key.instanceId())
                 : service.instances().plus(key.instanceId(), after.instance());
         int lapsed = service.lapsed() + lapsed(after) - lapsed(before);
 
-        // An unchanged table stays the same object, because caches compare the tables by identity.
         TreePMap<OverrideScope, StatusOverride> newOverrides = overrides;
         if (after != null && after.override() != null) {
             newOverrides = overrides.plus(OverrideScope.of(key), after.override());
@@ -125,7 +128,10 @@ public record MirrorContent(
             Service old = previous.services.get(service.key());
             stamped = stamped.plus(
                     service.key(),
-                    old != null && old.instances().equals(service.instances())
+                    old != null
+                                    && old.instances()
+                                            .values(previous::viewOf)
+                                            .equals(service.instances().values(this::viewOf))
                             ? old
                             : new Service(service.key(), service.instances(), service.lapsed(), revision));
         }

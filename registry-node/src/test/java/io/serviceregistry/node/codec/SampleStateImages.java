@@ -27,6 +27,7 @@ import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
@@ -322,7 +323,13 @@ public final class SampleStateImages {
             services.forEach((key, instances) -> {
                 int expired = (int)
                         instances.values().stream().filter(Instance::expired).count();
-                built.put(key, new Service(key, TreePMap.from(instances), expired, scalars.revision() - 1));
+                built.put(
+                        key,
+                        new Service(
+                                key,
+                                PersistentSortedMap.from(new TreeMap<>(instances)),
+                                expired,
+                                scalars.revision() - 1));
             });
             StateImage contents = new StateImage(
                     scalars,

@@ -94,14 +94,14 @@ class StateImageCodecTest {
         Service service = read.services().firstEntry().getValue();
         assertThat(read.leases().values())
                 .allSatisfy(lease -> assertThat(InstanceKey.ownerOf(lease))
-                        .isSameAs(service.instances().firstEntry().getValue().key()));
+                        .isSameAs(service.instances().values().get(0).key()));
     }
 
     @Test
     void internsEqualMetadata() throws IOException {
         StateImage read = read(bytes(SampleStateImages.withEverything()));
         Service service = read.services().firstEntry().getValue();
-        Instance first = service.instances().firstEntry().getValue();
+        Instance first = service.instances().values().get(0);
         assertThat(service.instances().values())
                 .hasSizeGreaterThan(1)
                 .allSatisfy(instance -> assertThat(instance.spec().metadata())

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.testkit;
 
+import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.kv.ByteValue;
 import java.lang.reflect.Constructor;
@@ -46,6 +47,8 @@ public final class SingleFieldVariants {
             varyRecord(path, record, found);
         } else if (value instanceof TreePMap<?, ?> map) {
             varyTable(path, map, found);
+        } else if (value instanceof PersistentSortedMap<?, ?> map) {
+            varyInstances(path, map, found);
         } else if (value instanceof PersistentIdMap<?> map) {
             varyTable(path, TreePMap.from(map), (where, other) -> found.accept(where, byId((Map<?, ?>) other)));
         } else if (value instanceof SortedMap<?, ?> map) {
@@ -108,6 +111,15 @@ public final class SingleFieldVariants {
             vary(below, value, (where, other) -> found.accept(where, with(table, key, other)));
             found.accept(below + " gone", table.minus(key));
         });
+    }
+
+    @SuppressWarnings("unchecked") // a variant of a table has the same types
+    private <K extends Comparable<? super K>, V> void varyInstances(
+            String path, PersistentSortedMap<K, V> table, BiConsumer<String, Object> found) {
+        varyTable(
+                path,
+                TreePMap.from(table),
+                (where, other) -> found.accept(where, PersistentSortedMap.from((SortedMap<K, V>) other)));
     }
 
     @SuppressWarnings("unchecked") // a variant of a V is a V

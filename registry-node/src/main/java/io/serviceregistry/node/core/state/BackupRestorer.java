@@ -161,7 +161,7 @@ public final class BackupRestorer {
     private Service restored(Service service) {
         return new Service(
                 service.key(),
-                mapped(service.instances(), this::restored),
+                service.instances().mapValues(this::restored),
                 service.lapsed(),
                 service.modifiedRevision());
     }

@@ -43,7 +43,9 @@ class KeyInterningTest {
                         .firstEntry()
                         .getValue()
                         .instances()
-                        .firstKey())
+                        .keySet()
+                        .iterator()
+                        .next())
                 .isSameAs(instance.key().instanceId());
     }
 

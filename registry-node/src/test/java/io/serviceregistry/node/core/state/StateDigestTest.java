@@ -27,6 +27,7 @@ import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.common.RevisionAndTime;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
@@ -134,7 +135,7 @@ class StateDigestTest {
         }
         return new StateImage(
                 new StateImage.Scalars(1, 2, 3, 4, 5, 6, 7, 8, ClusterSettings.DEFAULT, 2, 9),
-                table(service, new Service(service, table("i-3", instance), 1, 4)),
+                table(service, new Service(service, PersistentSortedMap.from(table("i-3", instance)), 1, 4)),
                 1,
                 PersistentIdMap.from(table(1L, new Lease(1, key, 15_000, 20_000, 2))),
                 table(2L, new ReplacedLease(2, key)),

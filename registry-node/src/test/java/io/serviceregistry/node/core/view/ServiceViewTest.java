@@ -3,27 +3,22 @@ package io.serviceregistry.node.core.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
-import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.OverrideScope;
-import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
-import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.core.federation.FederationImage;
-import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
-import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.RandomCatalogViews;
+import io.serviceregistry.node.testkit.SeededProperty;
 import io.serviceregistry.node.testkit.StateMachineDriver;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.pcollections.TreePMap;
 
-/**
- * Tests the identity comparison of service views. The state machine also modifies an instance when its status override or self-preservation
- * state changes, but caches keyed on a view must not have to rely on that.
- */
+/** Tests the comparison of service views, on which all caches of derived data rely. */
 class ServiceViewTest {
     private static final ServiceKey SERVICE = Fixtures.service("payments");
 
@@ -41,6 +36,7 @@ class ServiceViewTest {
         registry.advance(1_000);
         registry.renew(lease);
         registry.register("orders/i-1");
+        registry.apply(Fixtures.override("orders/i-1", DeclaredInstanceStatus.DOWN));
         registry.expire(registry.seen(lease)); // too early: the lease does not expire
         assertThat(view(registry.image()).isIdenticalTo(before)).isTrue();
     }
@@ -53,65 +49,40 @@ class ServiceViewTest {
     }
 
     @Test
-    void differsAfterAnOverrideChange() {
-        StateImage image = registry.image();
-        InstanceKey key = Fixtures.key("payments/i-1");
-        StateImage overridden = with(
-                image,
-                image.overrides()
-                        .plus(
-                                OverrideScope.of(key),
-                                new StatusOverride(OverrideScope.of(key), DeclaredInstanceStatus.DOWN, "", "", 0)),
-                image.expiries(),
-                image.preserved());
-        assertThat(view(overridden).isIdenticalTo(view(image))).isFalse();
+    void reportsOnlyTheChangedInstances() {
+        registry.registerMany("payments", 20, Fixtures.TTL_MILLIS, 60_000);
+        ServiceView before = view(registry.image());
+        registry.apply(Fixtures.override("payments/i-3", DeclaredInstanceStatus.DOWN));
+        registry.apply(Fixtures.deregister("payments/i-7", 0));
+        assertThat(view(registry.image()).changesSince(before.version()))
+                .containsExactly(
+                        new ServiceView.ChangedInstance("i-3", registry.instance("payments/i-3")),
+                        new ServiceView.ChangedInstance("i-7", null));
     }
 
     @Test
-    void differsAfterSelfPreservationStartsOrItsExpiriesChange() {
-        StateImage image = registry.image();
-        TreePMap<Long, RecentLeaseExpiry> expiries =
-                image.expiries().plus(lease.id(), new RecentLeaseExpiry(lease.id(), SERVICE, 1, false, ""));
-        StateImage expired = with(image, image.overrides(), expiries, image.preserved());
-        assertThat(view(expired).isIdenticalTo(view(image)))
-                .as("nothing depends on a lapse while there is no hold")
-                .isTrue();
+    void theChangesLeadFromAnyViewToAnyOther() {
+        SeededProperty.check(ServiceViewTest.class, 10, seed -> {
+            Map<String, ServiceView> previous = new HashMap<>();
+            RandomCatalogViews.forEach(seed, catalog -> {
+                for (String name : List.of("a", "b")) {
+                    catalog.service(Fixtures.service(name)).ifPresent(current -> {
+                        previous.values().forEach(other -> assertChangesLeadTo(other, current));
+                        previous.put(name, current);
+                    });
+                }
+            });
+        });
+    }
 
-        TreePMap<ServiceKey, SelfPreservationPeriod> preservedServices =
-                image.preserved().plus(SERVICE, new SelfPreservationPeriod(SERVICE, 1, SelfPreservationPeriod.ALL));
-        StateImage preserved = with(image, image.overrides(), image.expiries(), preservedServices);
-        assertThat(view(preserved).isIdenticalTo(view(image))).isFalse();
-        assertThat(view(with(image, image.overrides(), expiries, preservedServices))
-                        .isIdenticalTo(view(preserved)))
-                .isFalse();
+    private static void assertChangesLeadTo(ServiceView from, ServiceView to) {
+        Map<String, InstanceView> copy = new TreeMap<>();
+        from.instances().forEach(each -> copy.put(each.instance().key().instanceId(), each));
+        to.changesSince(from.version()).forEach(change -> copy.compute(change.id(), (id, old) -> change.current()));
+        assertThat(List.copyOf(copy.values())).isEqualTo(to.instances());
     }
 
     private static ServiceView view(StateImage image) {
         return new CatalogView(image).service(SERVICE).orElseThrow();
-    }
-
-    private static StateImage with(
-            StateImage image,
-            TreePMap<OverrideScope, StatusOverride> overrides,
-            TreePMap<Long, RecentLeaseExpiry> expiries,
-            TreePMap<ServiceKey, SelfPreservationPeriod> preservedServices) {
-        return new StateImage(
-                image.scalars(),
-                image.services(),
-                image.instances(),
-                image.leases(),
-                image.replacedLeases(),
-                overrides,
-                expiries,
-                preservedServices,
-                image.clients(),
-                image.requests(),
-                image.comparison(),
-                image.access(),
-                image.history(),
-                LockImage.EMPTY,
-                KeyValueImage.EMPTY,
-                FederationImage.EMPTY,
-                image.digest());
     }
 }

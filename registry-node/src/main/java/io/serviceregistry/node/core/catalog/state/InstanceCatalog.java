@@ -4,14 +4,12 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -107,23 +105,26 @@ final class InstanceCatalog {
         if (service == null) {
             return;
         }
-        SortedMap<String, Instance> members = new TreeMap<>(service.instances());
-        Instance last = null;
-        for (Map.Entry<String, Instance> member : members.entrySet()) {
-            Instance touched = touch.apply(member.getValue());
-            if (touched != null) {
-                Fingerprint spec = new Fingerprint(INSTANCE).add(touched.spec());
-                sum -= member.getValue().addStateTo(spec.copy()).value();
-                sum += touched.addStateTo(spec).value();
-                member.setValue(touched);
-                last = touched;
+        List<Instance> changed = new ArrayList<>();
+        PersistentSortedMap<String, Instance> members = service.instances().mapValues(instance -> {
+            Instance touched = touch.apply(instance);
+            if (touched == null) {
+                return instance;
             }
-        }
-        if (last != null) {
+            Fingerprint spec = new Fingerprint(INSTANCE).add(touched.spec());
+            sum -= instance.addStateTo(spec.copy()).value();
+            sum += touched.addStateTo(spec).value();
+            changed.add(touched);
+            return touched;
+        });
+        if (!changed.isEmpty()) {
             replace(
                     service,
                     new Service(
-                            service.key(), TreePMap.fromSortedMap(members), service.lapsed(), last.modifiedRevision()));
+                            service.key(),
+                            members,
+                            service.lapsed(),
+                            changed.get(0).modifiedRevision()));
         }
     }
 
@@ -137,7 +138,8 @@ final class InstanceCatalog {
     void put(Instance instance) {
         ServiceKey key = instance.key().service();
         Service service = find(key);
-        TreePMap<String, Instance> members = service == null ? TreePMap.empty() : service.instances();
+        PersistentSortedMap<String, Instance> members =
+                service == null ? PersistentSortedMap.empty() : service.instances();
         Instance previous = members.get(instance.key().instanceId());
         sum += fingerprint(instance) - (previous == null ? 0 : fingerprint(previous));
         instances += previous == null ? 1 : 0;
@@ -159,7 +161,7 @@ final class InstanceCatalog {
         instances--;
         zones.onInstanceChanged(key.service(), previous, null);
         liveness.onInstanceChanged(key.service(), previous, null);
-        TreePMap<String, Instance> members = service.instances().minus(key.instanceId());
+        PersistentSortedMap<String, Instance> members = service.instances().minus(key.instanceId());
         replace(service, new Service(key.service(), members, service.lapsed() - expired(previous), revision));
     }
 

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.common.ServiceKey;
-import org.pcollections.TreePMap;
 
 /**
  * A service and its instances, of which there is at least one.
@@ -11,4 +11,5 @@ import org.pcollections.TreePMap;
  * @param lapsed the number of expired instances; derived, so that queries and self-preservation need not count them
  * @param modifiedRevision the revision of the last change to any of its instances, including removals
  */
-public record Service(ServiceKey key, TreePMap<String, Instance> instances, int lapsed, long modifiedRevision) {}
+public record Service(
+        ServiceKey key, PersistentSortedMap<String, Instance> instances, int lapsed, long modifiedRevision) {}
