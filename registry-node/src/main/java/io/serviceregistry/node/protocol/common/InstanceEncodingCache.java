@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.common;
 
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import java.lang.ref.SoftReference;
 import java.util.function.Function;

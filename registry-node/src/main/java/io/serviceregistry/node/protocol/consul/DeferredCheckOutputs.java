@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.consul;
 
-import io.serviceregistry.node.protocol.common.BoundedCache;
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 

@@ -2,12 +2,12 @@ package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.view.AliasPermissions;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import io.serviceregistry.node.protocol.common.BoundedCache;
 import io.serviceregistry.node.protocol.common.ConsulOriginFields;
 import io.serviceregistry.node.protocol.dns.wire.DnsHost;
 import io.serviceregistry.node.protocol.dns.wire.SrvTarget;

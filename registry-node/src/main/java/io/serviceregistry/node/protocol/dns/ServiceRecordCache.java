@@ -1,10 +1,10 @@
 package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.protocol.common.BoundedCache;
 import io.serviceregistry.node.protocol.dns.wire.DnsHost;
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName;
 import java.util.ArrayList;

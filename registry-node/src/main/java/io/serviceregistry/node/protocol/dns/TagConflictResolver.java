@@ -2,12 +2,12 @@ package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.view.AliasPermissions;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import io.serviceregistry.node.protocol.common.BoundedCache;
 import java.util.function.Predicate;
 
 /**

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.protocol.eureka;
 
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
-import io.serviceregistry.node.protocol.common.BoundedCache;
 import io.serviceregistry.node.protocol.eureka.EurekaApplication.ServiceVersion;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.eureka;
 
-import io.serviceregistry.node.protocol.common.BoundedCache;
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.protocol.eureka.EurekaQuery.SizedApplication;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.protocol.eureka;
 
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
-import io.serviceregistry.node.protocol.common.BoundedCache;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import java.time.Duration;

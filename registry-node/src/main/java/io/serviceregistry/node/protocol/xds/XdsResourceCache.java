@@ -1,10 +1,10 @@
 package io.serviceregistry.node.protocol.xds;
 
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.api.view.CatalogOrigin;
 import io.serviceregistry.node.api.view.FailoverCandidates;
 import io.serviceregistry.node.core.catalog.InstanceView;
-import io.serviceregistry.node.protocol.common.BoundedCache;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.serviceregistry.node.protocol.eureka.model;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.protocol.common.BoundedCache;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -2,10 +2,10 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import io.serviceregistry.node.api.operation.InstanceSelectionCriteria;
 import io.serviceregistry.node.api.operation.SelectedInstances;
+import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.ServiceView;
-import io.serviceregistry.node.protocol.common.BoundedCache;
 import java.util.List;
 
 /**

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.protocol.common;
+package io.serviceregistry.node.api.view;
 
 import java.util.ArrayDeque;
 import java.util.Map;
