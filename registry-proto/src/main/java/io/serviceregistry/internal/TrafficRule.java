@@ -33,6 +33,11 @@ public final class TrafficRule {
         for (T instance : healthy) {
             live += preserved.test(instance) ? 0 : 1;
         }
-        return live < healthy.size() && live * MAX_LOAD_FACTOR >= healthy.size();
+        return excludesPreserved(live, healthy.size());
+    }
+
+    /** Applies the rule to the number of healthy instances, of which {@code live} have a valid lease. */
+    public static boolean excludesPreserved(int live, int healthy) {
+        return live < healthy && live * MAX_LOAD_FACTOR >= healthy;
     }
 }

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.testkit;
 
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -14,6 +16,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -40,7 +43,7 @@ public final class RandomCatalogViews {
         for (int step = 0; step < STEPS; step++) {
             RandomLog.LogEntry entry = log.next(registry.image());
             registry.apply(entry.header(), entry.commands());
-            views.read(registry);
+            views.offer(registry);
         }
         forEachOfOneCluster(seed, reader);
     }
@@ -53,11 +56,16 @@ public final class RandomCatalogViews {
                 registry.term(), seed % 2 == 0 ? FeatureLevel.NEWEST : FeatureLevel.PARTITION_DETECTION - 1));
         for (int step = 0; step < STEPS; step++) {
             views.change(registry);
-            views.read(registry);
+            views.offer(registry);
         }
     }
 
-    private void read(StateMachineDriver registry) {
+    /** Returns a local view in which the caller may see everything. */
+    public static AuthorizedReadView read(CatalogView view) {
+        return new AuthorizedReadView(view, OptionalLong.empty(), new Permissions(true, List.of()));
+    }
+
+    private void offer(StateMachineDriver registry) {
         if (random.nextInt(50) == 0) {
             registry.restart();
         }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api.federation;
 
+import io.serviceregistry.node.api.error.ClusterNotMirroredException;
 import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.ServiceResult;
@@ -92,7 +93,7 @@ public final class FederationOperations implements FederatedCatalog {
             return local;
         }
         MirrorCatalogSource source = sources.find(remote, namespace).orElse(null);
-        return new DiscoveryOperations(
+        return local.forCluster(
                 pageTokenScope(remote),
                 source != null ? source : new UnknownCatalogSource(reads, sources.notMirrored(remote, namespace)));
     }

@@ -1,64 +1,32 @@
 package io.serviceregistry.node.api.federation;
 
 import io.serviceregistry.node.api.view.FailoverCandidates.HealthyCount;
-import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.api.view.InstanceRowCache;
+import io.serviceregistry.node.api.view.InstanceRows;
+import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.InstanceSelector;
-import io.serviceregistry.node.core.view.ServiceView;
-import java.lang.ref.SoftReference;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
+import java.util.Optional;
 
-/**
- * Counts the healthy instances of a service that match a selector, and caches the count of a large service until the service changes.
- * Thread-safe.
- */
+/** Counts the healthy instances of a service that match a selector, reading only those that changed since the last count. Thread-safe. */
 final class HealthyCountCache {
-    /** A smaller service is counted about as fast as it is looked up. */
-    private static final int MIN_CACHED_INSTANCES = 8;
-    /** The cache is cleared at this size, because callers can send any number of selectors. */
-    private static final int MAX_ENTRIES = 4_096;
+    /** Enough for about 100,000 instances. */
+    private static final long MAX_BYTES = 16 << 20;
 
     private record Key(String remoteName, ServiceKey service, InstanceSelector selector) {}
 
-    private record Entry(ServiceView service, HealthyCount count) {}
+    private final InstanceRowCache<Key, TrafficGroup> cache =
+            new InstanceRowCache<>(MAX_BYTES, key -> key.selector().heapBytes());
 
-    /** Soft, because an entry retains an old version of its service. */
-    private volatile SoftReference<Map<Key, Entry>> entries = new SoftReference<>(null);
-
-    HealthyCount of(String remoteName, CatalogView view, ServiceKey key, InstanceSelector selector) {
-        ServiceView service = view.service(key).orElse(null);
-        if (service == null) {
-            return HealthyCount.NONE;
-        }
-        if (view.sizeOf(key) < MIN_CACHED_INSTANCES) {
-            return count(service, selector);
-        }
-        Map<Key, Entry> cache = entries.get();
-        if (cache == null || cache.size() >= MAX_ENTRIES) {
-            cache = new ConcurrentHashMap<>();
-            entries = new SoftReference<>(cache);
-        }
-        Key cacheKey = new Key(remoteName, key, selector);
-        Entry entry = cache.get(cacheKey);
-        if (entry == null || !entry.service().isIdenticalTo(service)) {
-            entry = new Entry(service, count(service, selector));
-            cache.put(cacheKey, entry);
-        }
-        return entry.count();
-    }
-
-    private static HealthyCount count(ServiceView service, InstanceSelector selector) {
-        int live = 0;
-        int all = 0;
-        for (InstanceView instance : service.instances()) {
-            if (instance.countsAsHealthy()
-                    && selector.matches(instance.instance().spec())) {
-                all++;
-                live += instance.preserved() ? 0 : 1;
-            }
-        }
-        return new HealthyCount(live, all);
+    HealthyCount of(String remoteName, CatalogView view, ServiceKey service, InstanceSelector selector) {
+        InstanceRows<TrafficGroup> rows = cache.get(new Key(remoteName, service, selector), view, service, instance -> {
+            TrafficGroup group = TrafficGroup.of(instance);
+            return selector.matches(instance.instance().spec())
+                    ? Optional.of(new InstanceRows.Row<>(group, List.of(group), 0))
+                    : Optional.empty();
+        });
+        return TrafficGroup.count(List.of(rows));
     }
 }

@@ -13,6 +13,7 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CaseInsensitiveServiceFinder;
 import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.api.view.NoSuchInstanceException;
+import io.serviceregistry.node.api.view.StatusCountCache;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -22,7 +23,6 @@ import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,10 +109,21 @@ public final class DiscoveryOperations {
 
     private final String clusterId;
     private final CatalogReadSource catalog;
+    private final StatusCountCache statusCounts;
 
     public DiscoveryOperations(String clusterId, CatalogReadSource catalog) {
+        this(clusterId, catalog, new StatusCountCache());
+    }
+
+    private DiscoveryOperations(String clusterId, CatalogReadSource catalog, StatusCountCache statusCounts) {
         this.clusterId = clusterId;
         this.catalog = catalog;
+        this.statusCounts = statusCounts;
+    }
+
+    /** Returns the operations on the catalog of another cluster. They share the cache of this object. */
+    public DiscoveryOperations forCluster(String otherClusterId, CatalogReadSource otherCatalog) {
+        return new DiscoveryOperations(otherClusterId, otherCatalog, statusCounts);
     }
 
     /** Returns the catalog that these operations read. */
@@ -207,7 +218,7 @@ public final class DiscoveryOperations {
         return catalog.view(caller, read, RequiredPermission.of(AccessVerb.DISCOVER, scope));
     }
 
-    private static ServicesResult page(
+    private ServicesResult page(
             AuthorizedReadView from, String namespace, int size, String after, PageTokenCodec tokens) {
         List<Service> found = from.services(namespace, after, size + 1);
         from.requireKnown(() -> !found.isEmpty());
@@ -215,25 +226,17 @@ public final class DiscoveryOperations {
         List<Service> onPage = more ? found.subList(0, size) : found;
         String token = more ? tokens.after(onPage.get(size - 1).key().service()) : "";
         return new ServicesResult(
-                from,
-                onPage.stream().map(service -> summary(from.view(), service)).toList(),
-                token);
+                from, onPage.stream().map(service -> summary(from, service)).toList(), token);
     }
 
-    private static ServiceSummary summary(CatalogView view, Service service) {
-        Map<EffectiveStatus, Integer> counts = new EnumMap<>(EffectiveStatus.class);
-        int healthy = 0;
-        for (InstanceView instance : view.views(service)) {
-            EffectiveStatus status = instance.status();
-            counts.merge(status, 1, Integer::sum);
-            healthy += status.healthy() ? 1 : 0;
-        }
+    private ServiceSummary summary(AuthorizedReadView from, Service service) {
+        Map<EffectiveStatus, Integer> counts = statusCounts.of(from, service);
         return new ServiceSummary(
                 service.key(),
                 counts,
                 service.instances().size(),
-                healthy,
-                view.isPreserved(service.key()),
+                StatusCountCache.healthy(counts),
+                from.view().isPreserved(service.key()),
                 service.modifiedRevision());
     }
 }

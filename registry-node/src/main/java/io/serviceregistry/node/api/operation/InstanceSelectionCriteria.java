@@ -40,10 +40,6 @@ public record InstanceSelectionCriteria(
         return new InstanceSelectionCriteria(query.filter(), selector, name, min == 0 ? DEFAULT_MIN_IN_ZONE : min);
     }
 
-    boolean matchesAll() {
-        return filter == HealthFilter.ALL && selector.equals(InstanceSelector.ALL);
-    }
-
     /** Returns true if an instance matches both the health filter and the selector. */
     public boolean accepts(InstanceView instance) {
         return filter.includes(instance) && selector.matches(instance.instance().spec());

@@ -4,12 +4,12 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.StatusCountCache;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +33,7 @@ public final class NamespaceLister {
 
     private final String clusterId;
     private final AuthorizedCatalogReader reads;
+    private final StatusCountCache statusCounts = new StatusCountCache();
 
     public NamespaceLister(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
         this.clusterId = clusterId;
@@ -54,7 +55,7 @@ public final class NamespaceLister {
                 .thenApply(from -> page(from, size, after, tokens));
     }
 
-    private static Page page(AuthorizedReadView from, int size, @Nullable String after, PageTokenCodec tokens) {
+    private Page page(AuthorizedReadView from, int size, @Nullable String after, PageTokenCodec tokens) {
         TreePMap<ServiceKey, Service> all = from.view().image().services();
         List<Summary> page = new ArrayList<>();
         String last = after;
@@ -68,7 +69,7 @@ public final class NamespaceLister {
                 return new Page(from, page, last == null ? "" : tokens.after(last));
             }
             last = next.namespace();
-            page.add(summary(from.view(), last, visible));
+            page.add(summary(from, last, visible));
         }
         from.requireKnown(() -> !page.isEmpty());
         return new Page(from, page, "");
@@ -79,18 +80,16 @@ public final class NamespaceLister {
         return new ServiceKey(namespace, "\u007F");
     }
 
-    private static Summary summary(CatalogView view, String namespace, List<Service> services) {
+    private Summary summary(AuthorizedReadView from, String namespace, List<Service> services) {
         int impaired = 0;
         int held = 0;
         int total = 0;
         int healthy = 0;
         for (Service service : services) {
-            int healthyInService = (int) view.views(service).stream()
-                    .filter(instance -> instance.status().healthy())
-                    .count();
+            int healthyInService = StatusCountCache.healthy(statusCounts.of(from, service));
             int all = service.instances().size();
             impaired += healthyInService < all ? 1 : 0;
-            held += view.isPreserved(service.key()) ? 1 : 0;
+            held += from.view().isPreserved(service.key()) ? 1 : 0;
             total += all;
             healthy += healthyInService;
         }

@@ -1,14 +1,15 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.operation.DiscoveryOperations.EmptyReason;
-import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.api.view.InstanceRows;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.core.view.InstanceSelector;
 import io.serviceregistry.node.core.view.ServiceView;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The instances of a service that match the criteria of a query in one view.
@@ -21,6 +22,16 @@ import java.util.Optional;
  */
 public record SelectedInstances(
         List<InstanceView> instances, Optional<EmptyReason> emptyReason, boolean held, int total, boolean spilledOver) {
+    /** The groups of the instances that match the selector. The last three explain why the health filter rejects an instance. */
+    private enum Group {
+        MATCHING,
+        IN_ZONE,
+        HEALTHY_IN_ZONE,
+        EXPIRED,
+        LEAVING,
+        OTHER_STATUS
+    }
+
     /** Selects the matching instances of a service. The result is empty if the view does not contain the service. */
     public static SelectedInstances of(CatalogView view, ServiceKey service, InstanceSelectionCriteria criteria) {
         return view.service(service)
@@ -35,41 +46,66 @@ public record SelectedInstances(
 
     /** Selects the matching instances of a service, by scanning all of them. */
     public static SelectedInstances of(ServiceView service, InstanceSelectionCriteria criteria) {
-        List<InstanceView> all = service.instances();
-        List<InstanceView> matching = criteria.matchesAll()
-                ? all
-                : all.stream().filter(criteria::accepts).toList();
-        Optional<EmptyReason> emptyReason =
-                matching.isEmpty() ? Optional.of(findEmptyReason(all, criteria.selector())) : Optional.empty();
-        boolean spilledOver = false;
-        if (criteria.hasPreferredZone()) {
-            List<InstanceView> inZone =
-                    matching.stream().filter(criteria::isInPreferredZone).toList();
-            // Only healthy instances count toward the zone minimum, even if the filter includes expired or draining
-            // ones.
-            long healthy = inZone.stream().filter(InstanceView::countsAsHealthy).count();
-            spilledOver = healthy < criteria.minInZone();
-            matching = spilledOver ? matching : inZone;
-        }
-        return new SelectedInstances(matching, emptyReason, service.preserved(), all.size(), spilledOver);
+        InstanceRows<InstanceView> rows = InstanceRows.<InstanceView>empty()
+                .patch(
+                        service.changesSince(PersistentSortedMap.empty()),
+                        instance -> findGroups(instance, criteria)
+                                .map(groups -> new InstanceRows.Row<>(instance, groups, 0)));
+        return of(service, criteria, rows, instance -> instance);
     }
 
-    private static EmptyReason findEmptyReason(List<InstanceView> all, InstanceSelector selector) {
-        List<InstanceView> selected = all.stream()
-                .filter(instance -> selector.matches(instance.instance().spec()))
-                .toList();
-        if (selected.isEmpty()) {
+    /** Selects the matching instances in constant time, from rows whose groups come from {@link #findGroups}. */
+    public static <R> SelectedInstances of(
+            ServiceView service,
+            InstanceSelectionCriteria criteria,
+            InstanceRows<R> rows,
+            Function<R, InstanceView> instance) {
+        return new SelectedInstances(
+                select(criteria, rows, instance),
+                rows.count(Group.MATCHING) == 0 ? Optional.of(whyEmpty(rows)) : Optional.empty(),
+                service.preserved(),
+                service.version().size(),
+                spillsOver(criteria, rows));
+    }
+
+    /** Returns one column of the selected rows. */
+    public static <R, T> List<T> select(
+            InstanceSelectionCriteria criteria, InstanceRows<R> rows, Function<R, T> column) {
+        return rows.in(
+                criteria.hasPreferredZone() && !spillsOver(criteria, rows) ? Group.IN_ZONE : Group.MATCHING, column);
+    }
+
+    /** Returns the groups of an instance's row, or empty if the instance has no effect on the selection. */
+    public static Optional<List<?>> findGroups(InstanceView instance, InstanceSelectionCriteria criteria) {
+        if (!criteria.selector().matches(instance.instance().spec())) {
+            return Optional.empty();
+        }
+        if (!criteria.filter().includes(instance)) {
+            Group reason = switch (instance.status()) {
+                case LAPSED -> Group.EXPIRED;
+                case DRAINING, OUT_OF_SERVICE -> Group.LEAVING;
+                default -> Group.OTHER_STATUS;
+            };
+            return Optional.of(List.of(reason));
+        }
+        if (!criteria.hasPreferredZone() || !criteria.isInPreferredZone(instance)) {
+            return Optional.of(List.of(Group.MATCHING));
+        }
+        return Optional.of(
+                instance.countsAsHealthy()
+                        ? List.of(Group.MATCHING, Group.IN_ZONE, Group.HEALTHY_IN_ZONE)
+                        : List.of(Group.MATCHING, Group.IN_ZONE));
+    }
+
+    /** Counts only healthy instances toward the zone minimum, even if the filter includes expired or draining ones. */
+    private static boolean spillsOver(InstanceSelectionCriteria criteria, InstanceRows<?> rows) {
+        return criteria.hasPreferredZone() && rows.count(Group.HEALTHY_IN_ZONE) < criteria.minInZone();
+    }
+
+    private static EmptyReason whyEmpty(InstanceRows<?> rows) {
+        if (rows.size() == 0 || rows.count(Group.OTHER_STATUS) > 0) {
             return EmptyReason.FILTERED_OUT;
         }
-        List<EffectiveStatus> alive = selected.stream()
-                .map(InstanceView::status)
-                .filter(status -> status != EffectiveStatus.LAPSED)
-                .toList();
-        if (alive.isEmpty()) {
-            return EmptyReason.ALL_LAPSED;
-        }
-        boolean leaving = alive.stream()
-                .allMatch(status -> status == EffectiveStatus.DRAINING || status == EffectiveStatus.OUT_OF_SERVICE);
-        return leaving ? EmptyReason.ALL_DRAINING : EmptyReason.FILTERED_OUT;
+        return rows.count(Group.LEAVING) > 0 ? EmptyReason.ALL_DRAINING : EmptyReason.ALL_LAPSED;
     }
 }

@@ -4,6 +4,7 @@ import java.util.AbstractList;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -39,7 +40,13 @@ public final class PersistentSortedMap<K extends Comparable<? super K>, V> exten
 
     /** Copies a map whose keys are in natural order, in linear time. */
     public static <K extends Comparable<? super K>, V> PersistentSortedMap<K, V> from(SortedMap<K, V> sorted) {
-        return new PersistentSortedMap<>(build(sorted.entrySet().iterator(), sorted.size()));
+        return fromSorted(sorted.entrySet());
+    }
+
+    /** Copies entries whose keys are distinct and ascending, in linear time. */
+    public static <K extends Comparable<? super K>, V> PersistentSortedMap<K, V> fromSorted(
+            Collection<Entry<K, V>> entries) {
+        return new PersistentSortedMap<>(build(entries.iterator(), entries.size()));
     }
 
     @Override

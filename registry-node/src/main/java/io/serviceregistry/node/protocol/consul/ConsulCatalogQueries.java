@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
-import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.view.InstanceRows;
+import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
@@ -19,12 +21,12 @@ import io.serviceregistry.node.protocol.consul.ConsulJsonRowCache.Row;
 import io.serviceregistry.node.protocol.consul.ConsulJsonRowCache.RowType;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.consul.model.ConsulServiceNames;
 import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -74,29 +76,11 @@ public record ConsulCatalogQueries(
     }
 
     CompletableFuture<HttpResponse> service(ConsulRequest call) {
-        return ofService(call, ConsulFilterParser.CATALOG_SELECTORS, RowType.CATALOG, row -> true);
+        return ofService(call, ConsulFilterParser.CATALOG_SELECTORS, RowType.CATALOG, false);
     }
 
     CompletableFuture<HttpResponse> health(ConsulRequest call) {
-        if (!call.flag("passing")) {
-            return ofService(call, ConsulFilterParser.HEALTH_SELECTORS, RowType.HEALTH, row -> true);
-        }
-        record Passing(Row row, boolean preserved) {}
-        Predicate<Row> filter = filter(call, ConsulFilterParser.HEALTH_SELECTORS);
-        BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
-        return ofService(call, authorized -> {
-            List<Passing> passing = new ArrayList<>();
-            instancesOf(authorized, call.name()).forEach(instance -> {
-                var encoded = rowCache.of(jsonBuilder, authorized.catalog(), instance, RowType.HEALTH);
-                Row row = encoded.rows().get(0);
-                if (row.status() == CheckStatus.PASSING
-                        && selection.test(encoded.tags(), encoded.node())
-                        && filter.test(row)) {
-                    passing.add(new Passing(row, instance.preserved()));
-                }
-            });
-            return TrafficRule.select(passing, Passing::preserved).stream().map(Passing::row);
-        });
+        return ofService(call, ConsulFilterParser.HEALTH_SELECTORS, RowType.HEALTH, call.flag("passing"));
     }
 
     /**
@@ -110,7 +94,7 @@ public record ConsulCatalogQueries(
                         .filter(listing -> listing.name().equals(call.name())))
                 .filter(ConsulFilterParser.parse(call, ConsulFilterParser.CHECK_SELECTORS))
                 .toList();
-        return ofService(call, ConsulFilterParser.CHECK_SELECTORS, RowType.CHECKS, row -> row.nodeCheckId() == null)
+        return ofService(call, ConsulFilterParser.CHECK_SELECTORS, RowType.CHECKS, false)
                 .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
                                 && !queries.catalogs().isMirrored()
                         ? queries.respondUnshared(
@@ -216,30 +200,49 @@ public record ConsulCatalogQueries(
         return queries.servers().instances(authorized).map(authorized.catalog()::listing);
     }
 
-    private Stream<InstanceView> instancesOf(AuthorizedConsulCatalog authorized, String service) {
-        Stream<InstanceView> registered =
-                authorized.catalog().instancesOf(service).filter(authorized::mayDiscover);
-        return service.equalsIgnoreCase(CONSUL_SERVICE)
-                ? Stream.concat(queries.servers().instances(authorized), registered)
-                : registered;
-    }
-
     private CompletableFuture<HttpResponse> ofService(
-            ConsulRequest call, String selectors, RowType shape, Predicate<Row> wanted) {
-        Predicate<Row> filter = wanted.and(filter(call, selectors));
-        return ofService(
-                call,
-                authorized -> rows(call, authorized, instancesOf(authorized, call.name()), shape)
-                        .filter(filter));
-    }
-
-    private CompletableFuture<HttpResponse> ofService(
-            ConsulRequest call, Function<AuthorizedConsulCatalog, Stream<Row>> rows) {
+            ConsulRequest call, String selectors, RowType shape, boolean passing) {
+        Predicate<Row> filter = filter(call, selectors);
+        Predicate<Row> wanted = row ->
+                row.nodeCheckId() == null && (!passing || row.status() == CheckStatus.PASSING) && filter.test(row);
+        BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
+        var query = new ConsulJsonRowCache.ServiceQuery(
+                jsonBuilder,
+                shape,
+                List.of(
+                        List.of(Boolean.toString(passing)),
+                        call.query().getAll("tag"),
+                        call.parameters("node-meta"),
+                        call.parameters("filter")),
+                instance -> selection.test(instance.tags(), instance.node())
+                        ? instance.rows().stream().filter(wanted).toList()
+                        : List.of());
         return queries.respond(
                 call,
                 new BlockingQueryTopic(BlockingQueryTopic.Kind.SERVICE, call.name()),
-                authorized -> new ConsulResponses.Rows(rows.apply(authorized).map(Row::json)),
+                authorized -> new ConsulResponses.Rows(
+                        serviceRows(authorized, call.name(), query, passing).map(Row::json)),
                 permission(AccessVerb.DISCOVER, call));
+    }
+
+    private Stream<Row> serviceRows(
+            AuthorizedConsulCatalog authorized, String name, ConsulJsonRowCache.ServiceQuery query, boolean passing) {
+        ConsulCatalog catalog = authorized.catalog();
+        List<ServiceKey> keys = catalog.keysOf(name)
+                .filter(key ->
+                        authorized.readView().permissions().allows(RequiredPermission.of(AccessVerb.DISCOVER, key)))
+                .toList();
+        List<InstanceRows<List<Row>>> services =
+                keys.stream().map(key -> rowCache.select(query, catalog, key)).toList();
+        Stream<List<Row>> servers = name.equalsIgnoreCase(CONSUL_SERVICE)
+                ? queries.servers()
+                        .instances(authorized)
+                        .map(server -> query.select().apply(rowCache.of(jsonBuilder, catalog, server, query.type())))
+                : Stream.empty();
+        Stream<List<Row>> registered = passing
+                ? TrafficGroup.select(services).stream()
+                : services.stream().flatMap(rows -> rows.all().stream());
+        return Stream.concat(servers, registered).mapMulti(List::forEach);
     }
 
     /** Returns the JSON rows of the instances that match the request. Each check of a Consul node appears only once. */

@@ -14,6 +14,8 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CaseInsensitiveServiceFinder;
 import io.serviceregistry.node.api.view.FailoverCandidates;
 import io.serviceregistry.node.api.view.FederatedCatalog;
+import io.serviceregistry.node.api.view.InstanceRows;
+import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -36,6 +38,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Serves {@code /v1/query/NAME/execute} as if every service had a prepared query that fails over to the remote clusters. Like a prepared
@@ -56,8 +59,11 @@ record ConsulFailoverQueries(
         ServiceKey key = new ServiceKey(queries.catalogs().namespace(), ConsulServiceNames.toRegistry(service));
         return candidates(call, ConsulCatalogQueries.permission(AccessVerb.DISCOVER, key.namespace(), service))
                 .thenCompose(candidates -> {
+                    Function<AuthorizedReadView, List<InstanceRows<InstanceView>>> healthy =
+                            from -> connect ? List.of() : healthy(from, key);
+                    AuthorizedReadView best = candidates.chooseByCount(healthy.andThen(TrafficGroup::count), 1);
                     FailoverCandidates.Group chosen =
-                            candidates.choose(from -> connect ? List.of() : instances(from, key), 1);
+                            new FailoverCandidates.Group(best, TrafficGroup.select(healthy.apply(best)));
                     chosen.from().requireKnown(() -> !chosen.healthy().isEmpty());
                     int failovers = chosen.healthy().isEmpty()
                             ? candidates.views().size() - 1
@@ -95,13 +101,13 @@ record ConsulFailoverQueries(
                 .indexOf(chosen.origin());
     }
 
-    /** Returns the instances of the service. As in the other Consul reads, case is ignored only if no service has exactly this name. */
-    private static List<InstanceView> instances(AuthorizedReadView from, ServiceKey key) {
+    /** Returns the healthy instances. As in the other Consul reads, case is ignored only if no service has exactly this name. */
+    private List<InstanceRows<InstanceView>> healthy(AuthorizedReadView from, ServiceKey key) {
         CatalogView view = from.view();
         return (view.findService(key).isPresent() ? List.of(key) : CaseInsensitiveServiceFinder.of(key, view))
                 .stream()
                         .filter(from.permissions()::canDiscover)
-                        .flatMap(service -> view.instancesOf(service).stream())
+                        .map(service -> rowCache.healthy(from.origin().remoteName(), view, service))
                         .toList();
     }
 
@@ -109,10 +115,20 @@ record ConsulFailoverQueries(
         ConsulJsonBuilder format = new ConsulJsonBuilder(
                 result.datacenter(), !datacenters.peer(call).isEmpty());
         List<ConsulJsonRowCache.EncodedInstance> rows = new ArrayList<>();
-        for (InstanceView instance : result.instances()) {
+        Random random = new Random(queries.random().nextLong());
+        List<InstanceView> all = result.instances();
+        List<InstanceView> sample =
+                result.limit() < all.size() / 2 && call.parameter("near").isEmpty()
+                        ? random.ints(0, all.size())
+                                .distinct()
+                                .limit(result.limit())
+                                .mapToObj(all::get)
+                                .toList()
+                        : all;
+        for (InstanceView instance : sample) {
             rows.add(rowCache.of(format, authorized.catalog(), instance, ConsulJsonRowCache.RowType.HEALTH));
         }
-        Collections.shuffle(rows, new Random(queries.random().nextLong()));
+        Collections.shuffle(rows, random);
         rows.sort(Comparator.comparing(row -> !isNear(call, row.node())));
 
         ResponseHeaders headers = ConsulReadOptions.headers(

@@ -1,8 +1,14 @@
 package io.serviceregistry.node.protocol.consul;
 
+import io.serviceregistry.node.api.view.InstanceRowCache;
+import io.serviceregistry.node.api.view.InstanceRows;
+import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.InstanceSizeEstimator;
 import io.serviceregistry.node.protocol.common.InstanceEncodingCache;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
@@ -10,17 +16,20 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the encoded JSON of each instance for Consul's lists of services and checks, so that a change re-encodes only the affected
- * instance. Thread-safe.
+ * instance. Also caches the instances that each query of a service selects. Thread-safe.
  */
 final class ConsulJsonRowCache {
-    /** The cache may use the heap size divided by this: about 24,000 instances with a 512 MiB heap. */
+    /** Each of the two large caches may use the heap size divided by this: about 24,000 instances with a 512 MiB heap. */
     private static final int HEAP_DIVISOR = 16;
 
-    private static final long MAX_BYTES = 256 << 20;
+    private static final long MAX_BYTES =
+            Math.min(256 << 20, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
 
     /** Approximate object overhead in bytes of a row, tag or metadata entry, excluding its text. */
     private static final int OBJECT_BYTES = 64;
@@ -66,8 +75,66 @@ final class ConsulJsonRowCache {
     /** The cache key. The {@link ConsulWeights} of an instance depend on whether any weight in its service is not a multiple of 100. */
     private record Key(ConsulJsonBuilder format, InstanceKey instance, RowType type, boolean fineWeights) {}
 
-    private final InstanceEncodingCache<Key, EncodedInstance> cache = new InstanceEncodingCache<>(
-            Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR), EncodedInstance::bytes);
+    /**
+     * A query of a service.
+     *
+     * @param parameters everything in the request that determines the result of {@code select}
+     * @param select returns the rows of an instance that belong in the response
+     */
+    record ServiceQuery(
+            ConsulJsonBuilder format,
+            RowType type,
+            List<List<String>> parameters,
+            Function<EncodedInstance, List<Row>> select) {}
+
+    private record QueryKey(
+            ConsulJsonBuilder format,
+            ServiceKey service,
+            RowType type,
+            boolean fineWeights,
+            List<List<String>> parameters) {
+        long bytes() {
+            return parameters.stream()
+                    .flatMap(List::stream)
+                    .mapToLong(text -> OBJECT_BYTES + 2L * text.length())
+                    .sum();
+        }
+    }
+
+    private record ClusterService(String remoteName, ServiceKey service) {}
+
+    private final InstanceEncodingCache<Key, EncodedInstance> cache =
+            new InstanceEncodingCache<>(MAX_BYTES, EncodedInstance::bytes);
+    private final InstanceRowCache<QueryKey, List<Row>> selections = new InstanceRowCache<>(MAX_BYTES, QueryKey::bytes);
+    private final InstanceRowCache<ClusterService, InstanceView> healthy =
+            new InstanceRowCache<>(MAX_BYTES / 2, key -> 0);
+
+    /** Returns the rows that a query selects from each instance of a service, by {@link TrafficGroup}. */
+    InstanceRows<List<Row>> select(ServiceQuery query, ConsulCatalog catalog, ServiceKey service) {
+        QueryKey key = new QueryKey(
+                query.format(), service, query.type(), catalog.hasFineWeights(service), query.parameters());
+        return selections.get(key, catalog.view(), service, instance -> {
+            List<Row> rows = query.select().apply(of(query.format(), catalog, instance, query.type()));
+            int bytes = rows.stream()
+                    .mapToInt(row -> OBJECT_BYTES + row.json().length)
+                    .sum();
+            return rows.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new InstanceRows.Row<>(rows, List.of(TrafficGroup.of(instance)), bytes));
+        });
+    }
+
+    /** Returns the healthy instances of a service, by {@link TrafficGroup}. {@code remoteName} is empty for a local view. */
+    InstanceRows<InstanceView> healthy(String remoteName, CatalogView view, ServiceKey service) {
+        return healthy.get(
+                new ClusterService(remoteName, service),
+                view,
+                service,
+                instance -> instance.countsAsHealthy()
+                        ? Optional.of(new InstanceRows.Row<>(
+                                instance, List.of(TrafficGroup.of(instance)), InstanceSizeEstimator.of(instance)))
+                        : Optional.empty());
+    }
 
     /** Returns the encoded rows of an instance, which must come from the catalog's view. */
     EncodedInstance of(ConsulJsonBuilder jsonBuilder, ConsulCatalog catalog, InstanceView instance, RowType type) {

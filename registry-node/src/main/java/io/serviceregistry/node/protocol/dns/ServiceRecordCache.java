@@ -1,7 +1,7 @@
 package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.view.AuthorizedReadView;
-import io.serviceregistry.node.api.view.BoundedCache;
+import io.serviceregistry.node.api.view.PatchedViewCache;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Caches the DNS records of each service of one cluster until the service changes, so that the cost of a query depends on the size of its
+ * Caches and patches the DNS records of each service of one cluster, so that the cost of a query depends on the size of its
  * response rather than of the service. Confined to the DNS thread.
  */
 final class ServiceRecordCache {
@@ -24,8 +24,8 @@ final class ServiceRecordCache {
     private final UnaryOperator<DnsHost> hostNames;
 
     /** The weight of a service is capped, so that even the largest one is cached. */
-    private final BoundedCache<ServiceKey, ServiceRecordSet> cache =
-            new BoundedCache<>(MAX_CACHE_WEIGHT, (key, service) -> Math.min(service.size(), MAX_CACHE_WEIGHT));
+    private final PatchedViewCache<ServiceKey, ServiceRecordSet> cache =
+            new PatchedViewCache<>(MAX_CACHE_WEIGHT, (key, service) -> Math.min(1 + service.size(), MAX_CACHE_WEIGHT));
 
     private final TagConflictResolver tagNames = new TagConflictResolver();
 
@@ -75,12 +75,10 @@ final class ServiceRecordCache {
     }
 
     private ServiceRecordSet listed(CatalogView view, ServiceKey key) {
-        ServiceRecordSet service = cache.find(key).orElseGet(() -> new ServiceRecordSet(config, hostNames));
-        int size = service.size();
-        service.update(view.service(key).orElseThrow());
-        if (service.size() != size) {
-            cache.put(key, service);
-        }
-        return service;
+        return cache.get(
+                key,
+                view.service(key).orElseThrow(),
+                () -> new ServiceRecordSet(config, hostNames),
+                ServiceRecordSet::patch);
     }
 }

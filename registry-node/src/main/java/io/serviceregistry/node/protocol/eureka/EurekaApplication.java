@@ -24,25 +24,24 @@ record EurekaApplication(String name, List<ServiceVersion> versions, CatalogView
 
     /** Returns all applications that the caller may discover, sorted by name. */
     static List<EurekaApplication> all(EurekaRegionView from) {
+        return named("", from);
+    }
+
+    /** Returns the application with a name, ignoring case, or all applications if the name is empty. */
+    static List<EurekaApplication> named(String app, EurekaRegionView from) {
         AuthorizedNamespaceView view = from.view();
         CatalogView catalog = view.from().view();
         Map<String, EurekaApplication> byName = new TreeMap<>();
-        view.forEachService((service, revision) -> byName.computeIfAbsent(
-                        EurekaListEntry.Name.appOf(service.service()),
-                        name -> new EurekaApplication(name, new ArrayList<>(1), catalog, from.region()))
-                .versions()
-                .add(new ServiceVersion(service, revision, from.region())));
-        return List.copyOf(byName.values());
-    }
-
-    /** Returns false while a service is in self-preservation, which affects instance statuses without changing the {@link #versions}. */
-    boolean isCacheable() {
-        for (ServiceVersion version : versions) {
-            if (view.isPreserved(version.service())) {
-                return false;
+        view.forEachService((service, revision) -> {
+            if (app.isEmpty() || service.service().equalsIgnoreCase(app)) {
+                byName.computeIfAbsent(
+                                EurekaListEntry.Name.appOf(service.service()),
+                                name -> new EurekaApplication(name, new ArrayList<>(1), catalog, from.region()))
+                        .versions()
+                        .add(new ServiceVersion(service, revision, from.region()));
             }
-        }
-        return true;
+        });
+        return List.copyOf(byName.values());
     }
 
     List<EurekaListEntry> instances() {

@@ -1,20 +1,20 @@
 package io.serviceregistry.node.protocol.eureka;
 
 import io.serviceregistry.node.api.view.BoundedCache;
-import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.api.view.PatchedViewCache;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.protocol.eureka.EurekaApplication.ServiceVersion;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
-/** Caches a summary of each Eureka application for lists and deltas, so that a change rereads only that application. Thread-safe. */
+/**
+ * Caches a summary of each Eureka application for lists and deltas. After a change, the summary comes from a patched {@link
+ * EurekaApplicationIndex}. The indexes are far larger, so only those of recently used applications may fit in their cache. Thread-safe.
+ */
 final class EurekaApplicationSummaries {
     private static final int SUMMARY_BYTES = 320;
     private static final int MODIFIED_BYTES = 32;
-
-    /** An instance id and the registry time of the instance's last change. */
-    record ModifiedInstance(String id, long atMillis) {}
 
     /**
      * Aggregate data about the instances of an application.
@@ -29,13 +29,18 @@ final class EurekaApplicationSummaries {
             EurekaStatusCounts counts,
             int weightUnit,
             long sinceMillis,
-            List<ModifiedInstance> recent) {}
+            List<EurekaApplicationIndex.ModifiedInstance> recent) {}
 
-    private record Key(String region, String app) {}
+    private record Key(String region, String name) {}
 
     private final BoundedCache<Key, Summary> cache;
+    private final PatchedViewCache<Key, EurekaApplicationIndex> indexes;
 
+    /** {@code maxBytes} applies to the summaries and to the indexes separately. */
     EurekaApplicationSummaries(long maxBytes) {
+        this.indexes = new PatchedViewCache<>(
+                maxBytes,
+                (service, index) -> PatchedViewCache.ENTRY_BYTES + index.rows().bytes());
         this.cache = new BoundedCache<>(
                 maxBytes,
                 (app, summary) ->
@@ -46,23 +51,29 @@ final class EurekaApplicationSummaries {
     Summary of(EurekaApplication app, long sinceMillis) {
         Predicate<Summary> isCurrent = cached ->
                 cached.sinceMillis() <= sinceMillis && cached.versions().equals(app.versions());
-        Supplier<Summary> summarize = () -> summarize(app, sinceMillis);
-        return app.isCacheable()
-                ? cache.get(new Key(app.region().name(), app.name()), isCurrent, summarize)
-                : summarize.get();
+        return cache.get(new Key(app.region().name(), app.name()), isCurrent, () -> {
+            EurekaApplicationIndex index = index(app);
+            return new Summary(
+                    app.versions(),
+                    index.rows().size(),
+                    index.counts(),
+                    index.weightUnit(),
+                    sinceMillis,
+                    index.modifiedSince(sinceMillis));
+        });
     }
 
-    private static Summary summarize(EurekaApplication app, long sinceMillis) {
-        List<EurekaListEntry> instances = app.instances();
-        int weightUnit = instances.isEmpty()
-                ? InstanceSpec.DEFAULT_WEIGHT
-                : instances.get(0).weightUnit();
-        List<ModifiedInstance> recent = instances.stream()
-                .filter(each -> each.instance().modifiedAtMillis() >= sinceMillis)
-                .map(each ->
-                        new ModifiedInstance(each.name().id(), each.instance().modifiedAtMillis()))
-                .toList();
-        EurekaStatusCounts counts = EurekaStatusCounts.of(instances);
-        return new Summary(app.versions(), instances.size(), counts, weightUnit, sinceMillis, recent);
+    /** Returns the index of an application. If it has several services, all but the first are read in full. */
+    EurekaApplicationIndex index(EurekaApplication app) {
+        ServiceKey first = app.versions().get(0).service();
+        EurekaApplicationIndex index = indexes.get(
+                new Key(app.region().name(), first.service()),
+                app.view().service(first).orElseThrow(),
+                () -> EurekaApplicationIndex.EMPTY,
+                (cached, changes) -> cached.patch(changes, app.region()));
+        for (ServiceVersion other : app.versions().subList(1, app.versions().size())) {
+            index = index.plus(app.view().service(other.service()).orElseThrow(), app.region());
+        }
+        return index;
     }
 }

@@ -69,7 +69,10 @@ final class EurekaListEncoder {
                         .map(one -> new DeflatedChunk(
                                 format.openSingle("instance") + format.instance(one) + format.closeSingle()))
                         .toList();
-            case APP -> instances.isEmpty() ? List.of() : application(chunks("", instances, format), format);
+            case APP ->
+                result.applications().isEmpty()
+                        ? List.of()
+                        : application(sections(result.applications(), format), format);
             case ALL -> list(result, sections(result.applications(), format), format);
             case DELTA -> list(result, chunksByRegion(instances, format), format);
             case VIP, SECURE_VIP -> list(result, chunks("", instances, format), format);
@@ -137,16 +140,15 @@ final class EurekaListEncoder {
                 applications.size(),
                 applications.stream().map(app -> app.region().name()).collect(Collectors.toSet()));
         List<EurekaApplication.ServiceVersion> versions = new ArrayList<>();
-        boolean cacheable = true;
+
         for (EurekaApplication app : applications) {
             versions.addAll(app.versions());
-            cacheable &= app.isCacheable();
         }
         Supplier<Section> encode = () -> {
             var instances = applications.stream().flatMap(app -> app.instances().stream());
             return new Section(versions, chunks(previousApp, instances.toList(), format));
         };
-        return (cacheable ? sections.getVersion(key, versions, encode) : encode.get()).chunks();
+        return sections.getVersion(key, versions, encode).chunks();
     }
 
     /** Encodes instances as chunks. {@code afterApp} is the application that precedes them in the response, or empty. */

@@ -2,13 +2,10 @@ package io.serviceregistry.node.protocol.eureka;
 
 import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
-import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.protocol.eureka.EurekaApplicationSummaries.Summary;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry.Name;
-import io.serviceregistry.node.protocol.eureka.model.EurekaRegion;
 import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,7 +44,7 @@ record EurekaQuery(Kind kind, String app, String name) {
     /**
      * The result of a Eureka query.
      *
-     * @param applications the applications of the full list, which are encoded as a whole; empty for other queries
+     * @param applications the requested application or those of the full list, which are encoded as a whole; otherwise empty
      * @param instances the instances of any other query
      * @param counts the number of instances per status that an up-to-date client has
      * @param revision the revision up to which the result is complete, or the sum of these revisions for several regions
@@ -92,61 +89,56 @@ record EurekaQuery(Kind kind, String app, String name) {
 
     Result evaluate(EurekaRegionView from, EurekaVipIndex vips, EurekaApplicationSummaries summaries) {
         return switch (kind) {
-            case ALL -> all(from, summaries);
+            case ALL, APP -> applications(from, summaries);
             case DELTA -> delta(from, summaries);
-            case VIP, SECURE_VIP, APP, INSTANCE -> selection(from.view(), from.region(), vips);
+            case VIP, SECURE_VIP, INSTANCE -> selection(from, vips, summaries);
         };
     }
 
-    private static Result all(EurekaRegionView from, EurekaApplicationSummaries summaries) {
+    private Result applications(EurekaRegionView from, EurekaApplicationSummaries summaries) {
         List<SizedApplication> nonEmpty = new ArrayList<>();
         EurekaStatusCounts counts = new EurekaStatusCounts();
-        for (EurekaApplication app : EurekaApplication.all(from)) {
-            Summary summary = summaries.of(app, from.sinceMillis());
+        for (EurekaApplication application : EurekaApplication.named(app, from)) {
+            Summary summary = summaries.of(application, from.sinceMillis());
             counts.add(summary.counts());
             if (summary.size() > 0) {
-                nonEmpty.add(new SizedApplication(app, summary.size()));
+                nonEmpty.add(new SizedApplication(application, summary.size()));
             }
         }
         return new Result(
                 nonEmpty, List.of(), counts, from.view().from().state().revision());
     }
 
-    private Result selection(AuthorizedNamespaceView view, EurekaRegion region, EurekaVipIndex vips) {
-        Set<String> apps = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        view.forEachService((service, revision) -> {
-            if (matchesService(
-                    new EurekaApplication.ServiceVersion(service, revision, region),
-                    view.from().view(),
-                    vips)) {
-                apps.add(service.service());
+    private Result selection(EurekaRegionView from, EurekaVipIndex vips, EurekaApplicationSummaries summaries) {
+        List<EurekaListEntry> matching = new ArrayList<>();
+        for (EurekaApplication application : EurekaApplication.named(app, from)) {
+            Collection<InstanceView> found = kind == Kind.INSTANCE
+                    ? application.find(name).map(List::of).orElse(List.of())
+                    : withVip(application, vips);
+            if (!found.isEmpty()) {
+                EurekaApplicationIndex index = summaries.index(application);
+                for (InstanceView view : found) {
+                    matching.add(new EurekaListEntry(
+                            Name.of(view.instance().key()), view, index.weightUnit(), false, from.region()));
+                }
             }
-        });
-        List<EurekaListEntry> matching = EurekaListEntry.sorted(view.instances(apps::contains)).stream()
-                .filter(this::matches)
-                .map(listed -> listed.in(region))
-                .toList();
-        long revision = view.from().state().revision();
+        }
+        long revision = from.view().from().state().revision();
         return new Result(List.of(), matching, EurekaStatusCounts.of(matching), revision);
     }
 
-    private boolean matchesService(EurekaApplication.ServiceVersion version, CatalogView view, EurekaVipIndex vips) {
-        ServiceKey service = version.service();
-        boolean named = app.isEmpty() || service.service().equalsIgnoreCase(app);
-        return switch (kind) {
-            case ALL, DELTA, APP -> named;
-            case VIP, SECURE_VIP -> vips.of(service, version, view).contains(name);
-            case INSTANCE -> named && view.find(new InstanceKey(service, name)).isPresent();
-        };
-    }
-
-    private boolean matches(EurekaListEntry listed) {
-        return switch (kind) {
-            case ALL, DELTA, APP -> true;
-            case VIP -> listed.hasVip("vipAddress", name);
-            case SECURE_VIP -> listed.hasVip("secureVipAddress", name);
-            case INSTANCE -> listed.name().id().equals(name);
-        };
+    private Collection<InstanceView> withVip(EurekaApplication application, EurekaVipIndex vips) {
+        EurekaVipIndex.Vip vip = new EurekaVipIndex.Vip(name, kind == Kind.SECURE_VIP);
+        SortedMap<String, InstanceView> byId = new TreeMap<>();
+        for (EurekaApplication.ServiceVersion version : application.versions()) {
+            for (String id : vips.instanceIds(vip, version.service(), version, application.view())) {
+                application
+                        .find(id)
+                        .filter(listed -> listed.instance().key().service().equals(version.service()))
+                        .ifPresent(listed -> byId.put(id, listed));
+            }
+        }
+        return byId.values();
     }
 
     /**
@@ -188,7 +180,7 @@ record EurekaQuery(Kind kind, String app, String name) {
     private static List<EurekaListEntry> changed(
             EurekaApplication app, Summary summary, Set<String> changedIds, long sinceMillis) {
         Set<String> ids = new HashSet<>(changedIds);
-        for (EurekaApplicationSummaries.ModifiedInstance instance : summary.recent()) {
+        for (EurekaApplicationIndex.ModifiedInstance instance : summary.recent()) {
             if (instance.atMillis() >= sinceMillis) {
                 ids.add(instance.id());
             }

@@ -13,8 +13,12 @@ final class EurekaStatusCounts {
 
     static EurekaStatusCounts of(Collection<EurekaListEntry> instances) {
         EurekaStatusCounts all = new EurekaStatusCounts();
-        instances.forEach(listed -> all.counts[STATUSES.indexOf(listed.status())]++);
+        instances.forEach(listed -> all.add(listed.status(), 1));
         return all;
+    }
+
+    void add(EurekaStatus status, int count) {
+        counts[STATUSES.indexOf(status)] += count;
     }
 
     void add(EurekaStatusCounts other) {

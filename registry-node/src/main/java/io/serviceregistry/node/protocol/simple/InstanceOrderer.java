@@ -1,13 +1,14 @@
 package io.serviceregistry.node.protocol.simple;
 
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * Sorts instances into the requested {@link InstanceOrder} for load balancing. Thread-safe.
@@ -34,16 +35,19 @@ final class InstanceOrderer {
         this.random = random;
     }
 
-    /** Returns the instances, which are given sorted by id, in the requested order. */
-    List<InstanceView> reorder(ServiceKey service, List<InstanceView> byId, InstanceOrder order) {
+    /** Returns up to {@code limit} instances in the requested order. */
+    List<InstanceView> first(
+            int limit, ServiceKey service, CallableInstanceCache.Candidates candidates, InstanceOrder order) {
+        List<InstanceView> byId = candidates.byId();
+        int count = Math.min(limit, byId.size());
         if (byId.size() < 2) {
             return byId;
         }
         return switch (order) {
-            case BY_ID -> byId;
-            case ROUND_ROBIN -> rotate(Math.floorMod(nextCount(service), byId.size()), byId);
-            case RANDOM -> shuffle(byId, false);
-            case WEIGHTED -> shuffle(byId, true);
+            case BY_ID -> byId.subList(0, count);
+            case ROUND_ROBIN -> rotate(Math.floorMod(nextCount(service), byId.size()), byId, count);
+            case RANDOM -> draw(candidates, count, false);
+            case WEIGHTED -> draw(candidates, count, true);
         };
     }
 
@@ -53,10 +57,32 @@ final class InstanceOrderer {
         }
     }
 
-    private static List<InstanceView> rotate(int first, List<InstanceView> byId) {
-        List<InstanceView> arranged = new ArrayList<>(byId.subList(first, byId.size()));
-        arranged.addAll(byId.subList(0, first));
-        return arranged;
+    private static List<InstanceView> rotate(int first, List<InstanceView> byId, int count) {
+        return IntStream.range(first, first + count)
+                .mapToObj(i -> byId.get(i % byId.size()))
+                .toList();
+    }
+
+    /**
+     * Draws instances by rejection sampling, which reads few others. If that takes too many attempts, because most instances are requested or
+     * the weights are very uneven, the rest comes from a shuffle with the same distribution.
+     */
+    private List<InstanceView> draw(CallableInstanceCache.Candidates candidates, int count, boolean byWeight) {
+        List<InstanceView> byId = candidates.byId();
+        Map<InstanceKey, InstanceView> drawn = new LinkedHashMap<>();
+        for (int attempts = byId.size() - count; attempts > 0 && drawn.size() < count; attempts--) {
+            InstanceView next = byId.get(random.nextInt(byId.size()));
+            if (!byWeight
+                    || random.nextLong(candidates.weightBound())
+                            < next.instance().spec().weight()) {
+                drawn.putIfAbsent(next.instance().key(), next);
+            }
+        }
+        if (drawn.size() < count) {
+            shuffle(byId, byWeight)
+                    .forEach(next -> drawn.putIfAbsent(next.instance().key(), next));
+        }
+        return drawn.values().stream().limit(count).toList();
     }
 
     /** Shuffles by giving each instance an exponential rank with its weight as the rate, so it is first in proportion to its weight. */

@@ -48,7 +48,8 @@ public final class SimpleApiRoutes implements HttpRoutes {
             RandomGenerator random) {
         this.registrations =
                 new SimpleRegistrationHandler(registrations, new RenewByKeyOperation(discovery, registrations));
-        this.discovery = new SimpleDiscoveryHandler(discovery, new InstanceOrderer(random));
+        this.discovery =
+                new SimpleDiscoveryHandler(discovery, new InstanceOrderer(random), new CallableInstanceCache());
         this.status = status;
     }
 

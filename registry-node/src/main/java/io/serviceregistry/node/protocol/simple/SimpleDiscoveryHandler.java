@@ -10,17 +10,15 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
-import io.serviceregistry.node.api.operation.DiscoveryOperations.EmptyReason;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.ServiceResult;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.ServicesResult;
-import io.serviceregistry.node.api.operation.SelectedInstances;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.view.InstanceSelector;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
@@ -31,10 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Handles the read endpoints of the simple HTTP API: looking up one service and listing all services. */
-record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer orderer) {
+record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer orderer, CallableInstanceCache callable) {
     private static final JsonMapper JSON = new JsonMapper();
     private static final ResponseHeaders HEADERS =
             ResponseHeaders.builder(HttpStatus.OK).contentType(MediaType.JSON).build();
@@ -102,17 +99,12 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
 
     /** Returns the instances to send: an empty list if none can be called, or an empty optional if the service does not exist. */
     private Optional<List<InstanceView>> select(ServiceResult result, DiscoverParameters params) {
-        SelectedInstances selection = SelectedInstances.of(result.from().view(), result.service(), result.criteria());
-        if (selection.emptyReason().equals(Optional.of(EmptyReason.NO_SUCH_SERVICE))) {
+        if (result.from().view().sizeOf(result.service()) == 0) {
             return Optional.empty();
         }
-        List<InstanceView> callable = callable(selection.instances().stream());
-        List<InstanceView> arranged = orderer.reorder(result.service(), callable, params.order());
-        return Optional.of(arranged.subList(0, Math.min(params.limit(), arranged.size())));
-    }
-
-    private static List<InstanceView> callable(Stream<InstanceView> healthy) {
-        return TrafficRule.select(healthy.filter(SimpleInstanceJson::hasAddress).toList(), InstanceView::preserved);
+        var candidates =
+                callable.of(result.from(), result.service(), result.criteria().selector());
+        return Optional.of(orderer.first(params.limit(), result.service(), candidates, params.order()));
     }
 
     private static SimpleInstanceJson json(ServiceResult result) {
@@ -144,10 +136,11 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
         return json;
     }
 
-    private static void addAddresses(ObjectNode services, ServicesResult page) {
+    private void addAddresses(ObjectNode services, ServicesResult page) {
         page.services().forEach(each -> {
             ArrayNode addresses = services.putArray(each.service().service());
-            callable(page.from().view().instancesOf(each.service()).stream().filter(InstanceView::countsAsHealthy))
+            callable.of(page.from(), each.service(), InstanceSelector.ALL)
+                    .byId()
                     .forEach(instance -> addresses.add(SimpleInstanceJson.address(instance)));
         });
     }

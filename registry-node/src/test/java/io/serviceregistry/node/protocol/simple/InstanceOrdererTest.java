@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.core.view.InstanceSelector;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.RandomCatalogViews;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +23,7 @@ class InstanceOrdererTest {
     private static final int DRAWS = 20_000;
 
     private final InstanceOrderer orderer = new InstanceOrderer(new Random(1));
-    private final List<InstanceView> three = instances();
+    private final CallableInstanceCache.Candidates three = instances();
 
     @Test
     void roundRobinIsPerService() {
@@ -28,7 +31,7 @@ class InstanceOrdererTest {
         assertThat(first(B, InstanceOrder.ROUND_ROBIN)).isEqualTo("i-0");
         assertThat(first(A, InstanceOrder.ROUND_ROBIN)).isEqualTo("i-1");
         assertThat(first(B, InstanceOrder.ROUND_ROBIN)).isEqualTo("i-1");
-        assertThat(ids(orderer.reorder(A, three, InstanceOrder.ROUND_ROBIN))).containsExactly("i-2", "i-0", "i-1");
+        assertThat(ids(orderer.first(3, A, three, InstanceOrder.ROUND_ROBIN))).containsExactly("i-2", "i-0", "i-1");
         assertThat(first(A, InstanceOrder.ROUND_ROBIN)).isEqualTo("i-0");
     }
 
@@ -46,7 +49,7 @@ class InstanceOrdererTest {
         firsts(InstanceOrder.RANDOM).values().forEach(share -> assertThat(share).isBetween(0.32, 0.35));
         Set<List<String>> orders = new HashSet<>();
         for (int i = 0; i < 200; i++) {
-            orders.add(ids(orderer.reorder(A, three, InstanceOrder.RANDOM)));
+            orders.add(ids(orderer.first(3, A, three, InstanceOrder.RANDOM)));
         }
         assertThat(orders).hasSize(6);
     }
@@ -68,7 +71,7 @@ class InstanceOrdererTest {
     }
 
     private String first(ServiceKey service, InstanceOrder order) {
-        return ids(orderer.reorder(service, three, order)).get(0);
+        return ids(orderer.first(1, service, three, order)).get(0);
     }
 
     private static List<String> ids(List<InstanceView> instances) {
@@ -78,11 +81,12 @@ class InstanceOrdererTest {
     }
 
     /** Returns three instances with the weights 100, 300 and 600. */
-    private static List<InstanceView> instances() {
+    private static CallableInstanceCache.Candidates instances() {
         StateMachineDriver registry = StateMachineDriver.started();
         registry.registerMany("a", 3, Fixtures.TTL_MILLIS, Fixtures.REMOVE_AFTER_MILLIS);
         registry.apply(Fixtures.updateWeight("a/i-1", 0, 300));
         registry.apply(Fixtures.updateWeight("a/i-2", 0, 600));
-        return List.of(registry.instance("a/i-0"), registry.instance("a/i-1"), registry.instance("a/i-2"));
+        return new CallableInstanceCache()
+                .of(RandomCatalogViews.read(new CatalogView(registry.image())), A, InstanceSelector.ALL);
     }
 }

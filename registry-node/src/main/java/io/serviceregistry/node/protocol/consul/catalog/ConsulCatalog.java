@@ -149,7 +149,12 @@ public record ConsulCatalog(
     }
 
     public Stream<InstanceView> instancesOf(String service) {
-        return resolve(service).stream().flatMap(name -> view.instancesOf(key(name)).stream());
+        return keysOf(service).flatMap(key -> view.instancesOf(key).stream());
+    }
+
+    /** Returns the keys of the services that a requested name {@linkplain #resolve matches}. */
+    public Stream<ServiceKey> keysOf(String service) {
+        return resolve(service).stream().map(this::key);
     }
 
     /** Returns an instance together with its stored node. */

@@ -129,22 +129,22 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
     }
 
     public EurekaStatus status() {
+        return statusOf(view);
+    }
+
+    public static EurekaStatus statusOf(InstanceView view) {
         if (view.countsAsHealthy()) {
             return EurekaStatus.UP;
         }
         boolean unknown = view.status() == EffectiveStatus.DOWN
-                && EurekaMapper.isEurekaRegistered(instance())
-                && EurekaMapper.instance(instance()).status() == EurekaStatus.UNKNOWN;
+                && EurekaMapper.isEurekaRegistered(view.instance())
+                && EurekaMapper.instance(view.instance()).status() == EurekaStatus.UNKNOWN;
         return unknown ? EurekaStatus.UNKNOWN : EurekaStatus.of(view.status());
     }
 
     /** Returns false if the instance is a copy replicated from a Eureka server. */
     public boolean isLocal() {
         return !EurekaMapper.isCopy(instance());
-    }
-
-    public boolean hasVip(String field, String vip) {
-        return EurekaVipIndex.parse(EurekaMapper.instance(instance()), field).anyMatch(vip::equals);
     }
 
     public EurekaInstance toEureka() {

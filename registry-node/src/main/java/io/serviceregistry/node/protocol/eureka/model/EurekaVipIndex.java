@@ -2,13 +2,17 @@ package io.serviceregistry.node.protocol.eureka.model;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.view.BoundedCache;
-import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.api.view.InstanceRowCache;
+import io.serviceregistry.node.api.view.InstanceRows;
+import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Caches the Eureka VIP addresses of each service, secure or not, so that a query by VIP reads few services. Thread-safe. */
@@ -20,9 +24,16 @@ public final class EurekaVipIndex {
 
     private static final Pattern PORT = Pattern.compile("(?<=.):\\d+$");
 
-    private final BoundedCache<ServiceKey, Set<String>> cache;
+    /** A VIP address in the field {@code secureVipAddress} or {@code vipAddress}. */
+    public record Vip(String name, boolean secure) {}
 
+    private final BoundedCache<ServiceKey, Set<String>> cache;
+    /** The instance ids by {@link Vip}. They are far larger than the names, so only those of recently used services may fit. */
+    private final InstanceRowCache<ServiceKey, String> members;
+
+    /** {@code maxBytes} applies to the names and to the instance ids separately. */
     public EurekaVipIndex(long maxBytes) {
+        this.members = new InstanceRowCache<>(maxBytes, service -> 0);
         this.cache = new BoundedCache<>(
                 maxBytes,
                 (service, vips) -> vips.stream()
@@ -31,7 +42,7 @@ public final class EurekaVipIndex {
     }
 
     /** Returns the VIPs in a comma-separated field of an instance. */
-    static Stream<String> parse(EurekaInstance instance, String field) {
+    private static Stream<String> parse(EurekaInstance instance, String field) {
         return Stream.of(instance.json().path(field).asText().split(",")).map(String::strip);
     }
 
@@ -49,18 +60,36 @@ public final class EurekaVipIndex {
         return aliases;
     }
 
-    /** Returns the VIPs of a service, including its own name. {@code version} must change whenever the service does. */
-    public Set<String> of(ServiceKey service, Object version, CatalogView view) {
-        return cache.getVersion(service, version, () -> {
-            Set<String> vips = new HashSet<>(Set.of(service.service()));
-            view.instancesOf(service).stream()
-                    .map(InstanceView::instance)
-                    .filter(EurekaMapper::isEurekaRegistered)
-                    .map(EurekaMapper::instance)
-                    .flatMap(EurekaVipIndex::allOf)
-                    .forEach(vips::add);
-            return vips;
-        });
+    /** Returns the ids of a service's instances that have a VIP. {@code version} must change whenever the service does. */
+    public List<String> instanceIds(Vip vip, ServiceKey service, Object version, CatalogView view) {
+        Supplier<InstanceRows<String>> rows =
+                () -> members.get(service, view, service, each -> Optional.of(row(each.instance())));
+        Set<String> names = cache.getVersion(
+                service,
+                version,
+                () -> rows.get().groups().stream()
+                        .map(group -> ((Vip) group).name())
+                        .collect(Collectors.toSet()));
+        return names.contains(vip.name()) ? rows.get().in(vip) : List.of();
+    }
+
+    private static InstanceRows.Row<String> row(Instance instance) {
+        String service = instance.key().service().service();
+        List<Vip> vips = List.of(new Vip(service, false), new Vip(service, true));
+        if (EurekaMapper.isEurekaRegistered(instance)) {
+            EurekaInstance own = EurekaMapper.instance(instance);
+            vips = Stream.concat(
+                            parse(own, "vipAddress").map(name -> new Vip(name, false)),
+                            parse(own, "secureVipAddress").map(name -> new Vip(name, true)))
+                    .distinct()
+                    .toList();
+        }
+        return new InstanceRows.Row<>(
+                instance.key().instanceId(),
+                vips,
+                vips.stream()
+                        .mapToInt(vip -> VIP_OVERHEAD_BYTES / 2 + vip.name().length())
+                        .sum());
     }
 
     private static Stream<String> allOf(EurekaInstance instance) {

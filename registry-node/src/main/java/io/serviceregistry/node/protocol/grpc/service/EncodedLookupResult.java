@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.proto.door.v1.EncodedInstanceList;
 import java.lang.ref.WeakReference;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -69,16 +70,20 @@ final class EncodedLookupResult {
         return encoded;
     }
 
+    /** Avoids a sublist of the whole list, because a sublist looks up each element in the tree. */
+    private <T> List<T> slice(List<T> all, Page page) {
+        return isWhole(page) ? all : all.subList(page.from(), page.to());
+    }
+
     private boolean isWhole(Page page) {
         return page.from() == 0 && page.to() == encodings.size();
     }
 
     private ByteString encode(Page page, AuthorizedReadView from) {
         EncodedInstanceList.Builder list = EncodedInstanceList.newBuilder();
-        for (int i = page.from(); i < page.to(); i++) {
-            InstanceView instance = selection.instances().get(i);
-            list.addInstances(encodings
-                    .get(i)
+        Iterator<ByteString> encoding = slice(encodings, page).iterator();
+        for (InstanceView instance : slice(selection.instances(), page)) {
+            list.addInstances(encoding.next()
                     .concat(InstanceProtoMapper.leaseFields(instance, from).toByteString()));
         }
         return list.build().toByteString();

@@ -1,20 +1,18 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
+import com.google.protobuf.ByteString;
 import io.serviceregistry.node.api.operation.InstanceSelectionCriteria;
 import io.serviceregistry.node.api.operation.SelectedInstances;
-import io.serviceregistry.node.api.view.BoundedCache;
+import io.serviceregistry.node.api.view.InstanceRows;
+import io.serviceregistry.node.api.view.PatchedViewCache;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.ServiceView;
 import java.util.List;
+import java.util.Optional;
 
-/**
- * Caches the selected and encoded instances of each lookup until the service changes. Thread-safe.
- *
- * <p>Entries are keyed by cluster, service and selection criteria. An entry is valid only if its service consists of the same objects as the service
- * in the reader's view ({@link ServiceView#isIdenticalTo}). A change to an instance, a status override or self-preservation creates new
- * objects, but a renewal does not.
- */
+/** Caches the selected and encoded instances of each lookup, and patches them when the service changes. Thread-safe. */
 final class LookupResultCache {
     /** Maximum size of the cache, enough for about 20,000 typical instances. */
     static final long MAX_BYTES = 32 << 20;
@@ -24,19 +22,23 @@ final class LookupResultCache {
      */
     private static final int INSTANCE_BYTES = 400;
 
-    /** Approximate heap overhead of a cache entry besides its instances. */
-    private static final int ENTRY_BYTES = 500;
-
     /** Number of cached copies of each instance's encoding: on its own, in the list without lease fields, and in the list with them. */
     private static final int TIMES_ENCODED = 3;
 
     private record Key(String remoteName, ServiceKey service, InstanceSelectionCriteria choice) {}
 
-    private record CacheEntry(ServiceView service, EncodedLookupResult selection, long bytes) {}
+    private record EncodedInstance(InstanceView view, ByteString encoding) {}
+
+    private record CacheEntry(InstanceRows<EncodedInstance> rows, EncodedLookupResult selection) {
+        static final CacheEntry EMPTY = new CacheEntry(
+                InstanceRows.empty(),
+                new EncodedLookupResult(
+                        new SelectedInstances(List.of(), Optional.empty(), false, 0, false), List.of()));
+    }
 
     private final ProtobufInstanceCache instances;
 
-    private final BoundedCache<Key, CacheEntry> cache;
+    private final PatchedViewCache<Key, CacheEntry> cache;
 
     LookupResultCache(ProtobufInstanceCache instances) {
         this(instances, MAX_BYTES);
@@ -44,16 +46,23 @@ final class LookupResultCache {
 
     LookupResultCache(ProtobufInstanceCache instances, long maxBytes) {
         this.instances = instances;
-        this.cache = new BoundedCache<>(maxBytes, (key, entry) -> entry.bytes());
+        this.cache = new PatchedViewCache<>(
+                maxBytes,
+                (key, entry) -> PatchedViewCache.ENTRY_BYTES
+                        + key.choice().selector().heapBytes()
+                        + entry.rows().bytes());
     }
 
     /** Returns the encoded instances of a service that match the selection criteria in a view. {@code remoteName} is empty for a local view. */
     EncodedLookupResult of(String remoteName, CatalogView view, ServiceKey service, InstanceSelectionCriteria choice) {
+        Key key = new Key(remoteName, service, choice);
         return view.service(service)
                 .map(found -> cache.get(
-                                new Key(remoteName, service, choice),
-                                entry -> entry.service().isIdenticalTo(found),
-                                () -> createEntry(remoteName, found, choice))
+                                key,
+                                found,
+                                () -> CacheEntry.EMPTY,
+                                (entry, changes) ->
+                                        createEntry(found, choice, entry.rows().patch(changes, each -> row(key, each))))
                         .selection())
                 .orElseGet(() -> new EncodedLookupResult(SelectedInstances.of(view, service, choice), List.of()));
     }
@@ -63,15 +72,20 @@ final class LookupResultCache {
         return cache.size();
     }
 
-    private CacheEntry createEntry(String remoteName, ServiceView service, InstanceSelectionCriteria choice) {
-        SelectedInstances selection = SelectedInstances.of(service, choice);
-        var encodings = selection.instances().stream()
-                .map(each -> instances.withoutLease(remoteName, each))
-                .toList();
-        long bytes = ENTRY_BYTES + choice.selector().heapBytes();
-        for (var instance : encodings) {
-            bytes += INSTANCE_BYTES + (long) TIMES_ENCODED * instance.size();
-        }
-        return new CacheEntry(service, new EncodedLookupResult(selection, encodings), bytes);
+    private Optional<InstanceRows.Row<EncodedInstance>> row(Key key, InstanceView instance) {
+        return SelectedInstances.findGroups(instance, key.choice()).map(groups -> {
+            ByteString encoding = instances.withoutLease(key.remoteName(), instance);
+            return new InstanceRows.Row<>(
+                    new EncodedInstance(instance, encoding), groups, INSTANCE_BYTES + TIMES_ENCODED * encoding.size());
+        });
+    }
+
+    private static CacheEntry createEntry(
+            ServiceView service, InstanceSelectionCriteria choice, InstanceRows<EncodedInstance> rows) {
+        return new CacheEntry(
+                rows,
+                new EncodedLookupResult(
+                        SelectedInstances.of(service, choice, rows, EncodedInstance::view),
+                        SelectedInstances.select(choice, rows, EncodedInstance::encoding)));
     }
 }

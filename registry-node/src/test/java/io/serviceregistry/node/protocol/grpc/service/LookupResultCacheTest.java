@@ -9,6 +9,7 @@ import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
 import io.serviceregistry.node.api.operation.InstancePager.Page;
 import io.serviceregistry.node.api.operation.InstanceSelectionCriteria;
 import io.serviceregistry.node.api.operation.SelectedInstances;
+import io.serviceregistry.node.api.validation.SelectorParser;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
@@ -17,6 +18,7 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.InstanceSelector;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.RandomCatalogViews;
 import io.serviceregistry.node.testkit.RandomLog;
 import io.serviceregistry.node.testkit.RandomLog.LogEntry;
 import io.serviceregistry.node.testkit.SeededProperty;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.Test;
 class LookupResultCacheTest {
     private static final List<InstanceSelectionCriteria> CHOICES = List.of(
             choice(HealthFilter.HEALTHY, "", 1),
+            new InstanceSelectionCriteria(HealthFilter.HEALTHY, SelectorParser.parse("selector", "!green"), "", 1),
             choice(HealthFilter.ALIVE, "", 1),
             choice(HealthFilter.ALL, "", 1),
             choice(HealthFilter.HEALTHY, "zone-0", 1),
@@ -66,6 +69,18 @@ class LookupResultCacheTest {
                 former = current;
             }
             assertThat(compared).as("instances").isGreaterThan(100);
+        });
+    }
+
+    @Test
+    void patchedResultsEqualRebuiltOnes() {
+        SeededProperty.check(LookupResultCacheTest.class, 4, seed -> {
+            SplittableRandom random = new SplittableRandom(seed);
+            RandomCatalogViews.forEachOfOneCluster(seed, view -> {
+                for (int i = 0; i < 5; i++) {
+                    compare(selections, RandomCatalogViews.read(view), random);
+                }
+            });
         });
     }
 

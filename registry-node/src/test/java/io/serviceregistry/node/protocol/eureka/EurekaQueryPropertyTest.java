@@ -1,0 +1,58 @@
+package io.serviceregistry.node.protocol.eureka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
+import io.serviceregistry.node.feed.ChangeLog;
+import io.serviceregistry.node.feed.ChangeLogView;
+import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import io.serviceregistry.node.protocol.eureka.model.EurekaRegion;
+import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
+import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.RandomCatalogViews;
+import io.serviceregistry.node.testkit.SeededProperty;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+class EurekaQueryPropertyTest {
+    @Test
+    void resultsFromPatchedIndexesEqualAScan() {
+        SeededProperty.check(EurekaQueryPropertyTest.class, 4, seed -> {
+            EurekaVipIndex vips = new EurekaVipIndex(1 << 20);
+            EurekaApplicationSummaries summaries = new EurekaApplicationSummaries(1 << 20);
+            RandomCatalogViews.forEachOfOneCluster(seed, view -> {
+                EurekaRegionView from = new EurekaRegionView(
+                        EurekaRegion.LOCAL,
+                        new AuthorizedNamespaceView(
+                                RandomCatalogViews.read(view), "default", new ChangeLogView(new ChangeLog(1, 1))),
+                        view.image().timeMillis() - Fixtures.TTL_MILLIS);
+                List<EurekaListEntry> all = EurekaApplication.all(from).stream()
+                        .flatMap(app -> app.instances().stream())
+                        .toList();
+                Map<EurekaQuery, Predicate<EurekaListEntry>> queries = Map.of(
+                        new EurekaQuery(EurekaQuery.Kind.INSTANCE, "", "i-3"),
+                                each -> each.name().id().equals("i-3"),
+                        new EurekaQuery(EurekaQuery.Kind.VIP, "", "A"),
+                                each -> each.instance()
+                                        .key()
+                                        .service()
+                                        .service()
+                                        .equals("A"),
+                        new EurekaQuery(EurekaQuery.Kind.SECURE_VIP, "", "b"),
+                                each -> each.name().app().equals("B"),
+                        new EurekaQuery(EurekaQuery.Kind.DELTA, "", ""),
+                                each -> each.instance().modifiedAtMillis() >= from.sinceMillis());
+                queries.forEach((query, matches) -> assertThat(List.copyOf(
+                                query.evaluate(from, vips, summaries).instances()))
+                        .as("%s", query)
+                        .isEqualTo(all.stream().filter(matches).toList()));
+                assertThat(new EurekaQuery(EurekaQuery.Kind.ALL, "", "")
+                                .evaluate(from, vips, summaries)
+                                .hash())
+                        .isEqualTo(EurekaStatusCounts.of(all).hash());
+            });
+        });
+    }
+}
