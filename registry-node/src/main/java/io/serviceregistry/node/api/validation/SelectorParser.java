@@ -1,204 +1,34 @@
 package io.serviceregistry.node.api.validation;
 
+import io.serviceregistry.internal.SelectorSyntax;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.core.view.InstanceSelector;
-import io.serviceregistry.node.core.view.InstanceSelector.Subject;
-import io.serviceregistry.node.core.view.InstanceSelector.Term;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
-/**
- * Parses instance selectors.
- *
- * <pre>
- * selector := [ term { "," term } ]
- * term     := [ "!" ] name                          a tag that must (not) be present
- *           | name ( "=" | "==" | "!=" ) value      metadata, or the zone
- *           | name ( "in" | "notin" ) "(" value { "," value } ")"
- * name     := "zone" | "metadata." key | key | tag
- * value    := word | quoted
- * word     := visible ASCII without , ( ) = ! "
- * quoted   := " any text, with \" and \\ "
- * </pre>
- *
- * <p>{@code zone} is the instance's zone; a metadata entry with that key is {@code metadata.zone}. Spaces between tokens are ignored.
- */
+/** Parses the {@linkplain SelectorSyntax selector} of a request into the compact form of the core. */
 public final class SelectorParser {
-    static final int MAX_BYTES = 1_024;
-    static final int MAX_TERMS = 32;
-    static final int MAX_VALUES = 64;
-    static final String RULE =
-            "terms such as version=2, zone in (a,b), !canary: at most 32 of them, 64 values in one, 1024"
-                    + " bytes in all";
-
-    private static final String METADATA = "metadata.";
-    private static final String ZONE = "zone";
-
-    private final String field;
-    private final String text;
-    private int next;
-
-    private SelectorParser(String field, String text) {
-        this.field = field;
-        this.text = text;
-    }
+    private SelectorParser() {}
 
     /** Parses the selector in a request field. Empty text selects every instance. */
     public static InstanceSelector parse(String field, String text) {
-        if (FieldValidator.bytes(text) > MAX_BYTES) {
-            throw new FieldValidationException(field, text, RULE);
+        List<SelectorSyntax.Term> terms;
+        try {
+            terms = SelectorSyntax.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new FieldValidationException(field, text, String.valueOf(e.getMessage()));
         }
-        return new SelectorParser(field, text).selector();
+        return terms.isEmpty()
+                ? InstanceSelector.ALL
+                : new InstanceSelector(
+                        terms.stream().map(SelectorParser::toCore).toList());
     }
 
-    private InstanceSelector selector() {
-        skipSpaces();
-        if (isAtEnd()) {
-            return InstanceSelector.ALL;
-        }
-        List<Term> terms = new ArrayList<>();
-        do {
-            terms.add(term());
-            if (terms.size() > MAX_TERMS) {
-                throw syntaxError("at most " + MAX_TERMS + " terms");
-            }
-        } while (consume(","));
-        if (!isAtEnd()) {
-            throw syntaxError("a comma or the end");
-        }
-        return new InstanceSelector(terms);
-    }
-
-    private Term term() {
-        if (consume("!")) {
-            return tag(word("the name of a tag"), true);
-        }
-        String name = word("a name");
-        if (consume("!=")) {
-            return values(name, one(value()), true);
-        }
-        if (consume("==") || consume("=")) {
-            return values(name, one(value()), false);
-        }
-        int before = next;
-        if (isWordNext()) {
-            String operator = word("in or notin");
-            if (operator.equals("in") || operator.equals("notin")) {
-                return values(name, set(), operator.equals("notin"));
-            }
-            next = before;
-            throw syntaxError("=, ==, !=, in, notin, a comma or the end");
-        }
-        return tag(name, false);
-    }
-
-    private static Term tag(String name, boolean negated) {
-        return new Term(Subject.TAG, name, new TreeSet<>(), negated);
-    }
-
-    private static Term values(String name, SortedSet<String> values, boolean negated) {
-        if (name.equals(ZONE)) {
-            return new Term(Subject.ZONE, "", values, negated);
-        }
-        String key = name.startsWith(METADATA) ? name.substring(METADATA.length()) : name;
-        return new Term(Subject.METADATA, key, values, negated);
-    }
-
-    private static SortedSet<String> one(String value) {
-        SortedSet<String> values = new TreeSet<>();
-        values.add(value);
-        return values;
-    }
-
-    private SortedSet<String> set() {
-        if (!consume("(")) {
-            throw syntaxError("(");
-        }
-        SortedSet<String> values = new TreeSet<>();
-        do {
-            values.add(value());
-            if (values.size() > MAX_VALUES) {
-                throw syntaxError("at most " + MAX_VALUES + " values");
-            }
-        } while (consume(","));
-        if (!consume(")")) {
-            throw syntaxError("a comma or )");
-        }
-        return values;
-    }
-
-    private String value() {
-        return text.startsWith("\"", next) ? quoted() : word("a value");
-    }
-
-    private String quoted() {
-        StringBuilder value = new StringBuilder();
-        int at = next + 1;
-        while (at < text.length() && text.charAt(at) != '"') {
-            if (text.charAt(at) == '\\') {
-                at++;
-                if (at == text.length() || (text.charAt(at) != '"' && text.charAt(at) != '\\')) {
-                    next = at;
-                    throw syntaxError("\\\" or \\\\");
-                }
-            }
-            value.append(text.charAt(at));
-            at++;
-        }
-        if (at == text.length()) {
-            next = at;
-            throw syntaxError("a closing \"");
-        }
-        next = at + 1;
-        skipSpaces();
-        return value.toString();
-    }
-
-    private String word(String expected) {
-        int end = next;
-        while (end < text.length() && isWord(text.charAt(end))) {
-            end++;
-        }
-        if (end == next) {
-            throw syntaxError(expected);
-        }
-        String word = text.substring(next, end);
-        next = end;
-        skipSpaces();
-        return word;
-    }
-
-    private boolean isWordNext() {
-        return !isAtEnd() && isWord(text.charAt(next));
-    }
-
-    private static boolean isWord(char character) {
-        return character > ' ' && character < 0x7F && ",()=!\"".indexOf(character) < 0;
-    }
-
-    /** Consumes the given characters and returns true if they come next in the input. */
-    private boolean consume(String characters) {
-        if (!text.startsWith(characters, next)) {
-            return false;
-        }
-        next += characters.length();
-        skipSpaces();
-        return true;
-    }
-
-    private void skipSpaces() {
-        while (!isAtEnd() && text.charAt(next) == ' ') {
-            next++;
-        }
-    }
-
-    private boolean isAtEnd() {
-        return next == text.length();
-    }
-
-    private FieldValidationException syntaxError(String expected) {
-        return new FieldValidationException(field, text, RULE + "; at character " + (next + 1) + ": " + expected);
+    private static InstanceSelector.Term toCore(SelectorSyntax.Term term) {
+        InstanceSelector.Subject subject = switch (term.subject()) {
+            case TAG -> InstanceSelector.Subject.TAG;
+            case ZONE -> InstanceSelector.Subject.ZONE;
+            case METADATA -> InstanceSelector.Subject.METADATA;
+        };
+        return new InstanceSelector.Term(subject, term.name(), term.values(), term.negated());
     }
 }

@@ -3,6 +3,7 @@ package io.serviceregistry.node.api.validation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.internal.SelectorSyntax;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.view.InstanceSelector;
@@ -84,18 +85,18 @@ class SelectorParserTest {
 
     @Test
     void hasLimits() {
-        assertThat(SelectorParser.parse("selector", terms(SelectorParser.MAX_TERMS))
+        assertThat(SelectorParser.parse("selector", terms(SelectorSyntax.MAX_TERMS))
                         .terms())
-                .hasSize(SelectorParser.MAX_TERMS);
-        assertThatThrownBy(() -> SelectorParser.parse("selector", terms(SelectorParser.MAX_TERMS + 1)))
+                .hasSize(SelectorSyntax.MAX_TERMS);
+        assertThatThrownBy(() -> SelectorParser.parse("selector", terms(SelectorSyntax.MAX_TERMS + 1)))
                 .isInstanceOf(FieldValidationException.class);
-        assertThat(SelectorParser.parse("selector", "a in (" + terms(SelectorParser.MAX_VALUES) + ")")
+        assertThat(SelectorParser.parse("selector", "a in (" + terms(SelectorSyntax.MAX_VALUES) + ")")
                         .terms())
                 .hasSize(1);
         assertThatThrownBy(
-                        () -> SelectorParser.parse("selector", "a in (" + terms(SelectorParser.MAX_VALUES + 1) + ")"))
+                        () -> SelectorParser.parse("selector", "a in (" + terms(SelectorSyntax.MAX_VALUES + 1) + ")"))
                 .isInstanceOf(FieldValidationException.class);
-        assertThatThrownBy(() -> SelectorParser.parse("selector", "a=" + "x".repeat(SelectorParser.MAX_BYTES)))
+        assertThatThrownBy(() -> SelectorParser.parse("selector", "a=" + "x".repeat(SelectorSyntax.MAX_BYTES)))
                 .isInstanceOf(FieldValidationException.class);
         assertThat(SelectorParser.parse("selector", " ")).isEqualTo(InstanceSelector.ALL);
     }
