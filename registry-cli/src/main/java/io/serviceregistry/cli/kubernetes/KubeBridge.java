@@ -25,12 +25,17 @@ import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ReportedStatus;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -51,6 +56,7 @@ public final class KubeBridge implements AutoCloseable {
     private final ThreadFactory threadFactory = new DefaultThreadFactory("kubernetes-bridge", true);
     private final List<Thread> threads = new ArrayList<>();
     private final List<KubeBridgeInbox> inboxes = new ArrayList<>();
+    private final Semaphore listedChanges = new Semaphore(0);
     private final CompletableFuture<RuntimeException> failure = new CompletableFuture<>();
 
     /** Creates a bridge. The caller must close {@code registry} after the bridge, which also stops the bridge's registry watches. */
@@ -74,13 +80,21 @@ public final class KubeBridge implements AutoCloseable {
         return new InstanceKey(settings.defaultNamespace(), OWN_SERVICE, settings.cluster());
     }
 
-    /** Runs the bridge until the calling thread is interrupted, or throws if another bridge replaces it or one of its threads fails. */
-    public void run(Duration ttl, KubeBridgeMonitor monitor) throws InterruptedException {
+    /**
+     * Runs the bridge until the calling thread is interrupted. Throws if its name belongs to another Kubernetes cluster, if another bridge
+     * replaces it, or if one of its threads fails.
+     */
+    public void run(Duration ttl, KubeClusterOwnership ownership, KubeBridgeMonitor monitor)
+            throws InterruptedException {
+        KubeClusterOwnership.Claim claim = awaitClaim(ownership, monitor);
         InstanceSpec own = InstanceSpec.of(ownKey(settings))
+                .withMetadata(claim.identity().toMetadata())
                 .withStatus(ReportedStatus.STARTING)
                 .withLease(LeasePolicy.ofTtl(ttl).withoutRemoval());
-        Registration registration = registry.keepRegistered(
-                own, RegistrationOptions.DEFAULT.keptOnClose().withListener(new OwnInstanceListener()));
+        RegistrationOptions options = RegistrationOptions.DEFAULT.keptOnClose().withListener(new OwnInstanceListener());
+        // If two clusters claim an unused name at the same time, only one succeeds.
+        Registration registration = registry.keepRegistered(own, claim.first() ? options.onlyIfAbsent() : options);
+        addThread(() -> keepIdentityCurrent(ownership, registration));
         Consumer<ReportedStatus> statusChanged = status -> {
             var unused = registration.updateStatus(status); // the registration retries until it succeeds
         };
@@ -94,8 +108,12 @@ public final class KubeBridge implements AutoCloseable {
                     skipped -> new KubeExporter(api, settings, clock, skipped, log),
                     status -> monitor.update(KubeBridgeMonitor.Direction.EXPORT, status, statusChanged));
         }
-        KubeObjectCache cache =
-                new KubeObjectCache((changes, listed) -> inboxes.forEach(inbox -> inbox.changed(changes, listed)));
+        KubeObjectCache cache = new KubeObjectCache((changes, listed) -> {
+            inboxes.forEach(inbox -> inbox.changed(changes, listed));
+            if (listed) {
+                listedChanges.release();
+            }
+        });
         for (String namespace : settings.kubeNamespaces()) {
             for (KubeResource resource : KubeResource.values()) {
                 WatcherListener listener = new WatcherListener(new KubeBridgeInbox.KubeWatch(resource, namespace));
@@ -121,6 +139,44 @@ public final class KubeBridge implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private KubeClusterOwnership.Claim awaitClaim(KubeClusterOwnership ownership, KubeBridgeMonitor monitor)
+            throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return ownership.check();
+            } catch (IOException e) {
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
+                monitor.logFailure(String.valueOf(e.getMessage()));
+                clock.sleep(Collections.min(List.of(Duration.ofSeconds(attempt), timing.maxRetryDelay())));
+            }
+        }
+    }
+
+    /** Stores changed uids, as after a loss of etcd, so that the next bridge of this cluster is not rejected. */
+    private void keepIdentityCurrent(KubeClusterOwnership ownership, Registration registration) {
+        Duration delay = timing.relistInterval();
+        while (true) {
+            try {
+                if (listedChanges.tryAcquire(delay.toNanos(), TimeUnit.NANOSECONDS)) {
+                    listedChanges.drainPermits();
+                }
+                Map<String, String> metadata =
+                        ownership.readIdentity(unread -> {}).toMetadata();
+                if (!metadata.isEmpty() && !metadata.equals(registration.spec().metadata())) {
+                    var unused = registration.updateMetadata(metadata);
+                }
+                delay = timing.relistInterval();
+            } catch (IOException e) {
+                delay = timing.maxRetryDelay(); // the watchers report the failure
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
         }
     }
 

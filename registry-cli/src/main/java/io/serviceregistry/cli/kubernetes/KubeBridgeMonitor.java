@@ -57,11 +57,7 @@ public final class KubeBridgeMonitor {
         } else if (current.deferredRemovals() == 0 && previous.deferredRemovals() > 0) {
             log.accept("No longer deferring the removal of " + direction.copies);
         }
-        for (String failure : current.failures()) {
-            if (loggedFailures.size() < MAX_LOGGED_FAILURES_PER_OUTAGE && loggedFailures.add(failure)) {
-                log.accept("Out of sync: " + failure);
-            }
-        }
+        current.failures().forEach(this::logFailure);
         boolean starting =
                 status == ReportedStatus.STARTING && current.failures().isEmpty() && current.deferredRemovals() == 0;
         ReportedStatus next = directions.values().stream().allMatch(CopyDirectionLoop.Status::inSync)
@@ -75,6 +71,13 @@ public final class KubeBridgeMonitor {
                 log.accept("In sync: " + originals(Direction.IMPORT) + " instances imported, "
                         + originals(Direction.EXPORT) + " endpoints exported");
             }
+        }
+    }
+
+    /** Logs a failure once for each outage. */
+    synchronized void logFailure(String failure) {
+        if (loggedFailures.size() < MAX_LOGGED_FAILURES_PER_OUTAGE && loggedFailures.add(failure)) {
+            log.accept("Out of sync: " + failure);
         }
     }
 

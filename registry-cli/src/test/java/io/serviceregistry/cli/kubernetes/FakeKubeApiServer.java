@@ -52,6 +52,7 @@ public final class FakeKubeApiServer implements AutoCloseable {
     private long compactedAt;
     private volatile @Nullable Fault fault;
     private volatile boolean silent;
+    private volatile String systemUid = "";
     private volatile String authorization = "";
 
     public FakeKubeApiServer() throws IOException {
@@ -115,6 +116,11 @@ public final class FakeKubeApiServer implements AutoCloseable {
         watches.clear();
     }
 
+    /** Sets the uid of the namespace {@code kube-system}. If it is empty, reading the namespace is forbidden. */
+    public void setSystemUid(String uid) {
+        systemUid = uid;
+    }
+
     /** Makes new watches ignore their timeout and send nothing. */
     public void setSilent(boolean value) {
         silent = value;
@@ -152,6 +158,10 @@ public final class FakeKubeApiServer implements AutoCloseable {
                     case "DELETE" -> respond(exchange, delete(kind, path.group(2)) ? 200 : 404, "{}");
                     default -> write(exchange, (ObjectNode) KubeFixtures.JSON.readTree(body));
                 }
+            } else if (uri.endsWith("/namespaces/kube-system") && !systemUid.isEmpty()) {
+                respond(exchange, 200, "{\"metadata\":{\"uid\":\"" + systemUid + "\"}}");
+            } else {
+                respond(exchange, 403, "{}");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -7,6 +7,7 @@ import io.serviceregistry.cli.kubernetes.KubeBridge;
 import io.serviceregistry.cli.kubernetes.KubeBridgeHealthServer;
 import io.serviceregistry.cli.kubernetes.KubeBridgeMonitor;
 import io.serviceregistry.cli.kubernetes.KubeBridgePurger;
+import io.serviceregistry.cli.kubernetes.KubeClusterOwnership;
 import io.serviceregistry.cli.kubernetes.api.KubeApiClient;
 import io.serviceregistry.cli.kubernetes.api.KubeResource;
 import io.serviceregistry.cli.kubernetes.api.KubeResourceWatcher;
@@ -71,7 +72,13 @@ final class KubeBridgeRunner {
                 Optional.ofNullable(options.healthPort).map(port -> serveHealth(port, monitor));
         try (RegistryClient registry = session.connectLongLived();
                 KubeBridge bridge = new KubeBridge(registry, api, settings, timing, session.clock(), this::log)) {
-            bridge.run(ttl, monitor);
+            var ownership = new KubeClusterOwnership(
+                    registry,
+                    api,
+                    settings,
+                    options.takeOver.strip(),
+                    session.options().timeout());
+            bridge.run(ttl, ownership, monitor);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

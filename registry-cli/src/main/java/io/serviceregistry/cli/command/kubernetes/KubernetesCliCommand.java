@@ -28,6 +28,12 @@ public final class KubernetesCliCommand extends CliCommand {
             description = "Name of the Kubernetes cluster in instance ids and metadata. Run one bridge for each name.")
     String cluster = "";
 
+    @Option(
+            names = "--take-over",
+            paramLabel = "ID",
+            description = "Take the name from the Kubernetes cluster with this id, and deregister its pods.")
+    String takeOver = "";
+
     @Option(names = "--kube-api", paramLabel = "URL", description = "URL of the API server. Default: that of the pod.")
     @Nullable
     String api;

@@ -134,6 +134,14 @@ public final class KubeApiClient {
         throw new IOException("the API server repeated a page of the list");
     }
 
+    /** Returns the uid of a namespace, or an empty text if the response has none. */
+    public String namespaceUid(String namespace) throws IOException {
+        return send(
+                request("/api/v1/namespaces/" + namespace),
+                timeout,
+                body -> JSON.readTree(body.readAllBytes()).at("/metadata/uid").asText(""));
+    }
+
     /** Watches until the API server closes the response, which it must do after {@code seconds} plus the request timeout. */
     void watch(KubeResource resource, String namespace, String resourceVersion, long seconds, WatchHandler handler)
             throws IOException {

@@ -5,6 +5,7 @@ import io.serviceregistry.cli.kubernetes.model.KubeEndpointSliceReader;
 import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.model.KubeObject;
 import io.serviceregistry.cli.kubernetes.model.KubeServiceReader;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -30,6 +31,12 @@ public enum KubeResource {
     /** Returns true if the set contains this namespace or {@link #ALL_NAMESPACES}. */
     public static boolean includes(Set<String> namespaces, String namespace) {
         return namespaces.contains(ALL_NAMESPACES) || namespaces.contains(namespace);
+    }
+
+    /** Describes a failed list or watch. */
+    public String describeReadFailure(String namespace, IOException failure) {
+        return "cannot read " + kind + 's' + (namespace.isEmpty() ? "" : " in " + namespace) + ": "
+                + failure.getMessage();
     }
 
     String kind() {

@@ -95,8 +95,7 @@ public final class KubeResourceWatcher implements Runnable {
             boolean expired =
                     listed && e instanceof KubeStatusException status && status.code() == KubeStatusException.GONE;
             if (!expired && !Thread.currentThread().isInterrupted()) {
-                listener.disconnected("cannot read " + resource.kind() + 's'
-                        + (namespace.isEmpty() ? "" : " in " + namespace) + ": " + e.getMessage());
+                listener.disconnected(resource.describeReadFailure(namespace, e));
             }
             return false;
         }

@@ -53,7 +53,7 @@ final class ImportedInstanceMapper {
         return new InstanceKey(
                 settings.registryNamespace(namespace),
                 service.registryService(),
-                settings.cluster() + '/' + namespace + '/' + endpointId);
+                settings.instanceId(namespace, endpointId));
     }
 
     /** Returns the Kubernetes namespace in a result of {@link #key}. */

@@ -29,10 +29,12 @@ public final class KubeServiceReader {
     private static final int MAX_METADATA_BYTES = 7 * 1024;
 
     private final KubeName name;
+    private final String uid;
     private final List<String> problems = new ArrayList<>();
 
-    private KubeServiceReader(KubeName name) {
+    private KubeServiceReader(KubeName name, String uid) {
         this.name = name;
+        this.uid = uid;
     }
 
     /**
@@ -41,7 +43,8 @@ public final class KubeServiceReader {
      * @throws IllegalArgumentException if the object has no valid name
      */
     public static KubeService read(JsonNode json) {
-        KubeServiceReader reader = new KubeServiceReader(KubeFields.name(json));
+        KubeServiceReader reader = new KubeServiceReader(
+                KubeFields.name(json), json.at("/metadata/uid").asText(""));
         try {
             return reader.readFields(json);
         } catch (IllegalArgumentException e) {
@@ -85,7 +88,7 @@ public final class KubeServiceReader {
                 new KubeService.InstanceAttributes(tags(annotations), weight(annotations), metadata(annotations));
         return new KubeService(
                 name,
-                KubeFields.text(metadata, "uid"),
+                uid,
                 imported,
                 exported,
                 renamed.isEmpty() ? name.name() : renamed,
@@ -100,7 +103,7 @@ public final class KubeServiceReader {
     private KubeService withoutAnnotations(boolean created, boolean malformed, List<String> reasons) {
         return new KubeService(
                 name,
-                "",
+                uid,
                 false,
                 false,
                 name.name(),

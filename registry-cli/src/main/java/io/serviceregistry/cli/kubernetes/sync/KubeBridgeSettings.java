@@ -49,6 +49,11 @@ public record KubeBridgeSettings(
         return "kubernetes:" + cluster;
     }
 
+    /** Returns the id of the imported instance for a pod name or an address. */
+    public String instanceId(String kubeNamespace, String endpointId) {
+        return cluster + '/' + kubeNamespace + '/' + endpointId;
+    }
+
     public String registryNamespace(String kubeNamespace) {
         return namespaceMap.getOrDefault(kubeNamespace, defaultNamespace);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.kubernetes.FakeKubeApiServer;
 import io.serviceregistry.cli.kubernetes.KubeFixtures;
 import io.serviceregistry.cli.kubernetes.model.KubeMarks;
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code registryctl kubernetes} between a real node and a fake API server. Each test has its own registry namespace. */
 class KubeBridgeClusterTest {
@@ -219,12 +222,82 @@ class KubeBridgeClusterTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"first, second, first", "'', '', uid-web"})
+    void anotherClusterGetsTheNameOnlyByAnExplicitTakeOver(String firstUid, String secondUid, String ownerId)
+            throws IOException {
+        kube.setSystemUid(firstUid);
+        kube.put(KubeFixtures.slice("web-a", "web", KubeFixtures.readyPods(1)));
+        try (FakeKubeApiServer other = otherCluster(secondUid);
+                RunningCommand first = bridge()) {
+            eventually(() -> assertThat(statuses("kubernetes-bridge")).containsExactly("prod UP"));
+            long lease = instances("kubernetes-bridge").get(0).leaseId();
+
+            assertRejected(bridge(other), "--take-over=" + ownerId);
+            assertRejected(bridge(other, "--take-over=unknown"), "--take-over=" + ownerId);
+            assertThat(statuses("web")).containsExactly("pod-1 UP");
+            assertThat(instances("kubernetes-bridge").get(0).leaseId()).isEqualTo(lease);
+
+            try (RunningCommand second = bridge(other, "--take-over=" + ownerId)) {
+                assertThat(first.awaitExit()).isEqualTo(6);
+                awaitLog(second, "In sync");
+                eventually(() -> assertThat(statuses("web")).containsExactly("pod-2 UP"));
+            }
+            assertRejected(bridge(), "belongs to another Kubernetes cluster");
+        }
+    }
+
+    @Test
+    void importsWithoutARecordedOwnerAreAdoptedOnlyByTheClusterThatRunsThem() throws IOException {
+        kube.setSystemUid("first");
+        kube.put(KubeFixtures.slice("web-a", "web", KubeFixtures.readyPods(1)));
+        try (RunningCommand bridge = bridge()) {
+            awaitLog(bridge, "In sync");
+            eventually(() -> assertThat(instances("kubernetes-bridge")).hasSize(1));
+        }
+        register("kubernetes-bridge", "prod", "http://192.0.2.1"); // without metadata, as in release 897366aa
+        List<Instance> imported = instances("web");
+
+        try (FakeKubeApiServer other = otherCluster("second")) {
+            assertRejected(bridge(other), "none of its imported pods runs here");
+        }
+        try (RunningCommand bridge = bridge()) {
+            awaitLog(bridge, "In sync");
+            eventually(() -> assertThat(
+                            instances("kubernetes-bridge").get(0).spec().metadata())
+                    .containsEntry("kubernetes.cluster-uid", "first"));
+        }
+        assertThat(instances("web")).isEqualTo(imported);
+    }
+
+    /** Returns a cluster that has a Service of the same name, with another pod. */
+    private static FakeKubeApiServer otherCluster(String systemUid) throws IOException {
+        FakeKubeApiServer other = new FakeKubeApiServer();
+        other.setSystemUid(systemUid);
+        ObjectNode service = KubeFixtures.service("web", KubeMarks.IMPORT, "true");
+        service.withObject("/metadata").put("uid", "other-web");
+        other.put(service);
+        other.put(KubeFixtures.slice("web-a", "web", List.of(KubeFixtures.pod(2, true, false))));
+        return other;
+    }
+
+    private static void assertRejected(RunningCommand bridge, String message) {
+        try (bridge) {
+            assertThat(bridge.awaitExit()).isEqualTo(6);
+            assertThat(bridge.printed().err()).contains(message);
+        }
+    }
+
     private RunningCommand bridge(String... options) {
+        return bridge(kube, options);
+    }
+
+    private RunningCommand bridge(FakeKubeApiServer server, String... options) {
         List<String> arguments = new ArrayList<>(List.of(
                 "kubernetes",
                 "--cluster=prod",
                 "--address=" + node.address(),
-                "--kube-api=" + kube.url(),
+                "--kube-api=" + server.url(),
                 "--namespace=" + namespace,
                 "--retry-delay=20ms",
                 "--timeout=1m"));
