@@ -6,6 +6,7 @@ import io.serviceregistry.cli.kubernetes.api.KubeObjectCache;
 import io.serviceregistry.cli.kubernetes.api.KubeResource;
 import io.serviceregistry.cli.kubernetes.api.KubeResourceWatcher;
 import io.serviceregistry.cli.kubernetes.exporter.KubeExporter;
+import io.serviceregistry.cli.kubernetes.exporter.KubeServiceCreator;
 import io.serviceregistry.cli.kubernetes.importer.KubeImporter;
 import io.serviceregistry.cli.kubernetes.sync.CopyDirection;
 import io.serviceregistry.cli.kubernetes.sync.CopyDirectionLoop;
@@ -29,15 +30,18 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The running bridge. Each Kubernetes watch and each direction has its own thread, so slow writes to one system do not delay the other.
@@ -55,7 +59,8 @@ public final class KubeBridge implements AutoCloseable {
     private final Consumer<String> log;
     private final ThreadFactory threadFactory = new DefaultThreadFactory("kubernetes-bridge", true);
     private final List<Thread> threads = new ArrayList<>();
-    private final List<KubeBridgeInbox> inboxes = new ArrayList<>();
+    private final Map<KubeBridgeDirection, KubeBridgeInbox> inboxes = new EnumMap<>(KubeBridgeDirection.class);
+    private final ExecutorService writeThreads = Executors.newCachedThreadPool(threadFactory);
     private final Semaphore listedChanges = new Semaphore(0);
     private final CompletableFuture<RuntimeException> failure = new CompletableFuture<>();
 
@@ -98,18 +103,13 @@ public final class KubeBridge implements AutoCloseable {
         Consumer<ReportedStatus> statusChanged = status -> {
             var unused = registration.updateStatus(status); // the registration retries until it succeeds
         };
-        addDirection(
-                true,
-                skipped -> new KubeImporter(registry.async(), settings, clock, skipped),
-                status -> monitor.update(KubeBridgeMonitor.Direction.IMPORT, status, statusChanged));
-        if (settings.export().isEnabled()) {
-            addDirection(
-                    false,
-                    skipped -> new KubeExporter(api, settings, clock, skipped, log),
-                    status -> monitor.update(KubeBridgeMonitor.Direction.EXPORT, status, statusChanged));
+        for (KubeBridgeDirection direction : KubeBridgeDirection.enabledBy(settings)) {
+            addDirection(direction, status -> monitor.update(direction, status, statusChanged));
         }
+        watchRegistry(true);
+        watchRegistry(false);
         KubeObjectCache cache = new KubeObjectCache((changes, listed) -> {
-            inboxes.forEach(inbox -> inbox.changed(changes, listed));
+            inboxes.values().forEach(inbox -> inbox.changed(changes, listed));
             if (listed) {
                 listedChanges.release();
             }
@@ -139,6 +139,8 @@ public final class KubeBridge implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            writeThreads.shutdownNow();
         }
     }
 
@@ -180,18 +182,35 @@ public final class KubeBridge implements AutoCloseable {
         }
     }
 
-    private void addDirection(
-            boolean imports,
-            Function<SkippedObjectLog, CopyDirection> direction,
-            Consumer<CopyDirectionLoop.Status> listener) {
+    private void addDirection(KubeBridgeDirection direction, Consumer<CopyDirectionLoop.Status> listener) {
         KubeBridgeInbox inbox = new KubeBridgeInbox();
-        inboxes.add(inbox);
-        for (String namespace : settings.registryNamespaces()) {
-            var unused = registry.watch(settings.watchQuery(namespace, imports), inbox.registryListener(namespace));
-        }
+        inboxes.put(direction, inbox);
         SkippedObjectLog skipped = new SkippedObjectLog(log);
-        addThread(new CopyDirectionLoop(
-                direction.apply(skipped), inbox, skipped, clock, timing.maxRetryDelay(), listener));
+        CopyDirection copier = switch (direction) {
+            case IMPORT -> new KubeImporter(registry.async(), settings, clock, skipped);
+            case EXPORT -> KubeExporter.ofSlices(api, writeThreads, settings, clock, skipped);
+            case CREATE -> new KubeServiceCreator(api, settings, clock, skipped, log);
+        };
+        addThread(new CopyDirectionLoop(copier, inbox, skipped, clock, timing.maxRetryDelay(), listener));
+    }
+
+    /** Watches the imported instances for the import, or all other instances for the remaining directions. */
+    private void watchRegistry(boolean imported) {
+        List<KubeBridgeInbox> receivers = inboxesOf(direction -> (direction == KubeBridgeDirection.IMPORT) == imported);
+        if (receivers.isEmpty()) {
+            return;
+        }
+        for (String namespace : settings.registryNamespaces()) {
+            var unused = registry.watch(
+                    settings.watchQuery(namespace, imported), KubeBridgeInbox.registryListener(namespace, receivers));
+        }
+    }
+
+    private List<KubeBridgeInbox> inboxesOf(Predicate<KubeBridgeDirection> wanted) {
+        return inboxes.entrySet().stream()
+                .filter(entry -> wanted.test(entry.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /** Adds a thread whose unexpected failure stops the bridge. A restart is safe, whereas a lost change would leave a copy stale. */
@@ -211,17 +230,17 @@ public final class KubeBridge implements AutoCloseable {
 
         @Override
         public void connected() {
-            inboxes.forEach(inbox -> inbox.setKubeWatchState(watch, null));
+            inboxes.values().forEach(inbox -> inbox.setKubeWatchState(watch, null));
         }
 
         @Override
         public void relisting() {
-            inboxes.forEach(inbox -> inbox.kubeWatchEnded(watch));
+            inboxes.values().forEach(inbox -> inbox.kubeWatchEnded(watch));
         }
 
         @Override
         public void disconnected(String reason) {
-            inboxes.forEach(inbox -> inbox.setKubeWatchState(watch, reason));
+            inboxes.values().forEach(inbox -> inbox.setKubeWatchState(watch, reason));
         }
 
         @Override

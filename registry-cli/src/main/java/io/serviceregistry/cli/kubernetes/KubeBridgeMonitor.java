@@ -6,7 +6,7 @@ import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.client.ReportedStatus;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Locale;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -19,36 +19,22 @@ public final class KubeBridgeMonitor {
     /** An outage has few distinct causes, but their messages can contain addresses and times. */
     private static final int MAX_LOGGED_FAILURES_PER_OUTAGE = 20;
 
-    /** A direction of the bridge. */
-    enum Direction {
-        IMPORT("imported instances"),
-        EXPORT("exported endpoints");
-
-        private final String copies;
-
-        Direction(String copies) {
-            this.copies = copies;
-        }
-    }
-
     private final Duration massDeletionDelay;
     private final Consumer<String> log;
-    private final Map<Direction, CopyDirectionLoop.Status> directions = new TreeMap<>();
+    private final Map<KubeBridgeDirection, CopyDirectionLoop.Status> directions = new TreeMap<>();
     private final Set<String> loggedFailures = new HashSet<>();
     private ReportedStatus status = ReportedStatus.STARTING;
 
     public KubeBridgeMonitor(KubeBridgeSettings settings, Consumer<String> log) {
         this.massDeletionDelay = settings.massDeletionDelay();
         this.log = log;
-        directions.put(Direction.IMPORT, CopyDirectionLoop.Status.STARTING);
-        if (settings.export().isEnabled()) {
-            directions.put(Direction.EXPORT, CopyDirectionLoop.Status.STARTING);
-        }
+        KubeBridgeDirection.enabledBy(settings)
+                .forEach(each -> directions.put(each, CopyDirectionLoop.Status.STARTING));
     }
 
     /** Records the state of a direction. If the status of the bridge changes, calls {@code statusChanged} under this monitor's lock. */
     synchronized void update(
-            Direction direction, CopyDirectionLoop.Status current, Consumer<ReportedStatus> statusChanged) {
+            KubeBridgeDirection direction, CopyDirectionLoop.Status current, Consumer<ReportedStatus> statusChanged) {
         CopyDirectionLoop.Status previous = Objects.requireNonNull(directions.put(direction, current));
         if (current.deferredRemovals() > 0 && previous.deferredRemovals() == 0) {
             log.accept("Deferring the removal of " + current.deferredRemovals() + " of " + current.copies() + ' '
@@ -68,8 +54,8 @@ public final class KubeBridgeMonitor {
             statusChanged.accept(next);
             if (next == ReportedStatus.UP) {
                 loggedFailures.clear();
-                log.accept("In sync: " + originals(Direction.IMPORT) + " instances imported, "
-                        + originals(Direction.EXPORT) + " endpoints exported");
+                log.accept("In sync: " + originals(KubeBridgeDirection.IMPORT) + " instances imported, "
+                        + originals(KubeBridgeDirection.EXPORT) + " endpoints exported");
             }
         }
     }
@@ -102,12 +88,26 @@ public final class KubeBridgeMonitor {
     private String gauge(String suffix, String help, ToIntFunction<CopyDirectionLoop.Status> value) {
         String name = "registry_kubernetes_" + suffix;
         StringBuilder text = new StringBuilder("# HELP " + name + ' ' + help + "\n# TYPE " + name + " gauge\n");
-        directions.forEach((direction, each) -> text.append(name + "{direction=\""
-                + direction.name().toLowerCase(Locale.ROOT) + "\"} " + value.applyAsInt(each) + '\n'));
+        Map<String, CopyDirectionLoop.Status> byLabel = new LinkedHashMap<>();
+        directions.forEach(
+                (direction, each) -> byLabel.merge(direction.label, each, KubeBridgeMonitor::withProblemsOf));
+        byLabel.forEach(
+                (label, each) -> text.append(name + "{direction=\"" + label + "\"} " + value.applyAsInt(each) + '\n'));
         return text.toString();
     }
 
-    private int originals(Direction direction) {
+    private static CopyDirectionLoop.Status withProblemsOf(
+            CopyDirectionLoop.Status main, CopyDirectionLoop.Status other) {
+        return new CopyDirectionLoop.Status(
+                main.inSync() && other.inSync(),
+                main.failures(),
+                main.originals(),
+                main.deferredRemovals(),
+                main.copies(),
+                main.problems() + other.problems());
+    }
+
+    private int originals(KubeBridgeDirection direction) {
         return directions
                 .getOrDefault(direction, CopyDirectionLoop.Status.STARTING)
                 .originals();

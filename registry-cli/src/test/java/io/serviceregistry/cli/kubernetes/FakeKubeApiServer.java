@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -48,10 +49,12 @@ public final class FakeKubeApiServer implements AutoCloseable {
     private final List<Remainder> remainders = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final CountDownLatch released = new CountDownLatch(1);
     private long version = 1;
     private long compactedAt;
     private volatile @Nullable Fault fault;
     private volatile boolean silent;
+    private volatile Predicate<String> hanging = request -> false;
     private volatile String systemUid = "";
     private volatile String authorization = "";
 
@@ -121,6 +124,15 @@ public final class FakeKubeApiServer implements AutoCloseable {
         systemUid = uid;
     }
 
+    /** Blocks the requests whose method and URI match, as a hanging admission webhook does, until {@link #release}. */
+    public void hang(Predicate<String> request) {
+        hanging = request;
+    }
+
+    public void release() {
+        released.countDown();
+    }
+
     /** Makes new watches ignore their timeout and send nothing. */
     public void setSilent(boolean value) {
         silent = value;
@@ -148,6 +160,9 @@ public final class FakeKubeApiServer implements AutoCloseable {
             authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
             byte[] body = exchange.getRequestBody().readAllBytes();
             Matcher path = PATH.matcher(exchange.getRequestURI().getPath());
+            if (hanging.test(exchange.getRequestMethod() + ' ' + uri)) {
+                released.await();
+            }
             Fault current = fault;
             if (current != null && current.uri().test(uri)) {
                 respond(exchange, current.status(), current.body().replace('\'', '"'));

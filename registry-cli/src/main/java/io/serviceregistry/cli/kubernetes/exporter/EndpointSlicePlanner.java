@@ -2,17 +2,20 @@ package io.serviceregistry.cli.kubernetes.exporter;
 
 import io.serviceregistry.cli.kubernetes.model.KubePort;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Distributes the endpoints of one Service over slices. Every node of the cluster receives each written slice, so the plan rewrites few of
- * them. An endpoint never moves to another slice, because a reader could miss it between the two writes.
+ * them. An endpoint stays in its slice unless its ports come to differ from those of the others, because a reader could
+ * miss it during a move.
  */
 final class EndpointSlicePlanner {
     /** The size that Kubernetes' own controller uses. */
@@ -25,6 +28,43 @@ final class EndpointSlicePlanner {
     }
 
     private EndpointSlicePlanner() {}
+
+    /**
+     * Returns the slices to write before {@link #plan} if the ports of endpoints have changed. A slice whose endpoints have all changed gets
+     * the new ports in place. Any other changed endpoint leaves its slice here, and {@code plan} adds it to another one. In the opposite
+     * order Linkerd would lose the endpoint: it drops an address that leaves one slice even if another slice has it.
+     *
+     * @param successors the new key of each changed endpoint, by its old key
+     */
+    static List<ExportedSlice> planPortChanges(
+            List<ExportedSlice> existing,
+            Map<ExportKey, ExportKey> successors,
+            Map<ExportKey, ExportedEndpoint> wanted) {
+        Map<ExportKey, ExportedEndpoint> unplaced = new HashMap<>(wanted);
+        existing.forEach(slice -> slice.endpoints().keySet().forEach(unplaced::remove));
+        List<ExportedSlice> planned = new ArrayList<>();
+        for (ExportedSlice slice : existing) {
+            Set<ExportKey> keys = slice.endpoints().keySet();
+            if (keys.stream().noneMatch(successors::containsKey)) {
+                continue;
+            }
+            Map<ExportKey, ExportedEndpoint> content = new HashMap<>();
+            keys.forEach(key -> content.compute(key, (any, none) -> wanted.get(key)));
+            if (content.isEmpty()) {
+                Map<Shape, List<ExportKey>> byShape = keys.stream()
+                        .map(key -> successors.getOrDefault(key, key))
+                        .filter(unplaced::containsKey)
+                        .distinct()
+                        .collect(Collectors.groupingBy(Shape::of));
+                byShape.values().stream()
+                        .max(Comparator.comparingInt(List::size))
+                        .orElse(List.of())
+                        .forEach(key -> content.compute(key, (any, none) -> unplaced.remove(key)));
+            }
+            planned.add(new ExportedSlice(slice.name(), content));
+        }
+        return planned;
+    }
 
     /**
      * Returns the slices to write so that they contain exactly the wanted endpoints. An empty slice is to be deleted.

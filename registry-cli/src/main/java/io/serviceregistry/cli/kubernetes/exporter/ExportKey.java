@@ -18,7 +18,18 @@ record ExportKey(KubeName service, String address, List<KubePort> ports) {
     }
 
     String addressType() {
+        return addressTypeOf(address);
+    }
+
+    static String addressTypeOf(String address) {
         return address.contains(":") ? KubeEndpointSlice.IPV6 : KubeEndpointSlice.IPV4;
+    }
+
+    /** Returns true if both keys have the same address and a port number in common, as after an edit of the other ports. */
+    boolean overlaps(ExportKey other) {
+        return address.equals(other.address)
+                && ports.stream()
+                        .anyMatch(port -> other.ports.stream().anyMatch(each -> each.number() == port.number()));
     }
 
     @Override

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Maps registry instances to the endpoints and ports of a Kubernetes Service. */
 final class ExportedEndpointMapper {
@@ -85,13 +87,49 @@ final class ExportedEndpointMapper {
                 String name = unnamedPrimary ? PRIMARY_PORT_NAME : portName(endpoint);
                 target(endpoint, reason -> skipped.accept("instance " + instance.key() + ": " + reason))
                         .map(target -> new KubePort(
-                                name, target.port(), target.scheme().equals("udp") ? "UDP" : "TCP", ""))
-                        .filter(port ->
-                                KubeName.isDnsLabel(name) && ports.stream().noneMatch(other -> collide(port, other)))
-                        .ifPresent(port -> ports.add(unnamedPrimary ? 0 : ports.size(), port));
+                                name,
+                                target.port(),
+                                target.scheme().equals("udp") ? "UDP" : "TCP",
+                                appProtocol(target.scheme())))
+                        .filter(port -> KubeName.isDnsLabel(name))
+                        .ifPresent(port -> addPort(ports, port, unnamedPrimary));
             }
         }
         return ports;
+    }
+
+    /** Returns the address families of the exportable endpoints. */
+    Set<String> addressTypes(Collection<Instance> instances) {
+        return instances.stream()
+                .filter(this::isExportable)
+                .flatMap(instance -> endpointsByAddress(instance).stream())
+                .flatMap(endpoint -> target(endpoint, reason -> {}).stream())
+                .map(target -> ExportKey.addressTypeOf(target.address()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Adds a port unless it collides with another one. If instances disagree on a port's protocol, leaves it to detection. */
+    private static void addPort(List<KubePort> ports, KubePort port, boolean first) {
+        ports.replaceAll(other ->
+                other.name().equals(port.name()) && !other.appProtocol().equals(port.appProtocol())
+                        ? new KubePort(other.name(), other.number(), other.protocol(), "")
+                        : other);
+        if (ports.stream().noneMatch(other -> collide(port, other))) {
+            ports.add(first ? 0 : ports.size(), port);
+        }
+    }
+
+    /**
+     * Returns a value that both Istio and Linkerd understand; Linkerd would treat "grpc" as opaque TCP. The scheme "http" is left to
+     * detection, because it also stands for HTTP/2 without TLS.
+     */
+    private static String appProtocol(String scheme) {
+        return switch (scheme.toLowerCase(Locale.ROOT)) {
+            case "", "http", "ws", "udp" -> "";
+            case "grpc", "h2c", "http2" -> "kubernetes.io/h2c";
+            case "https", "grpcs", "wss" -> "https";
+            default -> "tcp";
+        };
     }
 
     private boolean isExportable(Instance instance) {

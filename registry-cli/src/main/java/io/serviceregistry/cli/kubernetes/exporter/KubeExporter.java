@@ -1,7 +1,6 @@
 package io.serviceregistry.cli.kubernetes.exporter;
 
 import io.serviceregistry.cli.kubernetes.api.KubeApiClient;
-import io.serviceregistry.cli.kubernetes.api.KubeResource;
 import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.model.KubeService;
 import io.serviceregistry.cli.kubernetes.model.KubeServiceState;
@@ -22,37 +21,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Exports registry services into annotated Services. A change costs time in proportion to the instances of its service. */
-public final class KubeExporter implements CopyDirection {
+public final class KubeExporter<K, V> implements CopyDirection {
     private record RegistryService(String namespace, String name) {}
 
+    private interface TargetFactory<K, V> {
+        ExportTarget<K, V> create(Function<KubeName, Set<K>> originalKeys);
+    }
+
     private final KubeBridgeSettings settings;
-    private final ExportedEndpointMapper mapper;
-    private final EndpointSliceWriter writer;
-    private final IncrementalCopier<ExportKey, ExportedEndpoint, ExportedEndpoint> copier;
-    private final @Nullable KubeServiceCreator creator;
+    private final ExportTarget<K, V> writer;
+    private final IncrementalCopier<K, V, V> copier;
     private final SkippedObjectLog skipped;
     private final Map<KubeName, KubeService> exported = new HashMap<>();
-    private final Map<KubeName, Set<ExportKey>> originalKeys = new HashMap<>();
+    private final Map<KubeName, Set<K>> originalKeys = new HashMap<>();
 
-    public KubeExporter(
+    private KubeExporter(
+            TargetFactory<K, V> target, KubeBridgeSettings settings, CliClock clock, SkippedObjectLog skipped) {
+        this.settings = settings;
+        this.writer = target.create(service -> originalKeys.getOrDefault(service, Set.of()));
+        this.copier = new IncrementalCopier<>(writer, settings, clock, skipped);
+        this.skipped = skipped;
+    }
+
+    /** Returns the exporter that writes EndpointSlices. {@code executor} must start each write at once. */
+    public static CopyDirection ofSlices(
             KubeApiClient api,
+            Executor executor,
             KubeBridgeSettings settings,
             CliClock clock,
-            SkippedObjectLog skipped,
-            Consumer<String> log) {
-        this.settings = settings;
-        this.mapper = new ExportedEndpointMapper(settings);
-        this.writer = new EndpointSliceWriter(api, clock);
-        this.copier = new IncrementalCopier<>(writer, settings, clock, skipped);
-        this.creator = settings.export().createPatterns().isEmpty()
-                ? null
-                : new KubeServiceCreator(api, settings, clock, skipped, log);
-        this.skipped = skipped;
+            SkippedObjectLog skipped) {
+        var isolator = new SlowWriteIsolator(executor, SlowWriteIsolator.DEFAULT_WAIT);
+        var mapper = new ExportedEndpointMapper(settings);
+        return new KubeExporter<ExportKey, ExportedEndpoint>(
+                keys -> new EndpointSliceWriter(api, isolator, mapper, keys, clock), settings, clock, skipped);
     }
 
     @Override
@@ -73,22 +79,14 @@ public final class KubeExporter implements CopyDirection {
                 }
             });
         }
-        writer.expireWrites().forEach(this::checkSlices);
-        if (creator != null) {
-            creator.apply(batch);
-        }
+        writer.expireWrites().forEach(this::checkCopies);
     }
 
     /** Writes only to the Kubernetes namespaces whose watches are current. */
     @Override
     public void write(KubeBridgeInbox.Batch batch) throws IOException {
-        Set<String> disconnected = batch.kubeWatches().disconnectedNamespaces();
-        writer.setDisconnected(disconnected);
+        writer.setDisconnected(batch.kubeWatches().disconnectedNamespaces());
         copier.writePending();
-        if (creator != null
-                && !KubeResource.includes(disconnected, settings.export().createNamespace())) {
-            creator.createMissing();
-        }
     }
 
     static Collection<Instance> instancesOf(WatchedInstances registry, String namespace, String service) {
@@ -108,28 +106,28 @@ public final class KubeExporter implements CopyDirection {
             boolean malformed = service != null && service.malformed();
             refresh(name, batch, !batch.kubeListed() && !batch.registryListed() && !malformed);
         }
-        checkSlices(name);
+        checkCopies(name);
     }
 
     private void refresh(KubeName name, KubeBridgeInbox.Batch batch, boolean deletionsSeen) {
         KubeService service = exported.get(name);
         List<String> problems = new ArrayList<>();
-        Map<ExportKey, ExportedEndpoint> endpoints = Map.of();
+        Map<K, V> endpoints = Map.of();
         if (service != null) {
             RegistryService source = sourceOf(service);
             WatchedInstances registry = batch.registry().getOrDefault(source.namespace(), WatchedInstances.NONE);
-            endpoints = mapper.map(service, instancesOf(registry, source.namespace(), source.name()), problems::add);
+            endpoints = writer.map(service, instancesOf(registry, source.namespace(), source.name()), problems::add);
         }
         skipped.report(name, problems);
         endpoints.forEach(copier::put);
-        Set<ExportKey> keys = endpoints.keySet();
+        Set<K> keys = endpoints.keySet();
         originalKeys.getOrDefault(name, Set.of()).stream()
                 .filter(key -> !keys.contains(key))
                 .forEach(deletionsSeen ? copier::remove : copier::forget);
         originalKeys.compute(name, (any, previous) -> keys.isEmpty() ? null : keys);
     }
 
-    private void checkSlices(KubeName service) {
+    private void checkCopies(KubeName service) {
         originalKeys.getOrDefault(service, Set.of()).forEach(copier::targetChanged);
         writer.keys(service).forEach(copier::targetChanged);
     }

@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.kubernetes.exporter;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.kubernetes.api.KubeApiClient;
@@ -9,20 +10,20 @@ import io.serviceregistry.cli.kubernetes.model.KubeMarks;
 import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.model.KubePort;
 import io.serviceregistry.cli.kubernetes.model.KubeService;
+import io.serviceregistry.cli.kubernetes.sync.CopyDirection;
+import io.serviceregistry.cli.kubernetes.sync.CopyTarget;
+import io.serviceregistry.cli.kubernetes.sync.IncrementalCopier;
 import io.serviceregistry.cli.kubernetes.sync.KubeBridgeInbox;
 import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
 import io.serviceregistry.cli.kubernetes.sync.SkippedObjectLog;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.WatchedInstances;
-import io.serviceregistry.internal.sync.Reconciler;
-import io.serviceregistry.internal.sync.SyncInventory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,25 +34,34 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Creates a Service for each registry service that matches a pattern. Never changes or deletes a Service. Not thread-safe. */
-final class KubeServiceCreator {
+/**
+ * Creates a Service for each registry service that matches a pattern. Never changes or deletes a Service. It has its own thread, because
+ * Services often pass admission webhooks, which must not delay the endpoints.
+ */
+public final class KubeServiceCreator implements CopyDirection {
     /** Each Service uses a cluster IP, and every client that may register a matching name can cause one. */
     static final int MAX_CREATED_SERVICES = 1_000;
 
     private record Topic(String service) {}
+
+    private record MissingService(KubeName name) {
+        @Override
+        public String toString() {
+            return "Service " + name;
+        }
+    }
 
     private final KubeApiClient api;
     private final KubeBridgeSettings settings;
     private final ExportedEndpointMapper mapper;
     private final SkippedObjectLog skipped;
     private final Consumer<String> log;
-    private final Reconciler<KubeName, List<KubePort>, KubeService> reconciler;
+    private final IncrementalCopier<MissingService, JsonNode, JsonNode> copier;
     private final Map<KubeName, KubeService> existing = new HashMap<>();
-    private final Map<KubeName, List<KubePort>> missing = new LinkedHashMap<>();
     private final Set<KubeName> created = new HashSet<>();
     private final Set<String> candidates = new HashSet<>();
 
-    KubeServiceCreator(
+    public KubeServiceCreator(
             KubeApiClient api,
             KubeBridgeSettings settings,
             CliClock clock,
@@ -62,10 +72,16 @@ final class KubeServiceCreator {
         this.mapper = new ExportedEndpointMapper(settings);
         this.skipped = skipped;
         this.log = log;
-        this.reconciler = new Reconciler<>(clock::monotonicNanos);
+        this.copier = new IncrementalCopier<>(new Target(), settings, clock, skipped);
     }
 
-    void apply(KubeBridgeInbox.Batch batch) {
+    @Override
+    public IncrementalCopier<?, ?, ?> copier() {
+        return copier;
+    }
+
+    @Override
+    public void apply(KubeBridgeInbox.Batch batch) {
         String kubeNamespace = settings.export().createNamespace();
         String namespace = settings.registryNamespace(kubeNamespace);
         WatchedInstances registry = batch.registry().getOrDefault(namespace, WatchedInstances.NONE);
@@ -88,12 +104,12 @@ final class KubeServiceCreator {
                         new KubeName(kubeNamespace, service), KubeExporter.instancesOf(registry, namespace, service)));
     }
 
-    void createMissing() throws IOException {
-        skipped.report(
-                reconciler,
-                reconciler.reconcile(new Round()).stream()
-                        .map(problem -> "Service " + problem)
-                        .toList());
+    @Override
+    public void write(KubeBridgeInbox.Batch batch) throws IOException {
+        if (!KubeResource.includes(
+                batch.kubeWatches().disconnectedNamespaces(), settings.export().createNamespace())) {
+            copier.writePending();
+        }
     }
 
     private void observe(KubeName name, @Nullable KubeService service) {
@@ -106,7 +122,7 @@ final class KubeServiceCreator {
     }
 
     private void refresh(KubeName name, Collection<Instance> instances) {
-        missing.remove(name);
+        copier.remove(new MissingService(name));
         candidates.remove(name.name());
         KubeService service = existing.get(name);
         List<String> problems = new ArrayList<>();
@@ -117,7 +133,9 @@ final class KubeServiceCreator {
                 findObstacle(name)
                         .ifPresentOrElse(
                                 reason -> problems.add("Service " + name + ": " + reason),
-                                () -> missing.put(name, ports));
+                                () -> copier.put(
+                                        new MissingService(name),
+                                        definition(name, ports, mapper.addressTypes(instances))));
             }
         }
         skipped.report(new Topic(name.name()), problems);
@@ -135,59 +153,78 @@ final class KubeServiceCreator {
                                 + " create a Service with the annotation " + KubeMarks.NAME);
     }
 
-    private static ObjectNode definition(KubeName name, List<KubePort> ports) {
+    private static ObjectNode definition(KubeName name, List<KubePort> ports, Set<String> addressTypes) {
         ObjectNode json =
                 JsonNodeFactory.instance.objectNode().put("apiVersion", "v1").put("kind", "Service");
         ObjectNode metadata =
                 json.putObject("metadata").put("namespace", name.namespace()).put("name", name.name());
         metadata.putObject("labels").put(KubeMarks.SERVICE_MANAGER_LABEL, KubeMarks.MANAGER);
         metadata.putObject("annotations").put(KubeMarks.EXPORT, "true");
-        json.putObject("spec").put("ipFamilyPolicy", "PreferDualStack").set("ports", ExportedSlice.portsJson(ports));
+        ObjectNode spec = json.putObject("spec");
+        if (addressTypes.size() == 1) { // a cluster IP of the other family would have no endpoints
+            spec.put("ipFamilyPolicy", "SingleStack")
+                    .putArray("ipFamilies")
+                    .add(addressTypes.iterator().next());
+        } else {
+            spec.put("ipFamilyPolicy", "PreferDualStack");
+        }
+        spec.set("ports", ExportedSlice.portsJson(ports));
         return json;
     }
 
-    /** Lists every existing Service as an original, so that the reconciler neither replaces nor removes one. */
-    private final class Round implements Reconciler.Adapter<KubeName, List<KubePort>, KubeService> {
+    /** Has no copies, so that no Service is replaced or removed. A Service is an original only while it is missing. */
+    private final class Target implements CopyTarget<MissingService, JsonNode, JsonNode> {
         @Override
-        public SyncInventory<KubeName, List<KubePort>> source() {
-            return new SyncInventory<>(new LinkedHashMap<>(missing), Map.of(), null);
+        public @Nullable JsonNode copy(MissingService key) {
+            return null;
         }
 
         @Override
-        public SyncInventory<KubeName, KubeService> target() {
-            return new SyncInventory<>(existing, Map.of(), null);
+        public Map<MissingService, JsonNode> copies() {
+            return new HashMap<>();
         }
 
         @Override
-        public boolean isUpToDate(KubeService copy, List<KubePort> original) {
+        public String kubeNamespace(MissingService key) {
+            return key.name().namespace();
+        }
+
+        @Override
+        public boolean isUpToDate(JsonNode copy, JsonNode original) {
             return true;
         }
 
         @Override
-        public void put(Map<KubeName, List<KubePort>> services, BiConsumer<KubeName, String> rejected)
+        public boolean mayHaveUnreadOriginal(MissingService key, JsonNode copy) {
+            return false;
+        }
+
+        @Override
+        public void put(Map<MissingService, JsonNode> services, BiConsumer<MissingService, String> rejected)
                 throws IOException {
             for (var service : services.entrySet()) {
-                KubeName name = service.getKey();
+                KubeName name = service.getKey().name();
                 if (created.size() >= MAX_CREATED_SERVICES) {
-                    rejected.accept(name, "the bridge creates at most " + MAX_CREATED_SERVICES + " Services");
+                    rejected.accept(
+                            service.getKey(), "the bridge creates at most " + MAX_CREATED_SERVICES + " Services");
                     continue;
                 }
                 try {
-                    if (api.create(KubeResource.SERVICES, name.namespace(), definition(name, service.getValue()))) {
+                    if (api.create(KubeResource.SERVICES, name.namespace(), service.getValue())) {
                         created.add(name);
                         log.accept("Created Service " + name);
                     }
-                    missing.remove(name);
+                    copier.remove(service.getKey());
                 } catch (KubeStatusException e) {
                     if (!e.concernsOneObject()) {
                         throw e;
                     }
-                    rejected.accept(name, String.valueOf(e.getMessage()));
+                    rejected.accept(service.getKey(), String.valueOf(e.getMessage()));
                 }
             }
         }
 
         @Override
-        public void remove(Map<KubeName, KubeService> copies, BiConsumer<KubeName, String> rejected) {}
+        public void remove(Map<MissingService, JsonNode> copies, BiConsumer<MissingService, String> rejected) {}
     }
 }

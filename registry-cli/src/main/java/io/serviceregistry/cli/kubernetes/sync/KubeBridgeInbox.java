@@ -96,18 +96,18 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
         endedKubeWatches.add(watch);
     }
 
-    /** Returns the listener for the watch of a registry namespace, which counts as starting from now on. */
-    public WatchListener registryListener(String namespace) {
-        setRegistryWatchState(namespace, "");
+    /** Returns the listener for a watch of a registry namespace that these inboxes share. The watch counts as starting from now on. */
+    public static WatchListener registryListener(String namespace, List<KubeBridgeInbox> inboxes) {
+        inboxes.forEach(inbox -> inbox.setRegistryWatchState(namespace, ""));
         return new WatchListener() {
             @Override
             public void synced(WatchedInstances previous, WatchedInstances current) {
-                registryChanged(namespace, current, List.of(), true);
+                inboxes.forEach(inbox -> inbox.registryChanged(namespace, current, List.of(), true));
             }
 
             @Override
             public void changed(InstanceChanges changes, WatchedInstances current) {
-                registryChanged(namespace, current, changes.events(), false);
+                inboxes.forEach(inbox -> inbox.registryChanged(namespace, current, changes.events(), false));
             }
 
             @Override
@@ -116,7 +116,8 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
                         ? connecting.cause()
                         : current instanceof WatchState.Rejected rejected ? rejected.cause() : null;
                 String reason = cause == null ? "" : "cannot read the registry: " + cause.getMessage();
-                setRegistryWatchState(namespace, current instanceof WatchState.Following ? null : reason);
+                inboxes.forEach(inbox -> inbox.setRegistryWatchState(
+                        namespace, current instanceof WatchState.Following ? null : reason));
             }
         };
     }

@@ -76,7 +76,7 @@ class ExportedEndpointMapperTest {
 
         assertThat(map(instance)).containsExactly(address + " [http=8080] ready");
         assertThat(mapper.servicePorts(List.of(instance), skipped::add))
-                .containsExactly(new KubePort("https", 8443, "TCP", ""), new KubePort("http", 8080, "TCP", ""));
+                .containsExactly(new KubePort("https", 8443, "TCP", "https"), new KubePort("http", 8080, "TCP", ""));
         assertThat(skipped).isEmpty();
     }
 
@@ -91,6 +91,21 @@ class ExportedEndpointMapperTest {
                         List.of(up(named), up(spec("http://192.0.2.2:8080")), up(spec("http://192.0.2.3:9090"))),
                         skipped::add))
                 .containsExactly(new KubePort("default", 8080, "TCP", ""), new KubePort("dns", 53, "UDP", ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "grpc, grpc, kubernetes.io/h2c",
+        "https, grpcs, https",
+        "mysql, mysql, tcp",
+        "http, http, ''",
+        "grpc, http, ''"
+    })
+    void aCreatedPortDeclaresTheProtocolOnWhichItsInstancesAgree(String first, String second, String appProtocol) {
+        List<Instance> instances = List.of(up(spec(first + "://192.0.2.1:1")), up(spec(second + "://192.0.2.2:2")));
+
+        assertThat(mapper.servicePorts(instances, skipped::add))
+                .containsExactly(new KubePort("default", 1, "TCP", appProtocol));
     }
 
     private List<String> map(Instance... instances) {

@@ -46,7 +46,8 @@ class KubeServiceCreatorTest {
         Map<InstanceKey, Instance> instances = Stream.of("orders", "pay-a", "pay-b")
                 .map(service -> InstanceSpec.of(service, "i1", "http://192.0.2.1"))
                 .collect(Collectors.toMap(InstanceSpec::key, ExportedEndpointMapperTest::up));
-        inbox.registryListener("default").synced(WatchedInstances.NONE, WatchedInstances.copyOf(1, instances));
+        KubeBridgeInbox.registryListener("default", List.of(inbox))
+                .synced(WatchedInstances.NONE, WatchedInstances.copyOf(1, instances));
         List<String> log = new ArrayList<>();
 
         try (FakeKubeApiServer server = new FakeKubeApiServer()) {
@@ -54,9 +55,11 @@ class KubeServiceCreatorTest {
             KubeApiClient api = new KubeApiClient(server.url(), null, null, Duration.ofMinutes(1), clock);
             KubeServiceCreator creator =
                     new KubeServiceCreator(api, settings, clock, new SkippedObjectLog(log::add), log::add);
-            creator.apply(inbox.take(Duration.ZERO));
-            creator.createMissing();
+            KubeBridgeInbox.Batch batch = inbox.take(Duration.ZERO);
+            creator.apply(batch);
+            creator.write(batch);
             assertThat(server.all("Service")).hasSize(1);
+            assertThat(server.all("Service").get(0).at("/spec/ipFamilies")).hasToString("[\"IPv4\"]");
         }
         assertThat(log)
                 .containsExactly(

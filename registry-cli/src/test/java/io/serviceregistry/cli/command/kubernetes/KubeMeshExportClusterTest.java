@@ -1,0 +1,156 @@
+package io.serviceregistry.cli.command.kubernetes;
+
+import static io.serviceregistry.cli.command.kubernetes.KubeBridgeFixture.awaitLog;
+import static io.serviceregistry.cli.command.kubernetes.KubeBridgeFixture.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.kubernetes.FakeKubeApiServer;
+import io.serviceregistry.cli.kubernetes.KubeFixtures;
+import io.serviceregistry.cli.kubernetes.model.KubeMarks;
+import io.serviceregistry.cli.testkit.RunningCommand;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.node.boot.EmbeddedRegistry;
+import java.io.IOException;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the properties of the export on which service meshes depend, between a real node and a fake API server. */
+class KubeMeshExportClusterTest {
+    private static final String EXPORT = "--allow-cidr=192.0.2.0/24";
+
+    private static EmbeddedRegistry node;
+
+    private KubeBridgeFixture fixture;
+    private FakeKubeApiServer kube;
+
+    @BeforeAll
+    static void startNode() {
+        node = EmbeddedRegistry.start();
+    }
+
+    @AfterAll
+    static void stopNode() {
+        node.close();
+    }
+
+    @BeforeEach
+    void startApiServer() throws IOException {
+        fixture = new KubeBridgeFixture(node.address());
+        kube = fixture.kube;
+    }
+
+    @AfterEach
+    void stopApiServer() {
+        fixture.close();
+    }
+
+    @Test
+    void editedPortsAreWrittenInPlaceAlsoAfterARestart() {
+        ObjectNode service = kube.put(orders()).deepCopy();
+        registerOrders(6);
+        try (RunningCommand bridge = fixture.bridge(EXPORT)) {
+            awaitLog(bridge, "In sync");
+            service.withObject("/spec/ports/0").put("appProtocol", "http");
+            kube.put(service);
+            eventually(() -> assertThat(kube.all("EndpointSlice"))
+                    .singleElement()
+                    .asString()
+                    .contains("appProtocol"));
+        }
+        kube.put(orders());
+        try (RunningCommand bridge = fixture.bridge(EXPORT)) {
+            awaitLog(bridge, "In sync");
+            eventually(() -> assertThat(kube.all("EndpointSlice"))
+                    .singleElement()
+                    .asString()
+                    .doesNotContain("appProtocol"));
+        }
+        assertThat(fixture.exported("orders")).hasSize(6);
+        assertThat(fixture.writes()).hasSize(3).allMatch(write -> write.matches("PATCH .*/orders-registry-0.*"));
+    }
+
+    @Test
+    void aRejectedEditOfThePortsKeepsTheEndpoints() {
+        ObjectNode service = kube.put(orders()).deepCopy();
+        registerOrders(2);
+        try (RunningCommand bridge = fixture.bridge(EXPORT)) {
+            awaitLog(bridge, "In sync");
+            kube.fail(new FakeKubeApiServer.Fault(uri -> uri.contains("fieldManager"), 400, "{}"));
+            service.withObject("/spec/ports/0").put("appProtocol", "http");
+            kube.put(service);
+            awaitLog(bridge, "keeps its old ports");
+            assertThat(fixture.exported("orders")).hasSize(2);
+
+            kube.fail(null);
+            eventually(() -> assertThat(kube.all("EndpointSlice"))
+                    .singleElement()
+                    .asString()
+                    .contains("appProtocol"));
+        }
+    }
+
+    @Test
+    void anEndpointThatGainsAPortLeavesItsSliceBeforeItJoinsAnother() {
+        ObjectNode service = orders();
+        service.withArray("/spec/ports").add(KubeFixtures.json("{'name':'admin','port':81}"));
+        kube.put(service);
+        registerOrders(2);
+        try (RunningCommand bridge = fixture.bridge(EXPORT)) {
+            awaitLog(bridge, "In sync");
+            var unused = fixture.registry.register(order(1).withEndpoint("admin", "http://192.0.2.1:81"));
+            eventually(() -> assertThat(fixture.writes()).hasSize(3));
+            assertThat(fixture.writes().get(2)).contains("orders-registry-1");
+
+            var alsoUnused = fixture.registry.register(order(1));
+            eventually(() -> assertThat(fixture.writes()).hasSize(5));
+            assertThat(fixture.writes().get(3)).startsWith("DELETE");
+            eventually(() -> assertThat(fixture.exported("orders")).hasSize(2));
+        }
+    }
+
+    @Test
+    void hangingWritesDoNotBlockOtherServices() {
+        kube.put(orders());
+        kube.put(KubeFixtures.service("stuck", KubeMarks.EXPORT, "true"));
+        registerOrders(1);
+        kube.hang(request -> request.startsWith("POST") || request.contains("stuck"));
+        try (RunningCommand bridge =
+                fixture.bridge(EXPORT, "--create-services=new", "--create-in=shop", "--kube-timeout=1h")) {
+            awaitLog(bridge, "In sync");
+            Stream.of("new", "stuck").forEach(service -> fixture.register(service, "i1", "http://192.0.2.9"));
+            eventually(() -> assertThat(fixture.writes()).hasSize(3));
+
+            var unused = fixture.registry.deregister(order(1).key());
+            eventually(() -> assertThat(fixture.exported("orders")).isEmpty());
+            awaitLog(bridge, "of Service shop/stuck: the API server is slow");
+
+            kube.release();
+            eventually(() -> assertThat(fixture.exported("new")).hasSize(1).isEqualTo(fixture.exported("stuck")));
+        }
+    }
+
+    private static ObjectNode orders(String... annotations) {
+        ObjectNode service = KubeFixtures.service("orders", annotations);
+        service.withObject("/metadata/annotations").put(KubeMarks.EXPORT, "true");
+        return service;
+    }
+
+    private void registerOrders(int count) {
+        IntStream.rangeClosed(1, count).forEach(n -> fixture.registry.register(order(n)));
+    }
+
+    private InstanceSpec order(int number) {
+        return InstanceSpec.of(new InstanceKey(fixture.namespace, "orders", "o" + number))
+                .withEndpoint("", "http://192.0.2." + number)
+                .withMetadata("version", "v" + number)
+                .withLease(LeasePolicy.withoutTtl());
+    }
+}
