@@ -116,7 +116,12 @@ public final class KubeBridge implements AutoCloseable {
         });
         for (String namespace : settings.kubeNamespaces()) {
             for (KubeResource resource : KubeResource.values()) {
-                WatcherListener listener = new WatcherListener(new KubeBridgeInbox.KubeWatch(resource, namespace));
+                List<KubeBridgeInbox> receivers = inboxesOf(direction -> direction.reads(resource));
+                if (receivers.isEmpty()) {
+                    continue;
+                }
+                WatcherListener listener =
+                        new WatcherListener(new KubeBridgeInbox.KubeWatch(resource, namespace), receivers);
                 listener.disconnected("");
                 addThread(new KubeResourceWatcher(api, resource, namespace, cache, timing, clock, listener));
             }
@@ -190,6 +195,7 @@ public final class KubeBridge implements AutoCloseable {
             case IMPORT -> new KubeImporter(registry.async(), settings, clock, skipped);
             case EXPORT -> KubeExporter.ofSlices(api, writeThreads, settings, clock, skipped);
             case CREATE -> new KubeServiceCreator(api, settings, clock, skipped, log);
+            case ISTIO -> KubeExporter.ofServiceEntries(api, writeThreads, settings, clock, skipped);
         };
         addThread(new CopyDirectionLoop(copier, inbox, skipped, clock, timing.maxRetryDelay(), listener));
     }
@@ -222,25 +228,27 @@ public final class KubeBridge implements AutoCloseable {
 
     private final class WatcherListener implements KubeResourceWatcher.Listener {
         private final KubeBridgeInbox.KubeWatch watch;
+        private final List<KubeBridgeInbox> receivers;
         private final SkippedObjectLog unnamedObjects = new SkippedObjectLog(log);
 
-        WatcherListener(KubeBridgeInbox.KubeWatch watch) {
+        WatcherListener(KubeBridgeInbox.KubeWatch watch, List<KubeBridgeInbox> receivers) {
             this.watch = watch;
+            this.receivers = receivers;
         }
 
         @Override
         public void connected() {
-            inboxes.values().forEach(inbox -> inbox.setKubeWatchState(watch, null));
+            receivers.forEach(inbox -> inbox.setKubeWatchState(watch, null));
         }
 
         @Override
         public void relisting() {
-            inboxes.values().forEach(inbox -> inbox.kubeWatchEnded(watch));
+            receivers.forEach(inbox -> inbox.kubeWatchEnded(watch));
         }
 
         @Override
         public void disconnected(String reason) {
-            inboxes.values().forEach(inbox -> inbox.setKubeWatchState(watch, reason));
+            receivers.forEach(inbox -> inbox.setKubeWatchState(watch, reason));
         }
 
         @Override

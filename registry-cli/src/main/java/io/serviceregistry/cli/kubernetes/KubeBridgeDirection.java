@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.kubernetes;
 
+import io.serviceregistry.cli.kubernetes.api.KubeResource;
 import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
 import java.util.List;
 import java.util.stream.Stream;
@@ -8,7 +9,8 @@ import java.util.stream.Stream;
 enum KubeBridgeDirection {
     IMPORT("import", "imported instances"),
     EXPORT("export", "exported endpoints"),
-    CREATE("export", "created Services");
+    CREATE("export", "created Services"),
+    ISTIO("istio", "ServiceEntry endpoints");
 
     /** The value of the label {@code direction} in the metrics. */
     final String label;
@@ -27,7 +29,13 @@ enum KubeBridgeDirection {
                     case IMPORT -> true;
                     case EXPORT -> settings.export().isEnabled();
                     case CREATE -> !settings.export().createPatterns().isEmpty();
+                    case ISTIO -> settings.export().istio() != null;
                 })
                 .toList();
+    }
+
+    /** Returns true if this direction depends on the watch of a resource. A cluster without Istio must not stop the other ones. */
+    boolean reads(KubeResource resource) {
+        return resource != KubeResource.SERVICE_ENTRIES || this == ISTIO;
     }
 }

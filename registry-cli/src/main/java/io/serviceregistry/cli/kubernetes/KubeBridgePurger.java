@@ -2,10 +2,12 @@ package io.serviceregistry.cli.kubernetes;
 
 import io.serviceregistry.cli.kubernetes.api.KubeApiClient;
 import io.serviceregistry.cli.kubernetes.api.KubeResource;
+import io.serviceregistry.cli.kubernetes.api.KubeStatusException;
 import io.serviceregistry.cli.kubernetes.importer.ImportedInstanceWriter;
 import io.serviceregistry.cli.kubernetes.model.KubeEndpointSlice;
 import io.serviceregistry.cli.kubernetes.model.KubeMarks;
 import io.serviceregistry.cli.kubernetes.model.KubeObject;
+import io.serviceregistry.cli.kubernetes.model.KubeServiceEntry;
 import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.Instance;
@@ -57,6 +59,37 @@ public record KubeBridgePurger(KubeBridgeSettings settings) {
             }
         }
         return removed;
+    }
+
+    /** Deletes the bridge's ServiceEntries, and returns their number. */
+    public int purgeServiceEntries(KubeApiClient api) throws IOException {
+        int removed = 0;
+        for (String namespace : settings.kubeNamespaces()) {
+            for (KubeObject object : listServiceEntries(api, namespace)) {
+                if (object instanceof KubeServiceEntry entry
+                        && entry.ownedByBridge()
+                        && api.delete(
+                                KubeResource.SERVICE_ENTRIES,
+                                entry.name(),
+                                entry.version().uid())) {
+                    removed++;
+                }
+            }
+        }
+        return removed;
+    }
+
+    private static List<KubeObject> listServiceEntries(KubeApiClient api, String namespace) throws IOException {
+        String selector = KubeMarks.SERVICE_MANAGER_LABEL + '=' + KubeMarks.MANAGER;
+        try {
+            return api.list(KubeResource.SERVICE_ENTRIES, namespace, selector, unnamed -> {})
+                    .objects();
+        } catch (KubeStatusException e) {
+            if (e.code() == KubeStatusException.NOT_FOUND) {
+                return List.of(); // Istio is not installed
+            }
+            throw e;
+        }
     }
 
     private static int deregister(RegistryClient registry, List<Instance> instances) {

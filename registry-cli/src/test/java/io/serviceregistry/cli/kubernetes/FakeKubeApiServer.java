@@ -26,10 +26,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** An in-memory API server on loopback that lists, watches and writes Services and EndpointSlices, and fails on request. */
+/** An in-memory API server on loopback that lists, watches and writes the bridge's kinds of objects, and fails on request. */
 public final class FakeKubeApiServer implements AutoCloseable {
     private static final Pattern PATH =
-            Pattern.compile(".*/v1/(?:namespaces/\\w+/)?(services|endpointslices)(?:/(.+))?");
+            Pattern.compile(".*/v1/(?:namespaces/\\w+/)?(services|endpointslices|serviceentries)(?:/(.+))?");
     private static final int PAGE_SIZE = 2;
     private static final String END = "";
 
@@ -167,7 +167,11 @@ public final class FakeKubeApiServer implements AutoCloseable {
             if (current != null && current.uri().test(uri)) {
                 respond(exchange, current.status(), current.body().replace('\'', '"'));
             } else if (path.matches()) {
-                String kind = path.group(1).equals("services") ? "Service" : "EndpointSlice";
+                String kind = switch (path.group(1)) {
+                    case "services" -> "Service";
+                    case "serviceentries" -> "ServiceEntry";
+                    default -> "EndpointSlice";
+                };
                 switch (exchange.getRequestMethod()) {
                     case "GET" -> read(exchange, kind, uri);
                     case "DELETE" -> respond(exchange, delete(kind, path.group(2)) ? 200 : 404, "{}");

@@ -28,7 +28,8 @@ public final class KubeFixtures {
                             .map(text -> CidrBlock.parse(text).orElseThrow())
                             .toList(),
                     List.of(),
-                    "shop"),
+                    "shop",
+                    null),
             Duration.ofSeconds(1),
             Duration.ofMinutes(5));
 

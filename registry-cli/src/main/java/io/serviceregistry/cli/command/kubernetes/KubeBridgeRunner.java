@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.command.kubernetes;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.util.NetUtil;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.kubernetes.KubeBridge;
@@ -33,12 +34,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the {@code kubernetes} command: validates its options, and then runs or purges the bridge. */
 final class KubeBridgeRunner {
@@ -46,6 +49,9 @@ final class KubeBridgeRunner {
     private static final Duration MAX_DURATION = Duration.ofDays(1);
     private static final String REGISTRY_NAME = "up to 255 letters, digits, '.', '_' or '-'";
     private static final String KUBE_NAME = "up to 63 lower-case letters, digits or '-'";
+
+    /** Leaves room for a Service and a namespace in a host name. */
+    private static final int MAX_DOMAIN_LENGTH = 125;
 
     private final CliInvocationContext session;
     private final KubernetesCliCommand options;
@@ -91,9 +97,12 @@ final class KubeBridgeRunner {
         KubeBridgePurger purger = new KubeBridgePurger(settings);
         int instances =
                 purger.purgeInstances(session.client(), session.options().timeout());
+        boolean istio = settings.export().istio() != null;
         int slices;
+        int entries;
         try {
             slices = api == null ? 0 : purger.purgeSlices(api);
+            entries = api != null && istio ? purger.purgeServiceEntries(api) : 0;
         } catch (IOException e) {
             CliExitCode exitCode =
                     e instanceof KubeStatusException status && (status.code() == 401 || status.code() == 403)
@@ -102,16 +111,18 @@ final class KubeBridgeRunner {
             throw new CliException(
                     exitCode,
                     "KUBERNETES",
-                    "removed " + instances + " instances, but cannot delete the EndpointSlices: " + e.getMessage());
+                    "removed " + instances + " instances, but cannot delete the EndpointSlices"
+                            + (istio ? " and ServiceEntries: " : ": ") + e.getMessage());
         }
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("cluster", settings.cluster())
+                .put("instances", instances)
+                .put("endpoint_slices", slices);
         session.print(
-                JsonNodeFactory.instance
-                        .objectNode()
-                        .put("cluster", settings.cluster())
-                        .put("instances", instances)
-                        .put("endpoint_slices", slices),
-                "Removed " + instances + " instances and " + slices + " EndpointSlices of cluster "
-                        + settings.cluster());
+                istio ? json.put("service_entries", entries) : json,
+                "Removed " + instances + " instances" + (istio ? ", " + entries + " ServiceEntries" : "") + " and "
+                        + slices + " EndpointSlices of cluster " + settings.cluster());
     }
 
     private KubeBridgeSettings settings() {
@@ -171,7 +182,30 @@ final class KubeBridgeRunner {
                 "--create-in",
                 namespace,
                 "one of the namespaces of --kube-namespace");
-        return new KubeBridgeSettings.Export(networks, patterns, namespace);
+        return new KubeBridgeSettings.Export(networks, patterns, namespace, istio());
+    }
+
+    private KubeBridgeSettings.@Nullable Istio istio() {
+        String region = options.istioRegion.strip();
+        if (options.istioDomain == null) {
+            if (!region.isEmpty()) {
+                throw usage("--istio-region needs --istio-domain");
+            }
+            return null;
+        }
+        if (options.allowedNetworks.isEmpty()) {
+            throw usage("--istio-domain needs --allow-cidr");
+        }
+        String domain = options.istioDomain.strip().toLowerCase(Locale.ROOT).replaceAll("^\\.|\\.$", "");
+        List<String> labels = List.of(domain.split("\\.", -1));
+        require(
+                domain.length() <= MAX_DOMAIN_LENGTH && labels.stream().allMatch(KubeName::isDnsLabel),
+                "--istio-domain",
+                options.istioDomain,
+                "a DNS name of up to " + MAX_DOMAIN_LENGTH + " characters, such as registry.internal");
+        require(!labels.get(0).equals("svc"), "--istio-domain", domain, "a domain other than that of the Services");
+        require(region.matches("[A-Za-z0-9._-]{0,63}"), "--istio-region", region, "a region, such as eu-west-1");
+        return new KubeBridgeSettings.Istio(domain, region);
     }
 
     /** Uses the credentials of the pod only for the API server of the pod, so that they are never sent to another address. */

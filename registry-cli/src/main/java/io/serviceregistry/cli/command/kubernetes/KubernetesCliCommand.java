@@ -93,6 +93,20 @@ public final class KubernetesCliCommand extends CliCommand {
     String createNamespace = "default";
 
     @Option(
+            names = "--istio-domain",
+            paramLabel = "DOMAIN",
+            description = "Write an Istio ServiceEntry with the host SERVICE.NAMESPACE.DOMAIN for each exported Service"
+                    + " with serviceregistry.io/service-entry=true. Default: disabled.")
+    @Nullable
+    String istioDomain;
+
+    @Option(
+            names = "--istio-region",
+            paramLabel = "NAME",
+            description = "Istio region of the instances that lack the metadata entry 'region'. Default: none.")
+    String istioRegion = "";
+
+    @Option(
             names = "--health-port",
             paramLabel = "PORT",
             description = "Port for /healthz, /readyz and /metrics, or 0 for any free port. Default: disabled.")
@@ -152,7 +166,7 @@ public final class KubernetesCliCommand extends CliCommand {
     @Option(
             names = "--purge",
             description =
-                    "Deregister the imported instances and exit. With --allow-cidr, also delete the bridge's EndpointSlices.")
+                    "Deregister the imported instances and exit. With --allow-cidr, also delete the exported objects, except Services.")
     boolean purge;
 
     @Override

@@ -4,6 +4,7 @@ import io.serviceregistry.cli.kubernetes.model.KubeEndpointSlice;
 import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.model.KubeObject;
 import io.serviceregistry.cli.kubernetes.model.KubeService;
+import io.serviceregistry.cli.kubernetes.model.KubeServiceEntry;
 import io.serviceregistry.cli.kubernetes.model.KubeServiceState;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,7 +15,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The last known Services and EndpointSlices, grouped by Service. Thread-safe. */
+/** The last known objects, grouped by Service. Thread-safe. */
 public final class KubeObjectCache {
     /** Receives the changes of the cache in order, under its lock. Must not block. */
     public interface Listener {
@@ -27,8 +28,7 @@ public final class KubeObjectCache {
     }
 
     private final Listener listener;
-    private final Map<KubeName, KubeObject> services = new HashMap<>();
-    private final Map<KubeName, KubeObject> slices = new HashMap<>();
+    private final Map<KubeResource, Map<KubeName, KubeObject>> objectsByKind = new HashMap<>();
     private final Map<KubeName, KubeServiceState> states = new HashMap<>();
 
     public KubeObjectCache(Listener listener) {
@@ -68,6 +68,10 @@ public final class KubeObjectCache {
         objects.compute(name, (any, old) -> object);
         if (resource == KubeResource.SERVICES) {
             change(name, state -> state.withService((KubeService) object), changes);
+        } else if (resource == KubeResource.SERVICE_ENTRIES) {
+            KubeServiceEntry.findService(name)
+                    .ifPresent(
+                            service -> change(service, state -> state.withEntry((KubeServiceEntry) object), changes));
         }
         // Two steps, because a changed label moves a slice to another Service.
         if (previous instanceof KubeEndpointSlice slice) {
@@ -92,6 +96,6 @@ public final class KubeObjectCache {
     }
 
     private Map<KubeName, KubeObject> objectsOf(KubeResource resource) {
-        return resource == KubeResource.SERVICES ? services : slices;
+        return objectsByKind.computeIfAbsent(resource, any -> new HashMap<>());
     }
 }

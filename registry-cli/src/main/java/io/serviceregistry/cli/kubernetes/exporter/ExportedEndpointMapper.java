@@ -25,15 +25,15 @@ import java.util.stream.Collectors;
 
 /** Maps registry instances to the endpoints and ports of a Kubernetes Service. */
 final class ExportedEndpointMapper {
-    /** The name of the port for an unnamed primary endpoint, in a Service that the bridge creates. */
-    private static final String PRIMARY_PORT_NAME = "default";
+    /** The name of the port for an unnamed primary endpoint, in an object that the bridge creates. */
+    static final String PRIMARY_PORT_NAME = "default";
 
     private static final int MAX_CREATED_PORTS = 16;
 
     private record Target(String address, int port, String scheme) {}
 
     /** An instance with its exportable ports by address. */
-    private record Mapped(Instance instance, Map<String, List<KubePort>> ports) {}
+    record Mapped(Instance instance, Map<String, List<KubePort>> ports) {}
 
     private final KubeBridgeSettings settings;
 
@@ -45,19 +45,8 @@ final class ExportedEndpointMapper {
     Map<ExportKey, ExportedEndpoint> map(
             KubeService service, Collection<Instance> instances, Consumer<String> skipped) {
         Map<ExportKey, ExportedEndpoint> endpoints = new LinkedHashMap<>();
-        List<Mapped> mapped = instances.stream()
-                .filter(this::isExportable)
-                .map(instance -> new Mapped(
-                        instance,
-                        portsByAddress(
-                                service,
-                                instance,
-                                reason -> skipped.accept("instance " + instance.key() + " for Service " + service.name()
-                                        + ": " + reason))))
-                .filter(each -> !each.ports().isEmpty())
-                .toList();
-        boolean liveOnly = TrafficRule.excludesPreserved(
-                mapped.stream().map(Mapped::instance).filter(Instance::healthy).toList(), Instance::held);
+        List<Mapped> mapped = select(service, instances, skipped);
+        boolean liveOnly = excludesPreserved(mapped);
         for (Mapped each : mapped) {
             Instance instance = each.instance();
             boolean serving = !(liveOnly && instance.held());
@@ -74,6 +63,29 @@ final class ExportedEndpointMapper {
                             (first, second) -> first.ready() ? first : second));
         }
         return endpoints;
+    }
+
+    /** Returns the healthy and draining instances that match the Service's selector and at least one of its ports. */
+    List<Mapped> select(KubeService service, Collection<Instance> instances, Consumer<String> skipped) {
+        List<Mapped> mapped = new ArrayList<>();
+        for (Instance instance : instances) {
+            if (isExportable(instance) && service.exportOptions().selects(instance.spec())) {
+                mapped.add(new Mapped(
+                        instance,
+                        portsByAddress(
+                                service,
+                                instance,
+                                reason -> skipped.accept("instance " + instance.key() + " for Service " + service.name()
+                                        + ": " + reason))));
+            }
+        }
+        mapped.removeIf(each -> each.ports().isEmpty());
+        return mapped;
+    }
+
+    static boolean excludesPreserved(List<Mapped> mapped) {
+        return TrafficRule.excludesPreserved(
+                mapped.stream().map(Mapped::instance).filter(Instance::healthy).toList(), Instance::held);
     }
 
     /** Returns the ports for a new Service, which is empty if the instances have nothing to export. */

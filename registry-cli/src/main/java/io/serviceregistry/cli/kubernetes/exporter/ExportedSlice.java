@@ -39,14 +39,7 @@ record ExportedSlice(String name, Map<ExportKey, ExportedEndpoint> endpoints) {
         metadata.putObject("labels")
                 .put(KubeMarks.SERVICE_NAME_LABEL, service.name())
                 .put(KubeMarks.SLICE_MANAGER_LABEL, KubeMarks.MANAGER);
-        if (!any.getValue().serviceUid().isEmpty()) {
-            metadata.putArray("ownerReferences")
-                    .addObject()
-                    .put("apiVersion", "v1")
-                    .put("kind", "Service")
-                    .put("name", service.name())
-                    .put("uid", any.getValue().serviceUid());
-        }
+        setOwner(metadata, service, any.getValue().serviceUid());
         json.put("addressType", any.getKey().addressType());
         json.set("ports", portsJson(any.getKey().ports()));
         ArrayNode list = json.putArray("endpoints");
@@ -54,6 +47,18 @@ record ExportedSlice(String name, Map<ExportKey, ExportedEndpoint> endpoints) {
                 .sorted(Map.Entry.comparingByKey(Comparator.comparing(ExportKey::address)))
                 .forEach(each -> list.add(endpointJson(each.getKey().address(), each.getValue())));
         return json;
+    }
+
+    /** Makes Kubernetes delete an object with its Service, unless the uid is empty. */
+    static void setOwner(ObjectNode metadata, KubeName service, String uid) {
+        if (!uid.isEmpty()) {
+            metadata.putArray("ownerReferences")
+                    .addObject()
+                    .put("apiVersion", "v1")
+                    .put("kind", "Service")
+                    .put("name", service.name())
+                    .put("uid", uid);
+        }
     }
 
     /** Returns the field {@code ports} of a slice or a Service. */

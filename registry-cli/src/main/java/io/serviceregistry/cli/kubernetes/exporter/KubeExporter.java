@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.kubernetes.exporter;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.cli.kubernetes.api.KubeApiClient;
 import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.model.KubeService;
@@ -59,6 +60,21 @@ public final class KubeExporter<K, V> implements CopyDirection {
         var mapper = new ExportedEndpointMapper(settings);
         return new KubeExporter<ExportKey, ExportedEndpoint>(
                 keys -> new EndpointSliceWriter(api, isolator, mapper, keys, clock), settings, clock, skipped);
+    }
+
+    /** Returns the exporter that writes Istio ServiceEntries, which the settings must enable. */
+    public static CopyDirection ofServiceEntries(
+            KubeApiClient api,
+            Executor executor,
+            KubeBridgeSettings settings,
+            CliClock clock,
+            SkippedObjectLog skipped) {
+        var isolator = new SlowWriteIsolator(executor, SlowWriteIsolator.DEFAULT_WAIT);
+        var mapper = new ServiceEntryMapper(
+                new ExportedEndpointMapper(settings),
+                Objects.requireNonNull(settings.export().istio()));
+        return new KubeExporter<ServiceEntryPart, JsonNode>(
+                keys -> new ServiceEntryWriter(api, isolator, mapper, keys, clock), settings, clock, skipped);
     }
 
     @Override

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The bridge's slices of one Service: those that the watch has reported, corrected by the writes that it has not. Not thread-safe. */
 final class OwnedSliceView {
     /** How long a write overrides the watch. The watch may never show the write, if another client undoes it at once. */
-    private static final Duration MAX_WATCH_LAG = Duration.ofSeconds(10);
+    static final Duration MAX_WATCH_LAG = Duration.ofSeconds(10);
 
     private record Write(KubeEndpointSlice slice, boolean deleted, long expiresAtNanos) {}
 

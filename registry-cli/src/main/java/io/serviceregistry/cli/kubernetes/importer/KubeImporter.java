@@ -39,6 +39,7 @@ public final class KubeImporter implements CopyDirection {
 
     private final int registryNamespaces;
     private final boolean exportEnabled;
+    private final boolean istioEnabled;
     private final ImportedInstanceMapper mapper;
     private final ImportedInstanceWriter writer;
     private final IncrementalCopier<InstanceKey, InstanceSpec, ImportedInstanceWriter.Copy> copier;
@@ -51,6 +52,7 @@ public final class KubeImporter implements CopyDirection {
             AsyncRegistryClient registry, KubeBridgeSettings settings, CliClock clock, SkippedObjectLog skipped) {
         this.registryNamespaces = settings.registryNamespaces().size();
         this.exportEnabled = settings.export().isEnabled();
+        this.istioEnabled = settings.export().istio() != null;
         this.mapper = new ImportedInstanceMapper(settings);
         this.writer = new ImportedInstanceWriter(registry, incomplete::contains);
         this.copier = new IncrementalCopier<>(writer, settings, clock, skipped);
@@ -94,6 +96,10 @@ public final class KubeImporter implements CopyDirection {
         }
         if (service != null && service.exported() && !exportEnabled) {
             problems.add("the export to Service " + name + ": the bridge runs without --allow-cidr");
+        }
+        if (service != null && service.exportOptions().serviceEntry() && !istioEnabled) {
+            problems.add("the ServiceEntry of Service " + name
+                    + ": the bridge runs without --istio-domain; if the entry exists, it is stale, so delete it");
         }
         skipped.report(name, problems);
 

@@ -24,10 +24,7 @@ public final class KubeEndpointSliceReader {
     public static KubeEndpointSlice read(JsonNode json) {
         KubeName name = KubeFields.name(json);
         JsonNode metadata = json.path("metadata");
-        var version = new KubeEndpointSlice.Version(
-                metadata.path("uid").asText(""),
-                metadata.path("resourceVersion").asText(""),
-                metadata.path("generation").asLong());
+        var version = KubeFields.version(metadata);
         String service =
                 metadata.path("labels").path(KubeMarks.SERVICE_NAME_LABEL).asText("");
         boolean owned = KubeMarks.MANAGER.equals(

@@ -28,6 +28,13 @@ final class KubeFields {
         return new KubeName(namespace, name);
     }
 
+    static KubeEndpointSlice.Version version(JsonNode metadata) {
+        return new KubeEndpointSlice.Version(
+                metadata.path("uid").asText(""),
+                metadata.path("resourceVersion").asText(""),
+                metadata.path("generation").asLong());
+    }
+
     static String text(JsonNode parent, String field) {
         return typed(parent, field, JsonNode::isTextual, "a string").asText("");
     }

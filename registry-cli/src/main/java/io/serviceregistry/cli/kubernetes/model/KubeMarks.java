@@ -7,6 +7,8 @@ public final class KubeMarks {
     public static final String NAME = "serviceregistry.io/name";
     public static final String TAGS = "serviceregistry.io/tags";
     public static final String WEIGHT = "serviceregistry.io/weight";
+    public static final String SELECTOR = "serviceregistry.io/selector";
+    public static final String SERVICE_ENTRY = "serviceregistry.io/service-entry";
     public static final String METADATA_PREFIX = "metadata.serviceregistry.io/";
 
     public static final String SERVICE_NAME_LABEL = "kubernetes.io/service-name";

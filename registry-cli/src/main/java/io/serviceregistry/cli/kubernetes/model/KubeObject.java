@@ -2,8 +2,8 @@ package io.serviceregistry.cli.kubernetes.model;
 
 import java.util.List;
 
-/** A Service or an EndpointSlice. */
-public sealed interface KubeObject permits KubeService, KubeEndpointSlice {
+/** A Service, an EndpointSlice or a ServiceEntry. */
+public sealed interface KubeObject permits KubeService, KubeEndpointSlice, KubeServiceEntry {
     KubeName name();
 
     /** Returns true if only the identity of the object could be read. Its other fields are then empty, which does not mean absent. */

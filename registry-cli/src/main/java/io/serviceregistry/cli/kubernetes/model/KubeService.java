@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.kubernetes.model;
 
 import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.internal.SelectorSyntax;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +25,7 @@ public record KubeService(
         boolean ipv6First,
         List<KubePort> ports,
         InstanceAttributes attributes,
+        ExportOptions exportOptions,
         boolean malformed,
         List<String> problems)
         implements KubeObject {
@@ -32,5 +34,14 @@ public record KubeService(
     public record InstanceAttributes(Set<String> tags, int weight, Map<String, String> metadata) {
         static final InstanceAttributes DEFAULT =
                 new InstanceAttributes(Set.of(), InstanceSpec.DEFAULT_WEIGHT, Map.of());
+    }
+
+    /** The annotations that select the exported instances, and that request an Istio ServiceEntry. */
+    public record ExportOptions(List<SelectorSyntax.Term> selector, boolean serviceEntry) {
+        static final ExportOptions DEFAULT = new ExportOptions(List.of(), false);
+
+        public boolean selects(InstanceSpec spec) {
+            return selector.stream().allMatch(term -> term.matches(spec.tags(), spec.zone(), spec.metadata()));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.kubernetes.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.internal.SelectorSyntax;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads a Service from its JSON form. Kubernetes does not validate annotations, so any user who may edit a Service controls them. */
 public final class KubeServiceReader {
@@ -18,8 +20,14 @@ public final class KubeServiceReader {
     private static final Pattern ENABLED = Pattern.compile("(?i)true|yes|on|1");
     private static final Pattern DISABLED = Pattern.compile("(?i)false|no|off|0");
     private static final String ANNOTATION_PREFIX = "serviceregistry.io/";
-    private static final Set<String> ANNOTATIONS =
-            Set.of(KubeMarks.IMPORT, KubeMarks.EXPORT, KubeMarks.NAME, KubeMarks.TAGS, KubeMarks.WEIGHT);
+    private static final Set<String> ANNOTATIONS = Set.of(
+            KubeMarks.IMPORT,
+            KubeMarks.EXPORT,
+            KubeMarks.NAME,
+            KubeMarks.TAGS,
+            KubeMarks.WEIGHT,
+            KubeMarks.SELECTOR,
+            KubeMarks.SERVICE_ENTRY);
 
     // The registry's limits, less the metadata that the bridge adds. A rejected instance would also miss its status
     // changes.
@@ -65,6 +73,11 @@ public final class KubeServiceReader {
         boolean created = KubeMarks.MANAGER.equals(
                 metadata.path("labels").path(KubeMarks.SERVICE_MANAGER_LABEL).asText());
         reportUnknownKeys(annotations);
+        if (!annotations.has(KubeMarks.EXPORT)) {
+            Stream.of(KubeMarks.SELECTOR, KubeMarks.SERVICE_ENTRY)
+                    .filter(annotations::has)
+                    .forEach(key -> skip("key", key, "only together with " + KubeMarks.EXPORT));
+        }
         if (!imported && !exported) {
             return withoutAnnotations(created, false, problems);
         }
@@ -96,6 +109,7 @@ public final class KubeServiceReader {
                 KubeFields.array(spec, "ipFamilies").path(0).asText().equals(KubeEndpointSlice.IPV6),
                 ports,
                 attributes,
+                exported ? exportOptions(annotations) : KubeService.ExportOptions.DEFAULT,
                 false,
                 List.copyOf(problems));
     }
@@ -111,8 +125,22 @@ public final class KubeServiceReader {
                 false,
                 List.of(),
                 KubeService.InstanceAttributes.DEFAULT,
+                KubeService.ExportOptions.DEFAULT,
                 malformed,
                 List.copyOf(reasons));
+    }
+
+    /** Throws if the selector is invalid, because ignoring it would send traffic to instances that it should exclude. */
+    private static KubeService.ExportOptions exportOptions(JsonNode annotations) {
+        boolean serviceEntry = isEnabled(annotations, KubeMarks.SERVICE_ENTRY);
+        // A YAML block scalar contains line breaks.
+        String selector = KubeFields.text(annotations, KubeMarks.SELECTOR).replaceAll("\\s", " ");
+        try {
+            return new KubeService.ExportOptions(SelectorSyntax.parse(selector), serviceEntry);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    KubeFields.describe(KubeMarks.SELECTOR, selector, String.valueOf(e.getMessage())), e);
+        }
     }
 
     private static boolean isEnabled(JsonNode annotations, String key) {
@@ -128,7 +156,10 @@ public final class KubeServiceReader {
     private void reportUnknownKeys(JsonNode annotations) {
         annotations.fieldNames().forEachRemaining(key -> {
             if (key.startsWith(ANNOTATION_PREFIX) && !ANNOTATIONS.contains(key)) {
-                skip("key", key, "import, export, name, tags or weight after " + ANNOTATION_PREFIX);
+                skip(
+                        "key",
+                        key,
+                        "import, export, name, tags, weight, selector or service-entry after " + ANNOTATION_PREFIX);
             }
         });
     }

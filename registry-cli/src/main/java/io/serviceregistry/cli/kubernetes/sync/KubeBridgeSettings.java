@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines which objects the bridge copies, and when it removes copies.
@@ -37,12 +38,25 @@ public record KubeBridgeSettings(
      * @param allowedNetworks the networks whose addresses may be exported; empty to disable the export
      * @param createPatterns the registry services for which the bridge creates Services
      * @param createNamespace the Kubernetes namespace of these Services
+     * @param istio null to write no ServiceEntries
      */
-    public record Export(List<CidrBlock> allowedNetworks, List<Pattern> createPatterns, String createNamespace) {
+    public record Export(
+            List<CidrBlock> allowedNetworks,
+            List<Pattern> createPatterns,
+            String createNamespace,
+            @Nullable Istio istio) {
         public boolean isEnabled() {
             return !allowedNetworks.isEmpty();
         }
     }
+
+    /**
+     * The settings of Istio ServiceEntries.
+     *
+     * @param domain the suffix of their host names. An annotation cannot choose the host, because an entry captures it in the whole mesh
+     * @param region the region of the instances that name none; may be empty
+     */
+    public record Istio(String domain, String region) {}
 
     /** Returns the value of {@link #SOURCE_KEY} on the instances that this bridge imports. */
     public String source() {

@@ -14,6 +14,7 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the properties of the export on which service meshes depend, between a real node and a fake API server. */
 class KubeMeshExportClusterTest {
     private static final String EXPORT = "--allow-cidr=192.0.2.0/24";
+    private static final String ISTIO = "--istio-domain=registry.internal";
 
     private static EmbeddedRegistry node;
 
@@ -110,8 +112,8 @@ class KubeMeshExportClusterTest {
             assertThat(fixture.writes().get(2)).contains("orders-registry-1");
 
             var alsoUnused = fixture.registry.register(order(1));
-            eventually(() -> assertThat(fixture.writes()).hasSize(5));
-            assertThat(fixture.writes().get(3)).startsWith("DELETE");
+            eventually(() -> assertThat(fixture.writes()).hasSize(4));
+            assertThat(fixture.writes().get(3)).matches("PATCH .*/orders-registry-1.*");
             eventually(() -> assertThat(fixture.exported("orders")).hasSize(2));
         }
     }
@@ -135,6 +137,66 @@ class KubeMeshExportClusterTest {
             kube.release();
             eventually(() -> assertThat(fixture.exported("new")).hasSize(1).isEqualTo(fixture.exported("stuck")));
         }
+    }
+
+    @Test
+    void aSelectorNarrowsTheExportAndAnInvalidOneChangesNothing() {
+        kube.put(orders(KubeMarks.SELECTOR, "version in (v1, v2),\r\n\t!canary, zone!=b\n"));
+        registerOrders(3);
+        try (RunningCommand bridge = fixture.bridge(EXPORT)) {
+            eventually(() -> assertThat(fixture.exported("orders")).hasSize(2));
+            var unused = fixture.registry.register(order(2).withZone("b"));
+            eventually(() -> assertThat(fixture.exported("orders"))
+                    .singleElement()
+                    .asString()
+                    .contains("192.0.2.1"));
+
+            kube.put(orders(KubeMarks.SELECTOR, "version: v1"));
+            awaitLog(bridge, "Skipped Service shop/orders: serviceregistry.io/selector: 'version: v1'");
+            kube.put(orders());
+            eventually(() -> assertThat(fixture.exported("orders")).hasSize(3));
+            assertThat(fixture.writes()).hasSize(3);
+        }
+    }
+
+    @Test
+    void anEmptiedRegistryDoesNotEmptyTheServiceEntries() {
+        List<String> services = List.of("a", "b", "c", "d", "e");
+        for (String service : services) {
+            kube.put(KubeFixtures.service(service, KubeMarks.EXPORT, "true", KubeMarks.SERVICE_ENTRY, "true"));
+            fixture.register(service, "i1", "http://192.0.2.1");
+        }
+        try (RunningCommand bridge = fixture.bridge(EXPORT, ISTIO)) {
+            awaitLog(bridge, "In sync");
+        }
+        services.forEach(service -> fixture.registry.deregister(new InstanceKey(fixture.namespace, service, "i1")));
+
+        try (RunningCommand bridge = fixture.bridge(EXPORT, ISTIO)) {
+            awaitLog(bridge, "Deferring the removal of 5 of 5 ServiceEntry endpoints");
+        }
+        assertThat(kube.all("ServiceEntry"))
+                .hasSize(5)
+                .allMatch(entry -> entry.at("/spec/endpoints").size() == 1);
+    }
+
+    @Test
+    void onlyTheBridgesOwnServiceEntriesAreWrittenAndPurged() {
+        ObjectNode foreign = kube.put(
+                KubeFixtures.json("{'kind':'ServiceEntry','metadata':{'namespace':'shop','name':'taken-registry'}}"));
+        kube.put(KubeFixtures.service("taken", KubeMarks.EXPORT, "true", KubeMarks.SERVICE_ENTRY, "true"));
+        kube.put(orders(KubeMarks.SERVICE_ENTRY, "true"));
+        try (RunningCommand bridge = fixture.bridge(EXPORT, ISTIO)) {
+            awaitLog(bridge, "Skipped ServiceEntry shop/taken-registry: another ServiceEntry");
+            eventually(() -> assertThat(kube.all("ServiceEntry")).hasSize(2));
+        }
+        try (RunningCommand bridge = fixture.bridge(EXPORT)) {
+            awaitLog(bridge, "Service shop/orders: the bridge runs without --istio-domain");
+        }
+
+        RunningCommand purge = fixture.bridge(EXPORT, ISTIO, "--purge", "--output=json");
+        assertThat(purge.awaitExit()).isZero();
+        assertThat(purge.printed().out()).contains("\"service_entries\":1");
+        assertThat(kube.all("ServiceEntry")).containsExactly(foreign);
     }
 
     private static ObjectNode orders(String... annotations) {

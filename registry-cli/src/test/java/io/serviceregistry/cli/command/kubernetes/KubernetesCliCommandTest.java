@@ -22,6 +22,10 @@ class KubernetesCliCommandTest {
                 "--cluster prod --allow-cidr 10.0.0.0/33 | --allow-cidr '10.0.0.0/33'",
                 "--cluster prod --create-services * | needs --allow-cidr",
                 "--cluster prod --create-services * --allow-cidr 10.0.0.0/8 --kube-namespace shop | --create-in 'default'",
+                "--cluster prod --istio-domain registry.internal | needs --allow-cidr",
+                "--cluster prod --istio-region eu | needs --istio-domain",
+                "--cluster prod --allow-cidr 10.0.0.0/8 --istio-domain *.internal | a DNS name",
+                "--cluster prod --allow-cidr 10.0.0.0/8 --istio-domain .SVC.cluster.local. | other than that of the Services",
                 "--cluster prod --map-namespace shop=a,shop=b | only once",
                 "--cluster prod --watch-timeout 10ms | (expected: 1s to 1d)"
             })

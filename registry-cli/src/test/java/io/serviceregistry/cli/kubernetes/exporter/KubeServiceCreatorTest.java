@@ -33,7 +33,7 @@ class KubeServiceCreatorTest {
     void createsNoMoreServicesThanTheLimit() throws IOException, InterruptedException {
         KubeBridgeSettings base = KubeFixtures.SETTINGS;
         var export = new KubeBridgeSettings.Export(
-                base.export().allowedNetworks(), List.of(Pattern.compile("pay.*")), "shop");
+                base.export().allowedNetworks(), List.of(Pattern.compile("pay.*")), "shop", null);
         var settings = new KubeBridgeSettings(
                 "prod", base.kubeNamespaces(), "default", Map.of(), export, Duration.ZERO, Duration.ZERO);
         KubeBridgeInbox inbox = new KubeBridgeInbox();

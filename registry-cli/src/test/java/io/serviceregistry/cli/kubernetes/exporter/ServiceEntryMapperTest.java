@@ -1,0 +1,107 @@
+package io.serviceregistry.cli.kubernetes.exporter;
+
+import static io.serviceregistry.cli.kubernetes.exporter.ExportedEndpointMapperTest.up;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.kubernetes.KubeFixtures;
+import io.serviceregistry.cli.kubernetes.model.KubeMarks;
+import io.serviceregistry.cli.kubernetes.model.KubeService;
+import io.serviceregistry.cli.kubernetes.model.KubeServiceReader;
+import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
+import io.serviceregistry.client.ChangeReason;
+import io.serviceregistry.client.EffectiveStatus;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ServiceEntryMapperTest {
+    private final ServiceEntryMapper mapper = new ServiceEntryMapper(
+            new ExportedEndpointMapper(KubeFixtures.SETTINGS), new KubeBridgeSettings.Istio("registry.internal", "eu"));
+    private final ObjectNode service =
+            KubeFixtures.service("orders", KubeMarks.EXPORT, "true", KubeMarks.SERVICE_ENTRY, "true");
+    private final List<String> skipped = new ArrayList<>();
+
+    @Test
+    void instancesAtOneAddressKeepTheirPortsWeightsLocalitiesAndValidLabels() {
+        InstanceSpec first = spec(1).withZone("a")
+                .withWeight(7)
+                .withMetadata(Map.of("version", "v1", "note", "two words", "security.istio.io/tlsMode", "istio"));
+
+        assertThat(map(List.of(up(first), up(spec(2).withMetadata("region", "us"))))
+                        .path("endpoints"))
+                .containsExactly(
+                        KubeFixtures.json("{'address':'192.0.2.1','ports':{'http':1},'weight':7,"
+                                + "'locality':'eu/a','labels':{'version':'v1'}}"),
+                        KubeFixtures.json("{'address':'192.0.2.1','ports':{'http':2},'weight':100,"
+                                + "'locality':'us','labels':{'region':'us'}}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http-admin, '', 80, HTTP",
+        "http, kubernetes.io/h2c, 80, HTTP2",
+        "grpc-web, '', 80, GRPC-WEB",
+        "httpd, '', 80, ''",
+        "http, custom, 80, ''",
+        "'', '', 3306, TCP"
+    })
+    void aPortHasTheProtocolThatIstioGivesTheService(String name, String appProtocol, int number, String protocol) {
+        service.withObject("/spec/ports/0")
+                .put("name", name)
+                .put("appProtocol", appProtocol)
+                .put("port", number);
+
+        assertThat(map(List.of()).at("/ports/0/protocol").asText()).isEqualTo(protocol);
+    }
+
+    @Test
+    void anInstanceThatLacksATcpPortIsSkipped() {
+        service.withArray("/spec/ports")
+                .add(KubeFixtures.json("{'name':'admin','port':81}"))
+                .add(KubeFixtures.json("{'name':'quic','port':80,'protocol':'UDP'}"));
+
+        JsonNode entry = map(List.of(up(spec(1)), up(spec(2).withEndpoint("admin", "http://192.0.2.1:3"))));
+
+        assertThat(entry.path("endpoints").findValuesAsText("http")).containsExactly("2");
+        assertThat(skipped).singleElement().asString().contains("orders/o1", "all TCP ports");
+    }
+
+    @Test
+    void aPreservedInstanceIsNotListedNextToALiveOne() {
+        Instance preserved = new Instance(
+                spec(1), 1, EffectiveStatus.LAPSED, true, true, null, 1, 1, 0, 0, ChangeReason.REGISTERED, 0, 0, null);
+
+        assertThat(map(List.of(preserved, up(spec(2)))).findValuesAsText("http"))
+                .containsExactly("2");
+        assertThat(map(List.of(preserved)).findValuesAsText("http")).containsExactly("1");
+    }
+
+    @Test
+    void endpointsBeyondIstiosLimitAreSkipped() {
+        List<Instance> instances = IntStream.rangeClosed(1, ServiceEntryMapper.MAX_ENDPOINTS + 1)
+                .mapToObj(port -> up(spec(port)))
+                .toList();
+
+        assertThat(map(instances).path("endpoints").size()).isEqualTo(ServiceEntryMapper.MAX_ENDPOINTS);
+        assertThat(skipped).singleElement().asString().contains("at most 4096");
+    }
+
+    private JsonNode map(List<Instance> instances) {
+        KubeService read = KubeServiceReader.read(service);
+        Map<ServiceEntryPart, JsonNode> parts = mapper.map(read, instances, skipped::add);
+        return ServiceEntryPart.join(read.name(), parts.get(ServiceEntryPart.headerOf(read.name())), parts)
+                .path("spec");
+    }
+
+    private static InstanceSpec spec(int port) {
+        return InstanceSpec.of("orders", "o" + port, "http://192.0.2.1:" + port);
+    }
+}
