@@ -23,14 +23,16 @@ spec:
             {{- include "registry.secretsMount" . | nindent 12 }}
       volumes:
         {{- include "registry.secretsVolume" . | nindent 8 }}
+{{- range list "" "-nodes" }}
 ---
 # Gateways and service meshes would use plaintext for a port with appProtocol kubernetes.io/h2c or the name http.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "registry.name" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "registry.name" $ }}{{ . }}
+  namespace: {{ $.Release.Namespace }}
 spec:
   ports:
     - { port: 7401, appProtocol: https }
     - { port: 7501, appProtocol: https }
+{{- end }}

@@ -99,6 +99,8 @@ priorityClassName: ""
 serviceAccountName: ""
 podLabels: {}
 podAnnotations: {}
+# Keeps the nodes and the bridge out of Istio and Linkerd in a meshed namespace. See docs/guides/service-mesh.md.
+excludeFromMesh: true
 # Applies to the bridge too. On OpenShift, set the three ids to null.
 podSecurityContext:
   runAsNonRoot: true
@@ -135,8 +137,10 @@ serviceMonitor:
 # The Kubernetes bridge: see docs/guides/kubernetes-bridge.md. Its RBAC rules follow from the features that you enable here.
 bridge:
   enabled: false
-  # The name of this Kubernetes cluster in instance ids. Purge the bridge's instances before you change it.
+  # The name of this Kubernetes cluster in instance ids. Each cluster needs its own. To rename a working bridge, first purge its instances.
   cluster: kubernetes
+  # The id of another Kubernetes cluster from which this one takes that name. The bridge prints it when it is rejected.
+  takeOver: ""
   # The registry namespace.
   namespace: default
   # Other registry namespaces, by Kubernetes namespace, such as {shop: prod}.
@@ -148,6 +152,10 @@ bridge:
   # Patterns of registry services for which the bridge creates a Service in the Kubernetes namespace createIn.
   createServices: []
   createIn: default
+  # Such as registry.internal. Enables Istio ServiceEntries, with hosts in this domain. Requires allowCidrs.
+  istioDomain: ""
+  # The Istio region of the instances that lack the metadata entry "region".
+  istioRegion: ""
   # An existing Secret with a registry token under the key "token". Required with access control.
   tokenSecret: ""
   # More options of `registryctl kubernetes`, such as [--mass-deletion-delay=10m].

@@ -67,10 +67,10 @@ spec:
   publishNotReadyAddresses: true
   selector: { app.kubernetes.io/name: service-registry }
   ports:
-    - { name: grpc, port: 7401, targetPort: grpc }
+    - { name: grpc, port: 7401, targetPort: grpc, appProtocol: kubernetes.io/h2c }
     - { name: http, port: 7501, targetPort: http }
-    - { name: raft, port: 7601, targetPort: raft }
-    - { name: peer, port: 7701, targetPort: peer }
+    - { name: raft, port: 7601, targetPort: raft, appProtocol: tcp }
+    - { name: peer, port: 7701, targetPort: peer, appProtocol: tcp }
 ---
 # Service for clients, which routes to any ready node. The Java client discovers the other nodes from that one.
 apiVersion: v1
@@ -108,7 +108,10 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: service-registry
+        istio.io/dataplane-mode: none
+        sidecar.istio.io/inject: "false"
       annotations:
+        linkerd.io/inject: disabled
         prometheus.io/path: /metrics
         prometheus.io/port: "7501"
         prometheus.io/scrape: "true"

@@ -46,6 +46,9 @@ bridge:
   mapNamespaces: { shop: prod }
   allowCidrs: [10.20.0.0/16]
   createServices: [pay*]
+  takeOver: unknown
+  istioDomain: registry.internal
+  istioRegion: eu-west-1
   extraArgs: [--mass-deletion-delay=10m]
   nodeSelector: { pool: system }
   tolerations: [{ key: dedicated, operator: Exists }]

@@ -34,6 +34,12 @@
   {{- if and .backup.existingClaim (not .backup.enabled) }}
     {{- fail "backup.existingClaim: has no effect unless backup.enabled is true" }}
   {{- end }}
+  {{- if and .bridge.enabled .bridge.istioDomain (not .bridge.allowCidrs) }}
+    {{- fail "bridge.istioDomain: also requires bridge.allowCidrs" }}
+  {{- end }}
+  {{- if and .bridge.enabled .bridge.istioRegion (not .bridge.istioDomain) }}
+    {{- fail "bridge.istioRegion: also requires bridge.istioDomain" }}
+  {{- end }}
   {{- if and .bridge.enabled .bridge.createServices }}
     {{- if not .bridge.allowCidrs }}
       {{- fail "bridge.createServices: also requires bridge.allowCidrs" }}

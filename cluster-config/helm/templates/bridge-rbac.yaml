@@ -23,6 +23,13 @@ rules:
   - { apiGroups: [""], resources: [services], verbs: [list, watch] }
   # Export (--allow-cidr) also needs create, patch and delete.
   - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch{{ if $.Values.bridge.allowCidrs }}, create, patch, delete{{ end }}] }
+  {{- if $.Values.bridge.istioDomain }}
+  - { apiGroups: [networking.istio.io], resources: [serviceentries], verbs: [list, watch, create, patch, delete] }
+  {{- end }}
+  {{- end }}
+  {{- if not $namespace }}
+  # The UID of this namespace identifies the cluster.
+  - { apiGroups: [""], resources: [namespaces], resourceNames: [kube-system], verbs: [get] }
   {{- end }}
   {{- if and $.Values.bridge.createServices (eq $namespace $.Values.bridge.createIn) }}
   - { apiGroups: [""], resources: [services], verbs: [create] }

@@ -14,8 +14,8 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge (fromYaml $selector) (.podLabels | default dict) | toYaml | nindent 8 }}
-      {{- include "registry.optional" (list 6 (dict "annotations" (merge (dict) (.podAnnotations | default dict) $scrape))) }}
+        {{- merge (fromYaml $selector) (.podLabels | default dict) (include "registry.meshLabels" $ | fromYaml) | toYaml | nindent 8 }}
+      {{- include "registry.optional" (list 6 (dict "annotations" (merge (dict) (.podAnnotations | default dict) (include "registry.meshAnnotations" $ | fromYaml) $scrape))) }}
     spec:
       serviceAccountName: {{ include "registry.name" $ }}-bridge
       enableServiceLinks: false
@@ -45,6 +45,11 @@ spec:
             {{- end }}
             {{- if .createServices }}
             - --create-in={{ .createIn }}
+            {{- end }}
+            {{- range $option, $value := dict "take-over" .takeOver "istio-domain" .istioDomain "istio-region" .istioRegion }}
+            {{- if $value }}
+            - {{ printf "--%s=%s" $option $value | quote }}
+            {{- end }}
             {{- end }}
             {{- range .extraArgs }}
             - {{ quote . }}

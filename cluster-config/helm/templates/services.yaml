@@ -1,4 +1,4 @@
-{{- $tlsOnly := eq (include "registry.tlsMode" .) "required" -}}
+{{- $tls := include "registry.tlsAppProtocol" . -}}
 # Headless Service that gives each pod its DNS name. Names are published before the pods are ready, because nodes must
 # reach each other to become ready.
 apiVersion: v1
@@ -9,10 +9,9 @@ spec:
   publishNotReadyAddresses: true
   selector: {{ include "registry.selector" . }}
   ports:
-    - { name: grpc, port: 7401, targetPort: grpc }
-    - { name: http, port: 7501, targetPort: http }
-    - { name: raft, port: 7601, targetPort: raft }
-    - { name: peer, port: 7701, targetPort: peer }
+    {{- include "registry.clientPorts" . | nindent 4 }}
+    - { name: raft, port: 7601, targetPort: raft, appProtocol: tcp }
+    - { name: peer, port: 7701, targetPort: peer, appProtocol: tcp }
 ---
 # Service for clients, which routes to any ready node. The Java client discovers the other nodes from that one.
 apiVersion: v1
@@ -25,9 +24,8 @@ spec:
   {{- end }}
   selector: {{ include "registry.selector" . }}
   ports:
-    - { name: grpc, port: 7401, targetPort: grpc, appProtocol: {{ ternary "https" "kubernetes.io/h2c" $tlsOnly }} }
-    - { name: http, port: 7501, targetPort: http{{ if $tlsOnly }}, appProtocol: https{{ end }} }
+    {{- include "registry.clientPorts" . | nindent 4 }}
     {{- range include "registry.extraPorts" . | fromYamlArray }}
     - { name: {{ .name }}, port: {{ .port }}, targetPort: {{ .name }}, protocol: {{ .protocol }}
-      {{- if and $tlsOnly (ne .api "dns") }}, appProtocol: https{{ end }} }
+      {{- if and $tls (ne .api "dns") }}, appProtocol: {{ $tls }}{{ end }} }
     {{- end }}

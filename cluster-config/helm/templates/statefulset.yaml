@@ -27,9 +27,9 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge (fromYaml $selector) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
+        {{- merge (fromYaml $selector) (.Values.podLabels | default dict) (include "registry.meshLabels" $ | fromYaml) | toYaml | nindent 8 }}
       annotations:
-        {{- merge (dict) (.Values.podAnnotations | default dict) $annotations | toYaml | nindent 8 }}
+        {{- merge (dict) (.Values.podAnnotations | default dict) (include "registry.meshAnnotations" $ | fromYaml) $annotations | toYaml | nindent 8 }}
     spec:
       {{- /* A node uses its service account only to fetch the keys that verify service account tokens. */}}
       automountServiceAccountToken: {{ pick $auth "jwt-keys-ca" "jwt-keys-token-file" | toJson | contains "/secrets/kubernetes.io/serviceaccount/" }}

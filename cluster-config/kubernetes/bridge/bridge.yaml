@@ -18,6 +18,8 @@ rules:
   - { apiGroups: [""], resources: [services], verbs: [list, watch] }
   # Export (--allow-cidr) also needs create, patch and delete.
   - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch] }
+  # The UID of this namespace identifies the cluster.
+  - { apiGroups: [""], resources: [namespaces], resourceNames: [kube-system], verbs: [get] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -46,7 +48,10 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: service-registry-bridge
+        istio.io/dataplane-mode: none
+        sidecar.istio.io/inject: "false"
       annotations:
+        linkerd.io/inject: disabled
         prometheus.io/port: "8080"
         prometheus.io/scrape: "true"
     spec:

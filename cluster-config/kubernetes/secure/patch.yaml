@@ -11,6 +11,17 @@ spec:
     - { port: 7401, appProtocol: https }
     - { port: 7501, appProtocol: https }
 ---
+# Gateways and service meshes would use plaintext for a port with appProtocol kubernetes.io/h2c or the name http.
+apiVersion: v1
+kind: Service
+metadata:
+  name: registry-nodes
+  namespace: service-registry
+spec:
+  ports:
+    - { port: 7401, appProtocol: https }
+    - { port: 7501, appProtocol: https }
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -209,9 +209,9 @@ class KubernetesManifestsTest {
 
     @Test
     void everySelectorSelectsThePods() {
-        Map<String, String> labels = set.getSpec().getTemplate().getMetadata().getLabels();
+        Map<String, String> labels = set.getSpec().getSelector().getMatchLabels();
 
-        assertThat(set.getSpec().getSelector().getMatchLabels()).isEqualTo(labels);
+        assertThat(set.getSpec().getTemplate().getMetadata().getLabels()).containsAllEntriesOf(labels);
         assertThat(List.of("registry", "registry-nodes"))
                 .extracting(name ->
                         manifest("Service/" + name, Service.class).getSpec().getSelector())
