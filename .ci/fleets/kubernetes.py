@@ -4,9 +4,7 @@ The bridge runs as in a pod, and authenticates to the registry with a service ac
 RBAC rules: first those of cluster-config/kubernetes/bridge, and for export those of the Helm chart. The steps run in
 order, and each builds on the state that the earlier ones left. The checks of .ci/helm-chart come last.
 """
-import json
 import os
-import re
 import shutil
 import subprocess
 import time
@@ -15,107 +13,16 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from control_plane import API_SERVER, DIRECTORY, NAMESPACE, SCRIPT, SERVICES, ControlPlane, Json, Relay, run
-from stage import HERE, Cluster, Failure, call, expect, launch, perform, say, soon
+from control_plane import DIRECTORY, NAMESPACE, SCRIPT, SERVICES, ControlPlane, Json, Relay, run
+from kubernetes_bridge import CHECKOUT, SECRETS, Bridge, Registry
+from kubernetes_mesh import ISTIO_FLAGS, ISTIO_VALUES, MeshSteps
+from stage import Failure, call, expect, perform, say, soon
 
-CHECKOUT = HERE.parents[1]
-REGISTRYCTL = CHECKOUT / "registry-cli/bin/registryctl"
-SECRETS = Path("serviceaccount").resolve()  # mounted into the bridge's "pod"
-POD_SECRETS = "/var/run/secrets/kubernetes.io/serviceaccount"
 WRITES = ("create", "update", "patch", "delete", "deletecollection")
 IMPORT, EXPORT = {"import": "true"}, {"export": "true"}
 EXPORT_FLAGS = ("--allow-cidr=10.20.0.0/16", "--create-services=pay*", f"--create-in={NAMESPACE}")
 EXPORT_VALUES = f"bridge.allowCidrs[0]=10.20.0.0/16,bridge.createServices[0]=pay*,bridge.createIn={NAMESPACE}"
 READY = {"ready": True, "serving": True, "terminating": False}
-
-
-class Registry(Cluster):
-    """A cluster that accepts service account tokens as JWTs, with the settings of the manual."""
-
-    HOSTS = {"n1": "127.0.0.1", "n2": "127.0.0.2", "n3": "127.0.0.3"}  # tokens without TLS need loopback
-    ADDRESSES = ",".join(f"{host}:7401" for host in HOSTS.values())
-
-    def __init__(self) -> None:
-        run(REGISTRYCTL, "token", "new", "admin", "--out", "operator.token", "--operators", "operators")
-        self.operator = Path("operator.token").read_text().strip()
-        auth = {"mode": "closed", "operators": str(Path("operators").resolve())}
-        manual = (CHECKOUT / "docs/operations/security.md").read_text()
-        manual = manual.replace("https://kubernetes.default.svc/", API_SERVER + "/").replace(POD_SECRETS, str(SECRETS))
-        auth.update(re.findall(r"^ +(jwt-\S+): (\S+)$", manual, re.M))
-        super().__init__({"auth": auth, "consul": {}, "dns": {}})
-
-    def request(self, path: str, method: str = "GET", body: Json | None = None, token: str = "") -> Json:
-        headers = {"Authorization": f"Bearer {token or self.operator}"}
-        response: Json = json.loads(call(f"http://127.0.0.1:{self.HTTP_PORT}/v1/{path}", method, body, headers))
-        return response
-
-    def grant(self, caller: str, service: str, *verbs: str) -> None:
-        rule = {"verbs": verbs, "namespace": "default", "service": service}
-        soon(lambda: self.request("grants", "POST", {"who": caller, "rules": [rule]}))
-
-    def register(self, service: str, name: str, host: str, token: str = "") -> None:
-        endpoint = {"name": "http", "uri": f"http://{host}:9000"}
-        instance = {"key": {"instance_id": name}, "endpoints": [endpoint], "lease": {"no_ttl": True}}
-        self.request(f"namespaces/default/services/{service}/instances", "POST", {"instance": instance}, token)
-
-    def change(self, service: str, name: str, method: str, body: Json | None = None) -> None:
-        self.request(f"namespaces/default/services/{service}/instances/{name}", method, body)
-
-    def instances(self, service: str) -> dict[str, Json]:
-        """Returns all instances of a service, keyed by their id without the prefix of imported instances."""
-        found = self.request(f"namespaces/default/services/{service}/instances?filter=all")["instances"]
-        return {each["spec"]["key"]["instance_id"].removeprefix(f"prod/{NAMESPACE}/"): each for each in found}
-
-    def revisions(self, *services: str) -> dict[tuple[str, str], str]:
-        """Returns a value that differs after any write to an instance, even if the instance was restored since."""
-        return {(s, name): each["modified_revision"] for s in services for name, each in self.instances(s).items()}
-
-    def await_statuses(self, service: str, expected: dict[str, str], only: bool = True) -> None:
-        def compare() -> None:
-            found = {name: each["status"].split("_")[-1] for name, each in self.instances(service).items()}
-            expect(service, {name: found[name] for name in found if only or name in expected}, expected)
-
-        soon(compare)
-
-
-class Bridge:
-    """The bridge's process. It finds the API server and its credentials where a pod has them."""
-
-    def __init__(self, *flags: str) -> None:
-        self.log = Path("bridge.log")
-        self.log.touch()
-        self.forget_log()
-        mount = f'mount -t tmpfs pod /var/run && mkdir -p {POD_SECRETS} && mount --bind "$0" {POD_SECRETS} && exec "$@"'
-        self.process = launch(
-            "bridge",
-            *("unshare", "--mount", "sh", "-c", mount, SECRETS, REGISTRYCTL, "kubernetes", "--cluster=prod"),
-            *(f"--address={Registry.ADDRESSES}", "--token-file=registry.token", "--health-port=8080"),
-            *("--watch-timeout=1s", "--kube-timeout=4s", "--retry-delay=1s", *flags),
-            env=os.environ | {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(Relay.PORT)},
-        )
-
-    def kill(self) -> None:
-        self.process.kill()
-        self.process.wait()
-
-    def forget_log(self) -> None:
-        self.log_start = len(self.log.read_text())
-
-    def await_log(self, pattern: str) -> None:
-        def search() -> None:
-            if self.process.poll() is not None:
-                raise RuntimeError(f"the bridge exited with {self.process.returncode}")
-            if not re.search(pattern, self.log.read_text()[self.log_start :]):
-                raise Failure(f"the bridge has not logged {pattern!r}")
-
-        soon(search)
-
-    def await_in_sync(self) -> None:
-        soon(lambda: call("http://127.0.0.1:8080/readyz"))
-
-    def gauge(self, name: str) -> float:
-        metrics = call("http://127.0.0.1:8080/metrics")
-        return float(re.findall(f'^registry_kubernetes_{name}{{direction="import"}} (.*)$', metrics, re.M)[0])
 
 
 def expect_error(what: str, status: int, attempt: Callable[[], object]) -> None:
@@ -153,10 +60,10 @@ class Trial:
             Path("next.token").write_text(self.issue_token(*self.account, audiences))
             Path("next.token").replace(file)
 
-    def permit_export(self) -> None:
+    def permit_export(self, *options: str) -> None:
         chart = ("registry", CHECKOUT / "cluster-config/helm", "--namespace=service-registry", "--kube-version=1.34.0")
         only_rules = ("--show-only=templates/bridge-rbac.yaml", f"--set=bridge.enabled=true,{EXPORT_VALUES}")
-        Path("rbac.yaml").write_text(run("helm", "template", *chart, *only_rules))
+        Path("rbac.yaml").write_text(run("helm", "template", *chart, *only_rules, *options))
         run("kubectl", "apply", "--filename=rbac.yaml")
 
     def issue_token(self, namespace: str, account: str, audiences: list[str]) -> str:
@@ -433,6 +340,34 @@ class Trial:
         self.bridge.await_in_sync()
         say("after the loss of etcd, the instances stayed until the delay had passed")
 
+    def service_meshes(self) -> None:
+        self.permit_export(ISTIO_VALUES)
+        self.bridge.kill()
+        self.bridge = Bridge(*EXPORT_FLAGS, *ISTIO_FLAGS)
+        MeshSteps(self.kubernetes, self.registry, self.bridge).run()
+
+    def ownership(self) -> None:
+        def owner() -> Json:
+            return dict(self.registry.instances("kubernetes-bridge")["prod"]["spec"]["metadata"])
+
+        uid = self.kubernetes.request("/api/v1/namespaces/kube-system")["metadata"]["uid"]
+        expect("the recorded cluster", owner()["kubernetes.cluster-uid"], uid)
+        before = self.registry.revisions("fresh")
+        self.bridge.kill()
+        # Release 897366aa did not grant access to the namespace, and recorded no owner.
+        role = "/apis/rbac.authorization.k8s.io/v1/clusterroles/" + ":".join(self.account)
+        rules = [rule for rule in self.kubernetes.request(role)["rules"] if rule["resources"] != ["namespaces"]]
+        self.kubernetes.patch(role, {"rules": rules})
+        other = {"kubernetes.api-service-uid": "other"}
+        self.registry.register_uri("kubernetes-bridge", "prod", "http://10.21.0.1", metadata=other)
+        expect("the exit code if another cluster has the name", Bridge().process.wait(150), 6)
+        self.registry.register_uri("kubernetes-bridge", "prod", "http://10.21.0.1")
+        self.bridge = Bridge(*EXPORT_FLAGS)
+        self.bridge.await_log("In sync")
+        soon(lambda: expect("the owner is recorded", "kubernetes.api-service-uid" in owner(), True))
+        expect("the imported instances", self.registry.revisions("fresh"), before)
+        say("with the released RBAC rules, a taken name was rejected, and imports without an owner were adopted")
+
     def garbage_collection_and_purge(self) -> None:
         for service in "orders", "billing":
             self.kubernetes.create_service(service, EXPORT)
@@ -441,7 +376,7 @@ class Trial:
         soon(lambda: expect("slices of a deleted Service", self.kubernetes.slices("billing"), []))
         self.bridge.process.terminate()
         expect("the exit code after SIGTERM", self.bridge.process.wait(60), 143)
-        expect("the exit code of --purge", Bridge(*EXPORT_FLAGS, "--purge").process.wait(150), 0)
+        expect("the exit code of --purge", Bridge(*EXPORT_FLAGS, *ISTIO_FLAGS, "--purge").process.wait(150), 0)
         expect("copies", (self.registry.instances("fresh"), self.kubernetes.slices("orders")), ({}, []))
         expect("other instances", list(self.registry.instances("web")), ["outside"])
         say("slices went with their Service, and --purge removed only the bridge's copies")
@@ -463,6 +398,8 @@ def trial() -> None:
     steps.restarted_api_server()
     steps.expired_watches()
     steps.emptied_etcd()
+    steps.service_meshes()
+    steps.ownership()
     steps.garbage_collection_and_purge()
     for node in list(steps.registry.running):
         steps.registry.kill(node)
