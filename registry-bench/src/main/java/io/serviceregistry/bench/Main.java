@@ -4,6 +4,7 @@ import io.serviceregistry.bench.benchmark.compare.CompareCommand;
 import io.serviceregistry.bench.benchmark.compat.CompatBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.dns.DnsBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.federation.FederationBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.growth.GrowthBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.health.HealthCheckBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.heartbeat.HeartbeatBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.load.LoadCommand;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Command;
             SecurityBenchmarkCommand.class,
             CompatBenchmarkCommand.class,
             DnsBenchmarkCommand.class,
+            GrowthBenchmarkCommand.class,
             CheckHistoryCommand.class
         },
         description = "Runs benchmarks and fault injection tests on clusters that it starts on this machine.")

@@ -48,7 +48,7 @@ public final class HttpClientConnection {
         }
     }
 
-    /** A 2xx response. The body is stored as received, possibly compressed. */
+    /** A 2xx or 304 response. The body is stored as received, possibly compressed. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Response(HttpHeaders headers, byte[] body) {
         public String text() {
@@ -84,7 +84,7 @@ public final class HttpClientConnection {
         this.acceptEncoding = gzip ? "gzip" : "identity";
     }
 
-    /** Sends a request; may be called from any thread. The future fails if the status is not 2xx. */
+    /** Sends a request; may be called from any thread. The future fails if the status is neither 2xx nor 304. */
     public CompletableFuture<Response> send(Request request) {
         CompletableFuture<Response> result = new CompletableFuture<>();
         loop.execute(() -> {
@@ -149,7 +149,7 @@ public final class HttpClientConnection {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
-            if (response.status().code() / 100 == 2) {
+            if (response.status().code() / 100 == 2 || response.status().code() == 304) {
                 pending.complete(new Response(response.headers(), ByteBufUtil.getBytes(response.content())));
                 pending = new CompletableFuture<>(); // Otherwise each client would retain its last response body.
             } else {

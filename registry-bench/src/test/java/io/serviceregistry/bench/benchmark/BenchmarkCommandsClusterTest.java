@@ -36,6 +36,14 @@ class BenchmarkCommandsClusterTest {
         assertThat(run("xds --clients 5 --instances 3 --warm-up 1 --changes 8")).contains("last client notified, p99");
     }
 
+    @Test
+    void growthReportsEachApiAndTheLostDnsQueries() {
+        assertThat(
+                        run(
+                                "growth --small 2 --large 5 --rounds 1 --seconds 0.01 --dns-rate 50 --dns-changes 5 --dns-seconds 1"))
+                .contains("REST 304", "Consul blocking query", "Eureka application", "xDS", "lost queries");
+    }
+
     private static String run(String arguments) {
         StringWriter output = new StringWriter();
         System.setProperty("registry-bench.checkout", "..");

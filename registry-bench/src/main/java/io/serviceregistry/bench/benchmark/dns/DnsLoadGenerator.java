@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  *
  * @param records the number of answer records in a correct response, unless it is marked as truncated
  */
-record DnsLoadGenerator(InetSocketAddress node, List<String> services, int records) {
+public record DnsLoadGenerator(InetSocketAddress node, List<String> services, int records) {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final int IDS = 1 << 16;
     private static final short A = 1;
@@ -33,9 +33,9 @@ record DnsLoadGenerator(InetSocketAddress node, List<String> services, int recor
     private static final long POLL_NANOS = 50_000;
 
     /** The result of a DNS load run. Queries with neither a correct nor a wrong response were lost. */
-    record Result(long sent, long correct, long wrong, LatencyHistogram latency) {}
+    public record Result(long sent, long correct, long wrong, LatencyHistogram latency) {}
 
-    Result run(int rate, int seconds) throws IOException {
+    public Result run(int rate, int seconds) throws IOException {
         List<ByteBuffer> queries = services.stream()
                 .flatMap(service -> Stream.of(query(service, A), query(service, SRV)))
                 .toList();
@@ -71,6 +71,11 @@ record DnsLoadGenerator(InetSocketAddress node, List<String> services, int recor
             }
             return new Result(sent, correct, wrong, latency);
         }
+    }
+
+    /** Encodes a query for the SRV records of a service. */
+    public static ByteBuffer srvQuery(String service) {
+        return query(service, SRV);
     }
 
     /** Encodes a DNS query that advertises a UDP payload size of 1232 bytes with EDNS. */

@@ -6,7 +6,7 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 
 /** A gRPC marshaller that passes messages through as raw bytes. */
-final class ByteArrayMarshaller implements MethodDescriptor.Marshaller<byte[]> {
+public final class ByteArrayMarshaller implements MethodDescriptor.Marshaller<byte[]> {
     @Override
     public InputStream stream(byte[] value) {
         return new ByteArrayInputStream(value);

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Records when each of many streams receives a change. The streams report from any thread, and one thread makes the changes. */
-final class ChangeArrivals {
+public final class ChangeArrivals {
     private static final long TIMEOUT_SECONDS = 300;
 
     private final int streams;
@@ -25,7 +25,7 @@ final class ChangeArrivals {
         }
     }
 
-    ChangeArrivals(int streams) {
+    public ChangeArrivals(int streams) {
         this.streams = streams;
         this.synced = new CountDownLatch(streams);
     }
@@ -53,12 +53,12 @@ final class ChangeArrivals {
     }
 
     /** Waits until every stream has received its initial state. */
-    void awaitSynced() {
+    public void awaitSynced() {
         await(synced, "their initial state");
     }
 
     /** Makes a change, waits until all streams have received it, and returns the arrival times in ascending order. */
-    long[] change(Runnable change) {
+    public long[] change(Runnable change) {
         Round next = new Round(streams);
         round = next;
         change.run();
@@ -67,7 +67,7 @@ final class ChangeArrivals {
     }
 
     /** Returns the total size of the change responses that all streams have received so far. */
-    long bytes() {
+    public long bytes() {
         return bytes.get();
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
  * An xDS client that subscribes as gRPC does: to the listener of a service, then to its cluster, and then to its endpoints. It acknowledges
  * every response, but does not parse the resources, because a thousand clients share the machine with the nodes.
  */
-final class SimulatedXdsClient extends ClientCall.Listener<byte[]> {
+public final class SimulatedXdsClient extends ClientCall.Listener<byte[]> {
     private static final MethodDescriptor<byte[], byte[]> METHOD = MethodDescriptor.newBuilder(
                     new ByteArrayMarshaller(), new ByteArrayMarshaller())
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
@@ -46,7 +46,7 @@ final class SimulatedXdsClient extends ClientCall.Listener<byte[]> {
     }
 
     /** Starts a client, which runs until its channel is shut down. */
-    static void start(int number, Channel channel, String service, ChangeArrivals arrivals) {
+    public static void start(int number, Channel channel, String service, ChangeArrivals arrivals) {
         ClientCall<byte[], byte[]> call = channel.newCall(METHOD, CallOptions.DEFAULT);
         SimulatedXdsClient client = new SimulatedXdsClient(number, call, service, arrivals);
         call.start(client, new Metadata());

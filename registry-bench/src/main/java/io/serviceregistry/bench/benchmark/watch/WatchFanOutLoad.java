@@ -15,7 +15,7 @@ import java.util.List;
  * Opens many identical watches and records when each of them receives a change. It does not parse the responses,
  * because a thousand watchers share the machine with the nodes. Not thread-safe.
  */
-final class WatchFanOutLoad implements AutoCloseable {
+public final class WatchFanOutLoad implements AutoCloseable {
     private static final MethodDescriptor<WatchRequest, byte[]> RAW_WATCH =
             DiscoveryServiceGrpc.getWatchMethod().toBuilder(
                             DiscoveryServiceGrpc.getWatchMethod().getRequestMarshaller(), new ByteArrayMarshaller())
@@ -25,7 +25,7 @@ final class WatchFanOutLoad implements AutoCloseable {
     private final ChangeArrivals arrivals;
 
     /** Opens the watches, spread over the channels, and waits until each has received its initial snapshot. */
-    WatchFanOutLoad(List<? extends Channel> channels, WatchRequest request, int count) {
+    public WatchFanOutLoad(List<? extends Channel> channels, WatchRequest request, int count) {
         this.arrivals = new ChangeArrivals(count);
         for (int i = 0; i < count; i++) {
             watches.add(open(i, channels.get(i % channels.size()), request));
@@ -59,7 +59,7 @@ final class WatchFanOutLoad implements AutoCloseable {
         return call;
     }
 
-    ChangeArrivals arrivals() {
+    public ChangeArrivals arrivals() {
         return arrivals;
     }
 
