@@ -50,6 +50,15 @@ record ServiceLookups(RegistryClient client, String http, int dnsPort) {
                             .findValues("Service"));
         } else {
             readers.put(
+                    "Consul",
+                    service ->
+                            get("/v1/health/service/" + service + "?dc=" + choice.name()).findParents("Checks").stream()
+                                    .filter(row -> !row.path("Checks")
+                                            .findValuesAsText("Status")
+                                            .contains("critical"))
+                                    .map(row -> row.path("Service"))
+                                    .toList());
+            readers.put(
                     CONSUL_PASSING,
                     service -> get("/v1/health/service/" + service + "?passing&dc=" + choice.name())
                             .findValues("Service"));

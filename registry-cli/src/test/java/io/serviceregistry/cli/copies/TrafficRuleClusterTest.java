@@ -49,7 +49,7 @@ class TrafficRuleClusterTest {
 
         Set<Integer> expectedIn(String reader) {
             return switch (reader) {
-                case ServiceLookups.REST, ServiceLookups.PROMETHEUS, ServiceLookups.EUREKA -> healthy;
+                case ServiceLookups.REST, ServiceLookups.PROMETHEUS -> healthy;
                 case ServiceLookups.CONSUL_PASSING ->
                     traffic.stream()
                             .filter(number -> states.charAt(number - 1) != 'W')

@@ -19,6 +19,14 @@ public enum TrafficGroup {
         return instance.preserved() ? PRESERVED : LIVE;
     }
 
+    /**
+     * Returns an instance as an API without a flag for self-preservation lists it if preserved instances receive no traffic: as expired if it
+     * is one of them, and otherwise unchanged.
+     */
+    public static InstanceView expiredIfPreserved(InstanceView instance) {
+        return of(instance) == PRESERVED ? new InstanceView(instance.instance(), instance.override(), false) : instance;
+    }
+
     /** Counts the healthy instances of the services that one query reads. */
     public static FailoverCandidates.HealthyCount count(List<? extends InstanceRows<?>> services) {
         int live = 0;

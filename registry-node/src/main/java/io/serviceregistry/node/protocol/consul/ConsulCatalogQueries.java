@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
+import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.view.InstanceRows;
 import io.serviceregistry.node.api.view.TrafficGroup;
@@ -128,7 +129,13 @@ public record ConsulCatalogQueries(
                     .map(ConsulInstance::view);
             Stream<InstanceView> services = Stream.concat(
                     queries.servers().instances(authorized),
-                    authorized.catalog().instances().filter(authorized::mayDiscover));
+                    authorized
+                            .catalog()
+                            .view()
+                            .serviceKeys(namespace)
+                            .flatMap(key ->
+                                    withTrafficRule(authorized.catalog().view().instancesOf(key)))
+                            .filter(authorized::mayDiscover));
             return new ConsulResponses.Rows(rows(call, authorized, Stream.concat(nodes, services), RowType.CHECKS)
                     .filter(row -> states.contains(row.status()) && filter.test(row))
                     .map(Row::json));
@@ -192,6 +199,14 @@ public record ConsulCatalogQueries(
         });
     }
 
+    private static Stream<InstanceView> withTrafficRule(List<InstanceView> service) {
+        List<InstanceView> healthy =
+                service.stream().filter(InstanceView::countsAsHealthy).toList();
+        return TrafficRule.excludesPreserved(healthy, InstanceView::preserved)
+                ? service.stream().map(TrafficGroup::expiredIfPreserved)
+                : service.stream();
+    }
+
     private List<ConsulInstance> onNode(AuthorizedConsulCatalog authorized, String node) {
         return authorized.discoverableOnNode(node, servers(authorized).toList());
     }
@@ -221,27 +236,31 @@ public record ConsulCatalogQueries(
                 call,
                 new BlockingQueryTopic(BlockingQueryTopic.Kind.SERVICE, call.name()),
                 authorized -> new ConsulResponses.Rows(
-                        serviceRows(authorized, call.name(), query, passing).map(Row::json)),
+                        serviceRows(authorized, call.name(), query).map(Row::json)),
                 permission(AccessVerb.DISCOVER, call));
     }
 
     private Stream<Row> serviceRows(
-            AuthorizedConsulCatalog authorized, String name, ConsulJsonRowCache.ServiceQuery query, boolean passing) {
+            AuthorizedConsulCatalog authorized, String name, ConsulJsonRowCache.ServiceQuery query) {
         ConsulCatalog catalog = authorized.catalog();
         List<ServiceKey> keys = catalog.keysOf(name)
                 .filter(key ->
                         authorized.readView().permissions().allows(RequiredPermission.of(AccessVerb.DISCOVER, key)))
                 .toList();
-        List<InstanceRows<List<Row>>> services =
-                keys.stream().map(key -> rowCache.select(query, catalog, key)).toList();
+        List<InstanceRows<List<Row>>> services = keys.stream()
+                .map(key -> rowCache.select(query, catalog, key, false))
+                .toList();
+        if (TrafficGroup.excludesPreserved(services)) {
+            services = keys.stream()
+                    .map(key -> rowCache.select(query, catalog, key, true))
+                    .toList();
+        }
         Stream<List<Row>> servers = name.equalsIgnoreCase(CONSUL_SERVICE)
                 ? queries.servers()
                         .instances(authorized)
                         .map(server -> query.select().apply(rowCache.of(jsonBuilder, catalog, server, query.type())))
                 : Stream.empty();
-        Stream<List<Row>> registered = passing
-                ? TrafficGroup.select(services).stream()
-                : services.stream().flatMap(rows -> rows.all().stream());
+        Stream<List<Row>> registered = services.stream().flatMap(rows -> rows.all().stream());
         return Stream.concat(servers, registered).mapMulti(List::forEach);
     }
 

@@ -73,7 +73,8 @@ final class ConsulJsonRowCache {
     }
 
     /** The cache key. The {@link ConsulWeights} of an instance depend on whether any weight in its service is not a multiple of 100. */
-    private record Key(ConsulJsonBuilder format, InstanceKey instance, RowType type, boolean fineWeights) {}
+    private record Key(
+            ConsulJsonBuilder format, InstanceKey instance, RowType type, boolean fineWeights, boolean preserved) {}
 
     /**
      * A query of a service.
@@ -92,6 +93,7 @@ final class ConsulJsonRowCache {
             ServiceKey service,
             RowType type,
             boolean fineWeights,
+            boolean liveOnly,
             List<List<String>> parameters) {
         long bytes() {
             return parameters.stream()
@@ -109,11 +111,16 @@ final class ConsulJsonRowCache {
     private final InstanceRowCache<ClusterService, InstanceView> healthy =
             new InstanceRowCache<>(MAX_BYTES / 2, key -> 0);
 
-    /** Returns the rows that a query selects from each instance of a service, by {@link TrafficGroup}. */
-    InstanceRows<List<Row>> select(ServiceQuery query, ConsulCatalog catalog, ServiceKey service) {
+    /**
+     * Returns the rows that a query selects from each instance of a service, by {@link TrafficGroup}.
+     *
+     * @param liveOnly true to show the instances that self-preservation retains as expired
+     */
+    InstanceRows<List<Row>> select(ServiceQuery query, ConsulCatalog catalog, ServiceKey service, boolean liveOnly) {
         QueryKey key = new QueryKey(
-                query.format(), service, query.type(), catalog.hasFineWeights(service), query.parameters());
-        return selections.get(key, catalog.view(), service, instance -> {
+                query.format(), service, query.type(), catalog.hasFineWeights(service), liveOnly, query.parameters());
+        return selections.get(key, catalog.view(), service, stored -> {
+            InstanceView instance = liveOnly ? TrafficGroup.expiredIfPreserved(stored) : stored;
             List<Row> rows = query.select().apply(of(query.format(), catalog, instance, query.type()));
             int bytes = rows.stream()
                     .mapToInt(row -> OBJECT_BYTES + row.json().length)
@@ -140,7 +147,7 @@ final class ConsulJsonRowCache {
     EncodedInstance of(ConsulJsonBuilder jsonBuilder, ConsulCatalog catalog, InstanceView instance, RowType type) {
         InstanceKey key = instance.instance().key();
         return cache.get(
-                new Key(jsonBuilder, key, type, catalog.hasFineWeights(key.service())),
+                new Key(jsonBuilder, key, type, catalog.hasFineWeights(key.service()), instance.preserved()),
                 instance,
                 changed -> encode(jsonBuilder, catalog, catalog.listing(changed), type));
     }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.eureka;
 
+import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -48,6 +49,12 @@ record EurekaApplication(String name, List<ServiceVersion> versions, CatalogView
         List<EurekaListEntry> all = EurekaListEntry.sorted(versions.stream()
                 .flatMap(version -> view.instancesOf(version.service()).stream())
                 .filter(region::lists));
+        if (versions.stream().anyMatch(version -> view.isPreserved(version.service())) && excludesPreserved(all)) {
+            return all.stream()
+                    .map(listed -> listed.in(region).expiredIfPreserved())
+                    .filter(listed -> !listed.deleted())
+                    .toList();
+        }
         return region.equals(EurekaRegion.LOCAL)
                 ? all
                 : all.stream().map(listed -> listed.in(region)).toList();
@@ -65,5 +72,14 @@ record EurekaApplication(String name, List<ServiceVersion> versions, CatalogView
             }
         }
         return Optional.empty();
+    }
+
+    private static boolean excludesPreserved(List<EurekaListEntry> all) {
+        return TrafficRule.excludesPreserved(
+                all.stream()
+                        .map(EurekaListEntry::view)
+                        .filter(InstanceView::countsAsHealthy)
+                        .toList(),
+                InstanceView::preserved);
     }
 }

@@ -1,6 +1,8 @@
 package io.serviceregistry.node.protocol.eureka;
 
+import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.view.InstanceRows;
+import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -70,10 +72,25 @@ record EurekaApplicationIndex(
         return fractionalWeights ? 1 : InstanceSpec.DEFAULT_WEIGHT;
     }
 
-    EurekaStatusCounts counts() {
+    /** Returns the expired instances that count as healthy. */
+    List<ModifiedInstance> preserved() {
+        return rows.in(TrafficGroup.PRESERVED);
+    }
+
+    /** Returns true if the {@link #preserved} instances receive no traffic. */
+    boolean excludesPreserved() {
+        int healthy = rows.count(EurekaStatus.UP);
+        return TrafficRule.excludesPreserved(healthy - preserved().size(), healthy);
+    }
+
+    EurekaStatusCounts counts(EurekaRegion region) {
         EurekaStatusCounts counts = new EurekaStatusCounts();
         for (EurekaStatus status : EurekaStatus.values()) {
             counts.add(status, rows.count(status));
+        }
+        if (excludesPreserved()) {
+            counts.add(EurekaStatus.UP, -preserved().size());
+            counts.add(EurekaStatus.DOWN, region.listsUnhealthy() ? preserved().size() : 0);
         }
         return counts;
     }
@@ -88,6 +105,9 @@ record EurekaApplicationIndex(
         List<Object> groups = new ArrayList<>(List.of(EurekaListEntry.statusOf(view)));
         if (EurekaListEntry.hasFractionalWeight(view)) {
             groups.add(Weight.FRACTIONAL);
+        }
+        if (TrafficGroup.of(view) == TrafficGroup.PRESERVED) {
+            groups.add(TrafficGroup.PRESERVED);
         }
         Instance instance = view.instance();
         return new InstanceRows.Row<>(

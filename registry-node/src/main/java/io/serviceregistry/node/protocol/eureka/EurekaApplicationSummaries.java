@@ -29,7 +29,9 @@ final class EurekaApplicationSummaries {
             EurekaStatusCounts counts,
             int weightUnit,
             long sinceMillis,
-            List<EurekaApplicationIndex.ModifiedInstance> recent) {}
+            List<EurekaApplicationIndex.ModifiedInstance> recent,
+            List<EurekaApplicationIndex.ModifiedInstance> preserved,
+            boolean excludesPreserved) {}
 
     private record Key(String region, String name) {}
 
@@ -43,8 +45,10 @@ final class EurekaApplicationSummaries {
                 (service, index) -> PatchedViewCache.ENTRY_BYTES + index.rows().bytes());
         this.cache = new BoundedCache<>(
                 maxBytes,
-                (app, summary) ->
-                        SUMMARY_BYTES + (long) MODIFIED_BYTES * summary.recent().size());
+                (app, summary) -> SUMMARY_BYTES
+                        + MODIFIED_BYTES
+                                * (summary.recent().size()
+                                        + 2L * summary.preserved().size()));
     }
 
     /** Returns a summary that includes at least the instances changed since the given registry time. */
@@ -53,13 +57,16 @@ final class EurekaApplicationSummaries {
                 cached.sinceMillis() <= sinceMillis && cached.versions().equals(app.versions());
         return cache.get(new Key(app.region().name(), app.name()), isCurrent, () -> {
             EurekaApplicationIndex index = index(app);
+            EurekaStatusCounts counts = index.counts(app.region());
             return new Summary(
                     app.versions(),
-                    index.rows().size(),
-                    index.counts(),
+                    counts.total(),
+                    counts,
                     index.weightUnit(),
                     sinceMillis,
-                    index.modifiedSince(sinceMillis));
+                    index.modifiedSince(sinceMillis),
+                    index.preserved(),
+                    index.excludesPreserved());
         });
     }
 

@@ -118,8 +118,9 @@ record EurekaQuery(Kind kind, String app, String name) {
             if (!found.isEmpty()) {
                 EurekaApplicationIndex index = summaries.index(application);
                 for (InstanceView view : found) {
-                    matching.add(new EurekaListEntry(
-                            Name.of(view.instance().key()), view, index.weightUnit(), false, from.region()));
+                    EurekaListEntry listed = new EurekaListEntry(
+                            Name.of(view.instance().key()), view, index.weightUnit(), false, from.region());
+                    matching.add(index.excludesPreserved() ? listed.expiredIfPreserved() : listed);
                 }
             }
         }
@@ -161,10 +162,11 @@ record EurekaQuery(Kind kind, String app, String name) {
         for (EurekaApplication app : EurekaApplication.all(from)) {
             Summary summary = summaries.of(app, sinceMillis);
             counts.add(summary.counts());
-            List<EurekaListEntry> current = reweighted.contains(app.name())
-                    ? app.instances()
-                    : changed(app, summary, changedIds.getOrDefault(app.name(), Set.of()), sinceMillis);
-            current.forEach(listed -> delta.put(listed.name(), listed));
+            changed(app, summary, changedIds.getOrDefault(app.name(), Set.of()), sinceMillis)
+                    .forEach(listed -> delta.put(listed.name(), listed));
+            if (reweighted.contains(app.name())) {
+                app.instances().forEach(listed -> delta.put(listed.name(), listed));
+            }
         }
         delta.replaceAll((name, listed) -> listed.in(from.region()));
         // The history of a mirror ends at its last change, which can stay behind the revision of its view.
@@ -185,11 +187,16 @@ record EurekaQuery(Kind kind, String app, String name) {
                 ids.add(instance.id());
             }
         }
+        if (!ids.isEmpty()) { // any change can decide whether the preserved instances receive traffic
+            summary.preserved().forEach(instance -> ids.add(instance.id()));
+        }
         List<EurekaListEntry> changed = new ArrayList<>(ids.size());
         for (String id : ids) {
             app.find(id)
-                    .ifPresent(found -> changed.add(
-                            new EurekaListEntry(new Name(app.name(), id), found, summary.weightUnit(), false)));
+                    .map(found -> new EurekaListEntry(
+                            new Name(app.name(), id), found, summary.weightUnit(), false, app.region()))
+                    .ifPresent(
+                            listed -> changed.add(summary.excludesPreserved() ? listed.expiredIfPreserved() : listed));
         }
         return changed;
     }

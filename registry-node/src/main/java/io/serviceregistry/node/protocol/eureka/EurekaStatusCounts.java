@@ -4,6 +4,7 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The number of instances in each Eureka status. A client compares these counts with its own after applying a delta. Not thread-safe. */
 final class EurekaStatusCounts {
@@ -25,6 +26,10 @@ final class EurekaStatusCounts {
         for (int i = 0; i < counts.length; i++) {
             counts[i] += other.counts[i];
         }
+    }
+
+    int total() {
+        return IntStream.of(counts).sum();
     }
 
     /** Returns Eureka's {@code apps__hashcode}, such as {@code DOWN_1_UP_20_}. */

@@ -49,7 +49,7 @@ class ConsulJsonRowCacheTest {
             RandomCatalogViews.forEachOfOneCluster(seed, view -> {
                 ConsulCatalog catalog = ConsulCatalog.of("default", view);
                 ConsulJsonRowCache fresh = new ConsulJsonRowCache();
-                assertThat(text(rows.select(query, catalog, Fixtures.service("a")).all().stream()))
+                assertThat(text(rows.select(query, catalog, Fixtures.service("a"), false).all().stream()))
                         .isEqualTo(text(view.instancesOf(Fixtures.service("a")).stream()
                                 .map(each ->
                                         query.select().apply(fresh.of(query.format(), catalog, each, query.type())))));

@@ -185,6 +185,27 @@ class EurekaFetchHandlerTest {
     }
 
     @Test
+    void preservedInstancesAreDownWhileEnoughOthersAreAlive() {
+        api.node.log.change(registry -> {
+            registry.registerMany("orders", 6, 30_000, 30_000);
+            registry.advance(30_000);
+            registry.expireAll();
+        });
+        api.advance(EurekaQuery.DELTA_RETENTION_MILLIS + 1);
+        api.register(spec("orders/x"));
+        api.register(spec("orders/y"));
+        List<String> paths = List.of("/apps", "/apps/delta", "/apps/orders", "/vips/orders", "/instances/i-0");
+        paths.forEach(path ->
+                assertThat(client.get(path).findValues("status")).as(path).startsWith("DOWN"));
+        assertThat(client.get("/apps/delta").hash()).isEqualTo("DOWN_6_UP_2_");
+
+        api.apply(Fixtures.deregister("orders/y", 0));
+        paths.forEach(path ->
+                assertThat(client.get(path).findValues("status")).as(path).containsOnly("UP"));
+        assertThat(client.get("/apps/delta").findValues("instanceId")).contains("i-0");
+    }
+
+    @Test
     void cachedResponsesRespectEachCallersPermissions() {
         List.of("ORDERS/a", "BILLING/b", "BILLING/gone").forEach(path -> client.register(path, "'vipAddress': 'v'"));
         client.status("DELETE", "/apps/BILLING/gone");

@@ -41,9 +41,21 @@ class EurekaQueryPropertyTest {
                                         .service()
                                         .equals("A"),
                         new EurekaQuery(EurekaQuery.Kind.SECURE_VIP, "", "b"),
-                                each -> each.name().app().equals("B"),
-                        new EurekaQuery(EurekaQuery.Kind.DELTA, "", ""),
-                                each -> each.instance().modifiedAtMillis() >= from.sinceMillis());
+                                each -> each.name().app().equals("B"));
+                assertThat(new EurekaQuery(EurekaQuery.Kind.DELTA, "", "")
+                                .evaluate(from, vips, summaries)
+                                .instances())
+                        .isSubsetOf(all)
+                        .filteredOn(each -> each.instance().modifiedAtMillis() >= from.sinceMillis()
+                                || !each.instance().expired())
+                        .containsExactlyElementsOf(all.stream()
+                                .filter(each -> each.instance().modifiedAtMillis() >= from.sinceMillis())
+                                .toList());
+                for (EurekaApplication remote :
+                        EurekaApplication.all(new EurekaRegionView(new EurekaRegion("west", 1), from.view(), 0))) {
+                    assertThat(summaries.of(remote, 0).counts().hash())
+                            .isEqualTo(EurekaStatusCounts.of(remote.instances()).hash());
+                }
                 queries.forEach((query, matches) -> assertThat(List.copyOf(
                                 query.evaluate(from, vips, summaries).instances()))
                         .as("%s", query)

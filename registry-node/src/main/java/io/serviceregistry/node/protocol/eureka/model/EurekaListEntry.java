@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.eureka.model;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.Instance;
@@ -117,6 +118,12 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
 
     public EurekaListEntry in(EurekaRegion other) {
         return other.equals(region) ? this : new EurekaListEntry(name, view, weightUnit, deleted, other);
+    }
+
+    /** Returns this entry for an application whose preserved instances receive no traffic. They are DOWN, or deleted from a remote region. */
+    public EurekaListEntry expiredIfPreserved() {
+        InstanceView listed = TrafficGroup.expiredIfPreserved(view);
+        return new EurekaListEntry(name, listed, weightUnit, deleted || !region.lists(listed), region);
     }
 
     public Instance instance() {

@@ -17,7 +17,11 @@ public record EurekaRegion(String name, long generation) {
      * others of a full fetch among its local instances.
      */
     public boolean lists(InstanceView view) {
-        return name.isEmpty() || view.countsAsHealthy();
+        return listsUnhealthy() || view.countsAsHealthy();
+    }
+
+    public boolean listsUnhealthy() {
+        return name.isEmpty();
     }
 
     /**
