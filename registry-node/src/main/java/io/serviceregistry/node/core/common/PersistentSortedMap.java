@@ -4,7 +4,9 @@ import java.util.AbstractList;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -144,6 +146,15 @@ public final class PersistentSortedMap<K extends Comparable<? super K>, V> exten
                 return sizeOf(root);
             }
 
+            /** Copies the range in one traversal, which is faster than a lookup of each index. */
+            @Override
+            public List<T> subList(int from, int to) {
+                Objects.checkFromToIndex(from, to, size());
+                List<T> range = new ArrayList<>(to - from);
+                copyRange(root, from, to, convert, range);
+                return Collections.unmodifiableList(range);
+            }
+
             @Override
             public Iterator<T> iterator() {
                 return iterate(node -> convert.apply(node.value));
@@ -237,6 +248,23 @@ public final class PersistentSortedMap<K extends Comparable<? super K>, V> exten
                             left.withChildren(left.left, inner.left), entry.withChildren(inner.right, right));
         }
         return entry.withChildren(left, right);
+    }
+
+    private <T> void copyRange(
+            @Nullable Node<K, V> node, int from, int to, Function<? super V, T> convert, List<T> into) {
+        if (node == null) {
+            return;
+        }
+        int index = sizeOf(node.left);
+        if (from < index) {
+            copyRange(node.left, from, to, convert, into);
+        }
+        if (from <= index && index < to) {
+            into.add(convert.apply(node.value));
+        }
+        if (index + 1 < to) {
+            copyRange(node.right, from - index - 1, to - index - 1, convert, into);
+        }
     }
 
     private Node<K, V> nodeAt(@Nullable Node<K, V> subtree, int index) {

@@ -101,10 +101,11 @@ final class DnsZone {
 
     /** Returns a shuffled sample of limited size. Every element is equally likely to be included, and to be first. */
     private <T> List<T> sample(List<T> all, int max) {
-        List<T> sample = new ArrayList<>();
         int first = all.size() > max ? random.nextInt(all.size()) : 0;
-        for (int i = 0; i < Math.min(max, all.size()); i++) {
-            sample.add(all.get((first + i) % all.size()));
+        int end = first + Math.min(max, all.size());
+        List<T> sample = new ArrayList<>(all.subList(first, Math.min(end, all.size())));
+        if (end > all.size()) {
+            sample.addAll(all.subList(0, end - all.size()));
         }
         Collections.shuffle(sample, random);
         return sample;

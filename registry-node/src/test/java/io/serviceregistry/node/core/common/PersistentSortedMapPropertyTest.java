@@ -43,6 +43,11 @@ class PersistentSortedMapPropertyTest {
                                 .toList())
                         .isEqualTo(List.copyOf(expected.values()));
 
+                int to = random.nextInt(map.size() + 1);
+                int from = random.nextInt(to + 1);
+                assertThat(map.values().subList(from, to))
+                        .isEqualTo(List.copyOf(expected.values()).subList(from, to));
+
                 var other = versions.get(random.nextInt(Math.max(0, step - 30), step + 1));
                 List<String> reported = new ArrayList<>();
                 map.forEachDifference(other, (changed, now) -> reported.add(changed + "=" + now));

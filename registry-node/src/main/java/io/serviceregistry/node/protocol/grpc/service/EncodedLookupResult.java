@@ -70,19 +70,15 @@ final class EncodedLookupResult {
         return encoded;
     }
 
-    /** Avoids a sublist of the whole list, because a sublist looks up each element in the tree. */
-    private <T> List<T> slice(List<T> all, Page page) {
-        return isWhole(page) ? all : all.subList(page.from(), page.to());
-    }
-
     private boolean isWhole(Page page) {
         return page.from() == 0 && page.to() == encodings.size();
     }
 
     private ByteString encode(Page page, AuthorizedReadView from) {
         EncodedInstanceList.Builder list = EncodedInstanceList.newBuilder();
-        Iterator<ByteString> encoding = slice(encodings, page).iterator();
-        for (InstanceView instance : slice(selection.instances(), page)) {
+        Iterator<ByteString> encoding =
+                encodings.subList(page.from(), page.to()).iterator();
+        for (InstanceView instance : selection.instances().subList(page.from(), page.to())) {
             list.addInstances(encoding.next()
                     .concat(InstanceProtoMapper.leaseFields(instance, from).toByteString()));
         }
