@@ -72,10 +72,26 @@ final class XdsConfigEncoder {
         for (String domain : domains) {
             host.add(XdsField.HOST_DOMAINS, domain);
         }
+        // Zero disables a timeout. By default, Envoy ends a call after 15 s, and a silent stream after five minutes.
+        XdsMessageWriter action = message()
+                .add(XdsField.ACTION_CLUSTER, cluster)
+                .add(XdsField.ACTION_TIMEOUT, message())
+                .add(XdsField.ACTION_IDLE_TIMEOUT, message());
         XdsMessageWriter route = message()
                 .add(XdsField.ROUTE_MATCH, message().add(XdsField.MATCH_PREFIX, ""))
-                .add(XdsField.ROUTE_ACTION, message().add(XdsField.ACTION_CLUSTER, cluster));
+                .add(XdsField.ROUTE_ACTION, action);
         return host.add(XdsField.HOST_ROUTES, route);
+    }
+
+    /** Without these thresholds, gRPC and Envoy fail all calls beyond 1,024 concurrent ones, and Envoy all retries beyond three. */
+    private static XdsMessageWriter noCircuitBreakers() {
+        XdsMessageWriter unlimited = message().add(XdsField.UINT32_VALUE, Integer.MAX_VALUE);
+        XdsMessageWriter thresholds = message()
+                .add(XdsField.THRESHOLD_CONNECTIONS, unlimited)
+                .add(XdsField.THRESHOLD_PENDING, unlimited)
+                .add(XdsField.THRESHOLD_REQUESTS, unlimited)
+                .add(XdsField.THRESHOLD_RETRIES, unlimited);
+        return message().add(XdsField.BREAKER_THRESHOLDS, thresholds);
     }
 
     /** Returns a cluster whose endpoints come from the same stream. Envoy calls it with its caller's HTTP version, which gRPC calls need. */
@@ -88,6 +104,7 @@ final class XdsConfigEncoder {
         return message()
                 .add(XdsField.CLUSTER_NAME, name)
                 .add(XdsField.CLUSTER_TYPE, DISCOVERY_TYPE_EDS)
+                .add(XdsField.CLUSTER_CIRCUIT_BREAKERS, noCircuitBreakers())
                 .add(XdsField.CLUSTER_EDS, message().add(XdsField.EDS_SOURCE, source))
                 .add(
                         XdsField.CLUSTER_PROTOCOL_OPTIONS,
