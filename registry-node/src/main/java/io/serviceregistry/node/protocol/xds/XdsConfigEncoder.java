@@ -18,6 +18,7 @@ final class XdsConfigEncoder {
     private static final String PROTOCOL_OPTIONS = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
     private static final int DISCOVERY_TYPE_EDS = 3;
     private static final int API_VERSION_V3 = 2;
+    private static final int SERVICE_UNAVAILABLE = 503;
 
     private XdsConfigEncoder() {}
 
@@ -44,7 +45,18 @@ final class XdsConfigEncoder {
         services.forEach(service -> byHost.put(service.toLowerCase(Locale.ROOT), service));
         XdsMessageWriter routes = message().add(XdsField.ROUTES_NAME, ALL_ROUTES);
         byHost.forEach((host, service) -> routes.add(XdsField.ROUTES_HOSTS, virtualHost(service, host, host + ":*")));
-        return XdsResource.of(XdsResourceType.ROUTES, routes);
+        return XdsResource.of(XdsResourceType.ROUTES, routes.add(XdsField.ROUTES_HOSTS, otherHosts()));
+    }
+
+    /** Returns the virtual host for services without instances. Envoy's own response would be 404, which callers do not retry. */
+    private static XdsMessageWriter otherHosts() {
+        XdsMessageWriter route = message()
+                .add(XdsField.ROUTE_MATCH, message().add(XdsField.MATCH_PREFIX, ""))
+                .add(XdsField.ROUTE_RESPONSE, message().add(XdsField.DIRECT_STATUS, SERVICE_UNAVAILABLE));
+        return message()
+                .add(XdsField.HOST_NAME, "~others")
+                .add(XdsField.HOST_DOMAINS, "*")
+                .add(XdsField.HOST_ROUTES, route);
     }
 
     /** Returns an API listener for gRPC. Its route is inline, which saves a round trip. */

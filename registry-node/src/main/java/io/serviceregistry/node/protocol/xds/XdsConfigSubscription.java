@@ -114,6 +114,10 @@ final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNo
             }
         }
         List<String> services = listsServices() ? stream.wildcard().services(home, from.permissions()) : List.of();
+        if (listsServices() && stream.wildcard().isWaiting()) {
+            pending = false;
+            return Optional.empty();
+        }
         if (type == XdsResourceType.ROUTES && wildcard) {
             response.add(XdsConfigEncoder.allRoutes(services), 0);
         } else {

@@ -8,7 +8,7 @@ public enum XdsOmission {
     DENIED_NAME("permission denied"),
     NOT_MIRRORED("the cluster is unknown, or the namespace is not mirrored from it"),
     NOT_SYNCHRONIZED("the mirror is not synchronized yet"),
-    TOO_MANY_SERVICES("a wildcard lists at most " + XdsRequest.MAX_NAMES + " services"),
+    TOO_MANY_SERVICES("a wildcard lists at most " + XdsWildcard.MAX_SERVICES + " services"),
     NO_ENDPOINT("the endpoint is missing"),
     NO_IP_ADDRESS("the host is not an IP address; register one, or add an endpoint named ip"),
     DUPLICATE_ADDRESS("another instance has the same address"),

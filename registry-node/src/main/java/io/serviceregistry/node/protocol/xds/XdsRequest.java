@@ -13,11 +13,8 @@ import java.util.stream.Collectors;
  * @param rejection the client's reason if it rejects that response (a NACK)
  */
 record XdsRequest(XdsResourceType type, Set<String> names, String nonce, Optional<String> rejection) {
-    /** Maximum number of names of one type that a stream subscribes to, and of the services that a wildcard lists. */
-    static final int MAX_NAMES = 1_000;
-
-    /** The limit for a stream with a wildcard. Envoy subscribes to new clusters before it drops those that were removed. */
-    static final int MAX_NAMES_WITH_WILDCARD = 2 * MAX_NAMES;
+    /** Maximum number of names of one type. Envoy subscribes to the new clusters of a wildcard before it drops the removed ones. */
+    static final int MAX_NAMES = 2 * XdsWildcard.MAX_SERVICES;
 
     /** Maximum number of characters that are retained of a nonce, and of a client's error message. */
     private static final int MAX_TEXT_LENGTH = 1_000;
@@ -26,7 +23,7 @@ record XdsRequest(XdsResourceType type, Set<String> names, String nonce, Optiona
     static XdsRequest parse(XdsMessageReader request) {
         return new XdsRequest(
                 XdsResourceType.of(request.string(XdsField.REQUEST_TYPE)),
-                request.repeated(XdsField.REQUEST_NAMES, MAX_NAMES_WITH_WILDCARD).stream()
+                request.repeated(XdsField.REQUEST_NAMES, MAX_NAMES).stream()
                         .map(name -> name.asString(XdsField.REQUEST_NAMES))
                         .collect(Collectors.toSet()),
                 truncate(request.string(XdsField.REQUEST_NONCE)),

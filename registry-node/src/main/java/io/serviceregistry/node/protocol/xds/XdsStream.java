@@ -2,7 +2,6 @@ package io.serviceregistry.node.protocol.xds;
 
 import com.google.protobuf.ByteString;
 import io.serviceregistry.node.api.operation.AuthorizedStream;
-import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An admitted ADS stream and its subscriptions. Every response is authorized against a state at least as new as its content. Confined to the
@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
 final class XdsStream {
     /** Seconds after which missing permissions are recorded again, as a stream may be weeks old when an operator requests the report. */
     private static final int TRACK_INTERVAL_TICKS = 30;
+
+    /** The tick at which a client that has not subscribed to endpoints counts as new. The first tick may come at once. */
+    private static final int WILDCARD_WAIT_TICKS = 2;
 
     private final XdsServer server;
     private final XdsCall call;
@@ -43,14 +46,14 @@ final class XdsStream {
     /** Applies a request, or throws the error with which the stream must be closed. */
     void onRequest(XdsRequest request) {
         AuthorizedReadView from = authorize();
-        if (!listsServices()) {
-            FieldValidator.count("resource_names", request.names().size(), XdsRequest.MAX_NAMES);
-        }
+
         nameBytes.put(request.type(), XdsSubscription.estimatedBytes(request.names()));
-        boolean added = subscriptions
-                .computeIfAbsent(request.type(), this::newSubscription)
-                .onRequest(request);
+        XdsSubscription subscription = subscriptions.computeIfAbsent(request.type(), this::newSubscription);
+        boolean added = subscription.onRequest(request);
         reserveHeap();
+        if (request.type() == XdsResourceType.ENDPOINTS) {
+            resumeWildcard(subscription.names());
+        }
         if (added) {
             trackMissingPermissions(from);
         }
@@ -80,7 +83,7 @@ final class XdsStream {
 
     /** Returns true if no response can be sent before the next request or change. */
     boolean isIdle() {
-        return subscriptions.values().stream().noneMatch(XdsSubscription::canSend);
+        return !wildcard.isWaiting() && subscriptions.values().stream().noneMatch(XdsSubscription::canSend);
     }
 
     /** Called once a second. Throws the error with which the stream must be closed. */
@@ -88,6 +91,9 @@ final class XdsStream {
         AuthorizedReadView from = authorize();
         if (++ticks % TRACK_INTERVAL_TICKS == 0) {
             trackMissingPermissions(from);
+        }
+        if (ticks == WILDCARD_WAIT_TICKS) {
+            resumeWildcard(Stream.empty());
         }
     }
 
@@ -100,7 +106,7 @@ final class XdsStream {
         server.follower.checkLinks(from);
         if (!from.permissions().equals(permissions)) {
             permissions = from.permissions();
-            subscriptions.values().forEach(XdsSubscription::invalidate);
+            invalidate();
         }
         access.findRevocation(from).ifPresent(revoked -> {
             subscriptions.values().stream()
@@ -164,6 +170,17 @@ final class XdsStream {
         return type == XdsResourceType.ENDPOINTS
                 ? new XdsEndpointSubscription(this)
                 : new XdsConfigSubscription(this, type);
+    }
+
+    private void resumeWildcard(Stream<XdsResourceName> endpoints) {
+        if (wildcard.isWaiting()) {
+            invalidate();
+        }
+        wildcard.resume(endpoints);
+    }
+
+    private void invalidate() {
+        subscriptions.values().forEach(XdsSubscription::invalidate);
     }
 
     private boolean listsServices() {

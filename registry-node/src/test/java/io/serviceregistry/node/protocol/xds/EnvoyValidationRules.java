@@ -68,6 +68,7 @@ final class EnvoyValidationRules {
             case "not_in" -> ((List<?>) argument).stream().noneMatch(each -> number(each) == number(value));
             case "gte" -> number(value) >= number(argument);
             case "lte" -> number(value) <= number(argument);
+            case "lt" -> number(value) < number(argument);
             case "defined_only" ->
                 field.getEnumType().findValueByNumber(((EnumValueDescriptor) value).getNumber()) != null;
             // These subsets of ASCII satisfy the rules for header values and names, whether or not they are strict.

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -158,27 +159,61 @@ class XdsServerIntegrationTest {
         JsonNode routes = client().subscribe(RDS, "~services").next(RDS);
 
         assertThat(routes.findValues("domains").toString())
-                .isEqualTo("[[\"orders\",\"orders:*\"], [\"pay\",\"pay:*\"]]");
+                .isEqualTo("[[\"orders\",\"orders:*\"], [\"pay\",\"pay:*\"], [\"*\"]]");
         assertThat(routes.findValuesAsText("cluster")).containsExactly("orders", "PAY");
+        assertThat(routes.findValue("direct_response").get("status").asInt()).isEqualTo(503);
     }
 
     @Test
     void aNewServiceDisplacesNoneFromAFullWildcard() {
-        fixture.applyAsOperator(IntStream.range(1, XdsRequest.MAX_NAMES)
+        fixture.applyAsOperator(IntStream.range(1, XdsWildcard.MAX_SERVICES)
                 .mapToObj(i -> register("s" + i + "/1"))
                 .toArray(Command[]::new));
         XdsCounters counters = new XdsCounters(fixture.clock);
         FairPushQueue pushes = new FairPushQueue(1, fixture.clock, new ManualScheduler(fixture.clock));
         XdsWildcard wildcard = new XdsWildcard(new XdsClientInfo("envoy", "default", ""), counters, pushes);
-        assertThat(wildcard.services(unrestrictedView())).hasSize(XdsRequest.MAX_NAMES);
+        assertThat(wildcard.services(unrestrictedView())).hasSize(XdsWildcard.MAX_SERVICES);
 
         fixture.applyAsOperator(register("a/1"), register("b/1"), Fixtures.deregister("s1/1", 0));
 
         assertThat(wildcard.services(unrestrictedView()))
-                .hasSize(XdsRequest.MAX_NAMES)
+                .hasSize(XdsWildcard.MAX_SERVICES)
                 .contains("a", "s999")
                 .doesNotContain("b", "s1");
         assertThat(counters.omissions(XdsOmission.TOO_MANY_SERVICES)).isEqualTo(1);
+    }
+
+    @Test
+    void aFullWildcardListsTheSameServicesAfterAReconnectInEitherOrder() {
+        String[] had = manyNames(XdsWildcard.MAX_SERVICES, "s");
+        fixture.applyAsOperator(
+                Stream.of(had).map(name -> register(name + "/1")).toArray(Command[]::new));
+        String[] endpoints =
+                Stream.concat(Stream.of(had), Stream.of("orders~failover")).toArray(String[]::new);
+
+        for (TestXdsClient envoy : List.of(
+                client().subscribe(CDS).subscribe(EDS, endpoints),
+                client().subscribe(EDS, endpoints).subscribe(CDS))) {
+            assertThat(List.of(envoy.next(), envoy.next()))
+                    .filteredOn(response -> response.get("type_url").asText().equals(CDS))
+                    .flatMap(TestXdsClient::names)
+                    .containsExactlyInAnyOrder(had);
+        }
+        assertThat(names(client().subscribe(CDS).next(CDS))).hasSize(had.length).contains("orders");
+    }
+
+    @Test
+    void clustersAndRoutesDisableTheDefaultLimitsOfClients() {
+        TestXdsClient client = client();
+
+        assertThat(client.subscribe(CDS, "orders")
+                        .next(CDS)
+                        .findValue("thresholds")
+                        .get(0))
+                .hasSize(4)
+                .allMatch(limit -> limit.asInt() == Integer.MAX_VALUE);
+        assertThat(client.subscribe(RDS, "orders").next(RDS).toString())
+                .contains("\"timeout\":\"0s\"", "\"idle_timeout\":\"0s\"");
     }
 
     @Test
@@ -246,7 +281,7 @@ class XdsServerIntegrationTest {
         });
         assertThat(client().subscribe(EDS, manyNames(XdsRequest.MAX_NAMES + 1, ""))
                         .awaitStatus())
-                .endsWith("resource_names: 1001 of them (expected: at most 1000)");
+                .contains("resource_names: too many", "2000");
 
         fixture.applyAsOperator(register("orders/2"));
         assertThat(addresses(other.next(EDS))).hasSize(2);
@@ -275,7 +310,7 @@ class XdsServerIntegrationTest {
 
     @Test
     void theMemoryOfSubscriptionsIsLimitedAndFreedWhenAStreamCloses() {
-        String[] names = manyNames(XdsRequest.MAX_NAMES, "x".repeat(250));
+        String[] names = manyNames(XdsWildcard.MAX_SERVICES, "x".repeat(250));
         TestXdsClient first = client().subscribe(EDS, names);
         first.next(EDS);
 
