@@ -7,10 +7,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Encodes listeners, routes and clusters. They depend only on names, so they are the same whether or not a service has instances. */
+/** Encodes listeners, routes and clusters. */
 final class XdsConfigEncoder {
     /** The name of the route configuration that selects among all services of the client's namespace by the Host header. */
     static final String ALL_ROUTES = "~services";
+
+    /** A cluster that never has endpoints. Clients show its name in their error messages. */
+    static final String EMPTY_CLUSTER = "~no-healthy-instance";
 
     private static final String CONNECTION_MANAGER =
             "envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager";
@@ -27,11 +30,16 @@ final class XdsConfigEncoder {
         return XdsResource.of(
                 type,
                 switch (type) {
-                    case LISTENER -> listener(name);
-                    case ROUTES -> routes(name);
+                    case LISTENER -> listener(name, name);
+                    case ROUTES -> routes(name, name);
                     case CLUSTER -> cluster(name);
                     case ENDPOINTS -> throw new IllegalArgumentException("endpoints depend on the catalog");
                 });
+    }
+
+    /** Returns a listener that fails all calls. */
+    static XdsResource emptyListener(String name) {
+        return XdsResource.of(XdsResourceType.LISTENER, listener(name, EMPTY_CLUSTER));
     }
 
     /**
@@ -60,13 +68,13 @@ final class XdsConfigEncoder {
     }
 
     /** Returns an API listener for gRPC. Its route is inline, which saves a round trip. */
-    private static XdsMessageWriter listener(String name) {
+    private static XdsMessageWriter listener(String name, String cluster) {
         XdsMessageWriter router = message()
                 .add(XdsField.FILTER_NAME, "envoy.filters.http.router")
                 .add(XdsField.FILTER_CONFIG, message().packAs(ROUTER));
         XdsMessageWriter manager = message()
                 .add(XdsField.HTTP_STAT_PREFIX, "registry")
-                .add(XdsField.HTTP_ROUTES, routes(name))
+                .add(XdsField.HTTP_ROUTES, routes(name, cluster))
                 .add(XdsField.HTTP_FILTERS, router);
         return message()
                 .add(XdsField.LISTENER_NAME, name)
@@ -75,8 +83,8 @@ final class XdsConfigEncoder {
                         message().add(XdsField.API_LISTENER_CONFIG, manager.packAs(CONNECTION_MANAGER)));
     }
 
-    private static XdsMessageWriter routes(String name) {
-        return message().add(XdsField.ROUTES_NAME, name).add(XdsField.ROUTES_HOSTS, virtualHost(name, "*"));
+    private static XdsMessageWriter routes(String name, String cluster) {
+        return message().add(XdsField.ROUTES_NAME, name).add(XdsField.ROUTES_HOSTS, virtualHost(cluster, "*"));
     }
 
     private static XdsMessageWriter virtualHost(String cluster, String... domains) {

@@ -10,14 +10,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A subscription to listeners, routes or clusters. Each response has all subscribed resources, and a client deletes a listener or cluster
- * that is missing from it.
+ * A subscription to routes or clusters. Each response has all subscribed resources, and a client deletes a cluster that is missing from it.
  *
- * <p>A wildcard subscription to clusters, and the route configuration {@code ~services}, list the services of the client's namespace. A
- * wildcard subscription to listeners lists none, because Envoy cannot use the listeners of gRPC.
+ * <p>A wildcard subscription to clusters, and the route configuration {@code ~services}, list the services of the client's namespace.
  */
 final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNotifier.Listener {
-    private static final String WILDCARD = "*";
 
     private final SortedMap<String, Entry> entries = new TreeMap<>();
     private final XdsChangeNotifier.ServiceList topic;
@@ -38,7 +35,7 @@ final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNo
 
     /** Returns true if the responses list the services of the client's namespace. */
     boolean listsServices() {
-        return wildcard && type != XdsResourceType.LISTENER;
+        return wildcard;
     }
 
     @Override
@@ -106,11 +103,11 @@ final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNo
         }
         XdsResponse response = new XdsResponse(type, 0);
         for (Entry entry : entries.values()) {
-            if (entry.findAllowed(from).isPresent()) {
+            if (entry.isEmptyCluster() || entry.findAllowed(from).isPresent()) {
                 entry.clearError();
                 response.add(stream.resources().config(type, entry.text), 0);
             } else {
-                entry.addErrorTo(response);
+                entry.omitFrom(response, () -> stream.resources().config(type, entry.text));
             }
         }
         List<String> services = listsServices() ? stream.wildcard().services(home, from.permissions()) : List.of();

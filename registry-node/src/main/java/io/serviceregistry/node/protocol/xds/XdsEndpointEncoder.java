@@ -102,6 +102,13 @@ final class XdsEndpointEncoder {
         return XdsResource.of(XdsResourceType.ENDPOINTS, message().add(XdsField.ASSIGNMENT_CLUSTER, name));
     }
 
+    /** Returns true if the assignment of a name has no endpoints. */
+    static boolean isEmpty(String name, XdsResource assignment) {
+        return assignment.bytes().size()
+                == XdsResource.encode(XdsResourceType.ENDPOINTS, message().add(XdsField.ASSIGNMENT_CLUSTER, name))
+                        .size();
+    }
+
     /** Returns the assignment for a client in the given zone. {@code groups} are in failover order. */
     XdsResource encode(XdsResourceName name, String zone, List<Group> groups) {
         Map<XdsOmission, List<InstanceView>> omitted = new EnumMap<>(XdsOmission.class);

@@ -16,9 +16,6 @@ final class XdsEndpointSubscription extends XdsSubscription {
     /** Maximum size of a response with more than one resource. The remaining ones follow its acknowledgement. */
     static final int MAX_RESPONSE_BYTES = 1 << 20;
 
-    /** Maximum number of instances that one push reads, unless it has only one resource. Bounds the time for which it occupies the thread. */
-    private static final int MAX_INSTANCES_PER_PUSH = 50_000;
-
     private final Map<String, EndpointEntry> entries = new HashMap<>();
 
     /** The entries that may have changed, oldest first. */
@@ -39,10 +36,6 @@ final class XdsEndpointSubscription extends XdsSubscription {
 
         EndpointEntry(String text) {
             super(text);
-        }
-
-        Object flow() {
-            return name == null ? type : name.topic();
         }
 
         @Override
@@ -117,7 +110,9 @@ final class XdsEndpointSubscription extends XdsSubscription {
             EndpointEntry entry = all.next();
             Update update = entry.findAllowed(from)
                     .map(name -> read(entry, name, from))
-                    .orElseGet(() -> withdraw(entry, entry::addErrorTo));
+                    .orElseGet(() -> entry.isEmptyCluster()
+                            ? replace(entry, XdsEndpointEncoder.empty(entry.text), 0)
+                            : withdraw(entry, entry::addErrorTo));
             instances += update.instancesRead();
             if (!entry.requested && update.hash() == entry.sentHash) {
                 all.remove();
@@ -148,16 +143,11 @@ final class XdsEndpointSubscription extends XdsSubscription {
         // The client may have endpoints from another node. If it got them on this stream, they are known to be gone.
         if (entry.sentHash == 0
                 && !readable.uncertainty().isEmpty()
-                && resource.hash() == XdsEndpointEncoder.empty(entry.text).hash()) {
+                && XdsEndpointEncoder.isEmpty(entry.text, resource)) {
             return withhold(entry, readable.uncertainty());
         }
         entry.clearError();
-        return replace(
-                entry,
-                resource,
-                readable.views().stream()
-                        .mapToInt(each -> each.view().sizeOf(name.service()))
-                        .sum());
+        return replace(entry, resource, readable.sizeOf(name.service()));
     }
 
     private static Update replace(EndpointEntry entry, XdsResource resource, int instancesRead) {

@@ -12,10 +12,14 @@ import java.security.NoSuchAlgorithmException;
  * @param hash a hash of the content, which is the same on every node
  */
 record XdsResource(ByteString bytes, long hash) {
-    static XdsResource of(XdsResourceType type, XdsMessageWriter content) {
-        ByteString bytes = XdsMessageWriter.message()
+    static ByteString encode(XdsResourceType type, XdsMessageWriter content) {
+        return XdsMessageWriter.message()
                 .add(XdsField.RESPONSE_RESOURCES, content.packAs(type.message()))
                 .toByteString();
+    }
+
+    static XdsResource of(XdsResourceType type, XdsMessageWriter content) {
+        ByteString bytes = encode(type, content);
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             digest.update(bytes.asReadOnlyByteBuffer());

@@ -167,9 +167,11 @@ final class XdsStream {
     }
 
     private XdsSubscription newSubscription(XdsResourceType type) {
-        return type == XdsResourceType.ENDPOINTS
-                ? new XdsEndpointSubscription(this)
-                : new XdsConfigSubscription(this, type);
+        return switch (type) {
+            case LISTENER -> new XdsListenerSubscription(this);
+            case ROUTES, CLUSTER -> new XdsConfigSubscription(this, type);
+            case ENDPOINTS -> new XdsEndpointSubscription(this);
+        };
     }
 
     private void resumeWildcard(Stream<XdsResourceName> endpoints) {

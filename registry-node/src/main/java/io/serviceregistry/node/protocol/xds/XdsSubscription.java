@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,12 @@ import org.jspecify.annotations.Nullable;
  * states. A rejected response counts as delivered: it is not repeated, and the next change is sent as usual. Confined to the xDS thread.
  */
 abstract sealed class XdsSubscription implements FairPushQueue.Push
-        permits XdsConfigSubscription, XdsEndpointSubscription {
+        permits XdsConfigSubscription, XdsEndpointSubscription, XdsListenerSubscription {
+    /** Maximum number of instances that one push reads, unless it has only one resource. Bounds the time for which it occupies the thread. */
+    static final int MAX_INSTANCES_PER_PUSH = 50_000;
+
+    static final String WILDCARD = "*";
+
     /** Estimated heap for one subscribed name, without its text. */
     private static final int NAME_BYTES = 400;
 
@@ -112,6 +118,26 @@ abstract sealed class XdsSubscription implements FairPushQueue.Push
             this.syntaxError = error;
         }
 
+        /** Returns the topic of this name's endpoints, which is also its flow in the push queue. */
+        final Object flow() {
+            return name == null ? type : name.topic();
+        }
+
+        /** Returns true for the empty cluster, which needs no permission. */
+        final boolean isEmptyCluster() {
+            return text.equals(XdsConfigEncoder.EMPTY_CLUSTER);
+        }
+
+        /** Reports that this name is invalid or denied. A client that must not lose the resource gets {@code substitute} instead. */
+        final void omitFrom(XdsResponse response, Supplier<XdsResource> substitute) {
+            if (name == null || stream.client().supportsDeletion()) {
+                addErrorTo(response);
+            } else {
+                response.add(substitute.get(), 0);
+                report(XdsOmission.DENIED_NAME, stream.denial(name.service()));
+            }
+        }
+
         /** Returns the name if it is valid and the caller may discover its service. */
         final Optional<XdsResourceName> findAllowed(AuthorizedReadView from) {
             return Optional.ofNullable(name).filter(valid -> from.permissions().canDiscover(valid.service()));
@@ -134,6 +160,11 @@ abstract sealed class XdsSubscription implements FairPushQueue.Push
         /** Adds the reason why this name is not served to a response, and counts and logs it once. */
         final void addErrorTo(XdsResponse response, XdsOmission reason, Code code, String error) {
             response.addError(text, code, error);
+            report(reason, error);
+        }
+
+        /** Counts and logs why this name is not served, unless that was the last reason too. */
+        final void report(XdsOmission reason, String error) {
             if (reported != reason) {
                 reported = reason;
                 String subject = MessageEscaper.quote(text) + " for client "

@@ -104,6 +104,11 @@ public final class TestXdsClient implements AutoCloseable {
         return this;
     }
 
+    public TestXdsClient withUserAgent(String name) {
+        node.put("user_agent_name", name);
+        return this;
+    }
+
     public TestXdsClient inZone(String zone) {
         node.putObject("locality").put("zone", zone);
         return this;
