@@ -94,7 +94,7 @@ public final class ConnectionSlot {
         quota.onClosed(this);
     }
 
-    InetAddress address() {
+    public InetAddress address() {
         return address;
     }
 

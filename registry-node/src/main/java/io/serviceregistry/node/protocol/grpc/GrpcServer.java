@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 public final class GrpcServer implements ProtocolServer {
     private final HealthStatusManager health = new HealthStatusManager();
     private final List<String> services = new ArrayList<>();
+    private final XdsClientRedirector redirector = new XdsClientRedirector();
     private final ListenerSettings listener;
     private final Server server;
     /** The HTTP/2 paths of all client-streaming and bidirectional methods. */
@@ -50,7 +51,7 @@ public final class GrpcServer implements ProtocolServer {
                         GrpcTransport.FOR_CLIENTS,
                         listener,
                         ReloadingSslContext.forClients(listener.tls(), "h2"),
-                        next -> new ClientConnectionNegotiator(next, this::isStreamingPath))
+                        next -> redirector.wrap(new ClientConnectionNegotiator(next, this::isStreamingPath)))
                 .directExecutor()
                 .callExecutor(threads)
                 .maxInboundMessageSize(limits.maxRequestBytes());
@@ -66,6 +67,7 @@ public final class GrpcServer implements ProtocolServer {
                 .intercept(responseMemory)
                 .intercept(new CallerContext(listener.proxies()))
                 .intercept(requestMemory)
+                .intercept(redirector)
                 .addService(ServerInterceptors.intercept(health.getHealthService(), streams))
                 .addService(ServerInterceptors.intercept(ErrorDetailsReflection.service(), streams))
                 .addService(ServerInterceptors.intercept(legacyReflection(), streams))
@@ -100,6 +102,7 @@ public final class GrpcServer implements ProtocolServer {
 
     @Override
     public void setServing(boolean serving) {
+        redirector.setServing(serving);
         ServingStatus status = serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
         services.forEach(service -> health.setStatus(service, status));
     }

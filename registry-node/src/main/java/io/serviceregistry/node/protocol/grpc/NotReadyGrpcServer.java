@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,11 +31,13 @@ public final class NotReadyGrpcServer implements ProtocolServer {
     public NotReadyGrpcServer(ListenerSettings listener, Supplier<NotServingException> reason) {
         this.listener = listener;
         this.reason = reason;
+        XdsClientRedirector redirector = new XdsClientRedirector();
         this.server = GrpcTlsNegotiator.server(
                         GrpcTransport.FOR_CLIENTS,
                         listener,
                         ReloadingSslContext.forClients(listener.tls(), "h2"),
-                        UnaryOperator.identity())
+                        redirector::wrap)
+                .intercept(redirector)
                 .directExecutor()
                 .fallbackHandlerRegistry(new AnyMethod())
                 .build();

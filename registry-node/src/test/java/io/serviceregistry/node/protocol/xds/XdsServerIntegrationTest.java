@@ -14,6 +14,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.access.SetClosed;
@@ -364,22 +367,30 @@ class XdsServerIntegrationTest {
     }
 
     @Test
-    void aNodeThatCannotServeClosesItsStreamsAndRejectsNewOnes() {
+    void aStaleNodeClosesItsStreamsAndFailsTheNextConnectionOfEachClient() {
         TestXdsClient stale = client().subscribe(EDS, "orders");
         stale.accept(EDS);
-        fixture.ageMillis = OptionalLong.of(15_001);
-        assertThat(List.of(
-                        stale.awaitStatus(), client().subscribe(EDS, "orders").awaitStatus()))
-                .allMatch(status -> status.startsWith("UNAVAILABLE: NOT_FRESH_ENOUGH"));
 
-        fixture.ageMillis = OptionalLong.of(1);
+        fixture.ageMillis = OptionalLong.of(15_001);
+
+        assertThat(stale.awaitStatus()).startsWith("UNAVAILABLE: NOT_FRESH_ENOUGH");
+        assertThat(statusOnNewConnection()).startsWith("UNAVAILABLE").doesNotContain("NOT_FRESH_ENOUGH");
+        assertThat(statusOnNewConnection()).startsWith("UNAVAILABLE: NOT_FRESH_ENOUGH");
+        assertThat(stale.unread()).isZero();
+    }
+
+    @Test
+    void aNodeThatIsNotReadyClosesItsStreamsAndFailsTheNextConnectionOfEachClient() {
         TestXdsClient repairing = client().subscribe(EDS, "orders");
         repairing.accept(EDS);
+
         fixture.readiness.notReady(Optional.of("repairing"));
-        assertThat(client().subscribe(EDS, "orders").awaitStatus()).isEqualTo("UNAVAILABLE: NOT_READY: repairing");
         fixture.applyAsOperator(register("orders/2"));
+
         assertThat(repairing.awaitStatus()).isEqualTo("UNAVAILABLE: NOT_READY: repairing");
-        assertThat(stale.unread() + repairing.unread()).isZero();
+        assertThat(statusOnNewConnection()).startsWith("UNAVAILABLE").doesNotContain("NOT_READY");
+        assertThat(statusOnNewConnection()).isEqualTo("UNAVAILABLE: NOT_READY: repairing");
+        assertThat(repairing.unread()).isZero();
     }
 
     @Test
@@ -445,6 +456,18 @@ class XdsServerIntegrationTest {
                     .until(() -> addresses(other.accept(EDS)).contains(address));
         }
         client.subscribe(LDS, "probe" + probes++).accept(LDS);
+    }
+
+    private String statusOnNewConnection() {
+        ManagedChannel channel = Grpc.newChannelBuilder(
+                        fixture.channel("").authority(), InsecureChannelCredentials.create())
+                .disableRetry()
+                .build();
+        try {
+            return new TestXdsClient(channel).subscribe(EDS, "orders").awaitStatus();
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     private AuthorizedReadView unrestrictedView() {
