@@ -7,7 +7,6 @@ import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 
@@ -18,26 +17,24 @@ import java.util.Optional;
 public final class AuthorizedStream implements AutoCloseable {
     private final AdmittedRequest ticket;
     private final AuthorizedCatalogReader reads;
-    private final Duration maxAge;
+
     private final Runnable releaseSlot;
 
-    AuthorizedStream(AdmittedRequest ticket, AuthorizedCatalogReader reads, Duration maxAge, Runnable releaseSlot) {
+    AuthorizedStream(AdmittedRequest ticket, AuthorizedCatalogReader reads, Runnable releaseSlot) {
         this.ticket = ticket;
         this.reads = reads;
-        this.maxAge = maxAge;
+
         this.releaseSlot = releaseSlot;
     }
 
     /**
      * Returns this node's current view with the caller's permissions, which are empty if its token was revoked. Throws the error with which
-     * the stream must be closed if the node has stopped serving, its state is too old, or the caller's credentials have expired.
+     * the stream must be closed if the node has stopped serving or the caller's credentials have expired.
      */
     public AuthorizedReadView read() {
         reads.admission().requireServing(false);
         AuthorizedReadView now = reads.consistency().now();
-        ConsistentViewProvider.findTooOld(now, maxAge.toMillis()).ifPresent(tooOld -> {
-            throw tooOld;
-        });
+
         if (!ticket.proof().stillValid().getAsBoolean()) {
             throw AuthorizationException.permissionsChanged(ticket.identity());
         }

@@ -29,7 +29,6 @@ import io.serviceregistry.node.watch.WatchSlotOwner;
 import io.serviceregistry.node.watch.WatchStartPoint;
 import io.serviceregistry.node.watch.WatchStartPoint.Resume;
 import io.serviceregistry.node.watch.WatchSubscription;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -105,22 +104,19 @@ public final class WatchOperations {
     /**
      * Admits a stream whose caller names its services later, and counts it as one watch. The caller must be allowed to discover some service.
      *
-     * @param maxAge the maximum staleness of this node's state for which the stream is served, or zero for no limit
      * @param owner notified if the stream loses its slot to another caller
      * @return a future that fails like a read, or with {@code TooManyWatchesException}
      * @throws NotServingException if the caller must use another node
      */
-    public CompletableFuture<AuthorizedStream> openStream(ApiCaller caller, Duration maxAge, WatchSlotOwner owner) {
-        ReadConsistencyParameters read =
-                new ReadConsistencyParameters(ReadConsistencyParameters.Level.LOCAL, 0, maxAge.toMillis());
+    public CompletableFuture<AuthorizedStream> openStream(ApiCaller caller, WatchSlotOwner owner) {
+        ReadConsistencyParameters read = new ReadConsistencyParameters(ReadConsistencyParameters.Level.LOCAL, 0, 0);
         AdmittedRequest ticket = reads.admission()
                 .admit(
                         caller,
                         ApiRequestKind.WATCH,
                         RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE));
         return reads.view(ticket, read)
-                .thenApply(from ->
-                        new AuthorizedStream(ticket, reads, maxAge, hub.acquireSlot(ticket.nameOrAddress(), owner)));
+                .thenApply(from -> new AuthorizedStream(ticket, reads, hub.acquireSlot(ticket.nameOrAddress(), owner)));
     }
 
     /** Returns true unless the caller has seen a later state, or one of another cluster. */

@@ -92,7 +92,7 @@ final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNo
 
     @Override
     Optional<XdsResponse> nextResponse(AuthorizedReadView from) {
-        XdsEndpointSource home = stream.mirrors().home(topic.namespace(), from);
+        XdsEndpointSource home = stream.mirrors().wildcardSource(topic.namespace(), from);
         if (listsServices()
                 && entries.isEmpty()
                 && sentVersion == 0

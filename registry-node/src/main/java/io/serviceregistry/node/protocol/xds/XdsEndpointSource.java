@@ -22,6 +22,6 @@ sealed interface XdsEndpointSource {
     /** The links to remote clusters do not provide the namespace, so a client must drop the endpoints that it has. */
     record NotMirrored(String message) implements XdsEndpointSource {}
 
-    /** No mirror has been synchronized yet, so a client should keep the endpoints that it has. */
+    /** No mirror has been synchronized yet, or the local state is too old, so a client should keep the endpoints that it has. */
     record NotSynchronized(String message) implements XdsEndpointSource {}
 }

@@ -2,12 +2,15 @@ package io.serviceregistry.node.protocol.xds;
 
 import io.serviceregistry.node.api.cluster.ViewFreshness;
 import io.serviceregistry.node.api.error.ClusterNotMirroredException;
+import io.serviceregistry.node.api.error.NotFreshEnoughException;
+import io.serviceregistry.node.api.operation.ConsistentViewProvider;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogOrigin;
 import io.serviceregistry.node.api.view.FailoverCandidates;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.mirror.NamespaceMirror;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,14 +23,47 @@ import java.util.OptionalLong;
 final class XdsMirrorReader {
     private final MirrorSet mirrors;
     private final String localCluster;
+    private final Duration maxStaleness;
 
-    XdsMirrorReader(MirrorSet mirrors, String localCluster) {
+    XdsMirrorReader(MirrorSet mirrors, String localCluster, Duration maxStaleness) {
         this.mirrors = mirrors;
         this.localCluster = localCluster;
+        this.maxStaleness = maxStaleness;
+    }
+
+    /** Returns the error for a local view that is older than {@code xds.max-staleness}. */
+    Optional<NotFreshEnoughException> findTooOld(AuthorizedReadView local) {
+        return ConsistentViewProvider.findTooOld(local, maxStaleness.toMillis());
     }
 
     /** Returns the catalogs that have the endpoints of a name. */
     XdsEndpointSource sourceOf(XdsResourceName name, AuthorizedReadView local) {
+        return unlessTooOld(select(name, local), local);
+    }
+
+    /** Returns the catalog whose services a wildcard lists. */
+    XdsEndpointSource wildcardSource(String namespace, AuthorizedReadView local) {
+        return unlessTooOld(home(namespace, local), local);
+    }
+
+    /** Withholds a source if the local view is too old, unless a fresh mirror precedes that view. */
+    private XdsEndpointSource unlessTooOld(XdsEndpointSource source, AuthorizedReadView local) {
+        return findTooOld(local)
+                .filter(tooOld -> !startsWithFreshMirror(source))
+                .<XdsEndpointSource>map(
+                        tooOld -> new XdsEndpointSource.NotSynchronized(String.valueOf(tooOld.getMessage())))
+                .orElse(source);
+    }
+
+    private boolean startsWithFreshMirror(XdsEndpointSource source) {
+        return source instanceof XdsEndpointSource.Readable readable
+                && !candidates(readable.views()).isLocalFirst()
+                && readable.views().stream()
+                        .map(AuthorizedReadView::origin)
+                        .anyMatch(origin -> !origin.isLocal() && !origin.stale());
+    }
+
+    private XdsEndpointSource select(XdsResourceName name, AuthorizedReadView local) {
         String namespace = name.service().namespace();
         if (name.failover()) {
             return failover(namespace, local);
@@ -46,7 +82,7 @@ final class XdsMirrorReader {
     }
 
     /** Returns the catalog of a namespace's home: the mirror of a remote cluster, or else the local catalog. */
-    XdsEndpointSource home(String namespace, AuthorizedReadView local) {
+    private XdsEndpointSource home(String namespace, AuthorizedReadView local) {
         return local.view()
                 .federation()
                 .homeOf(namespace)

@@ -42,7 +42,7 @@ public final class XdsServer implements BidiStreamMethod {
     final XdsMirrorFollower follower;
     final FairPushQueue pushes;
     final XdsResourceCache resources;
-    private final XdsConfig config;
+
     private final WatchOperations watches;
     private final ScheduledExecutorService thread;
     private final XdsCounters counters;
@@ -60,12 +60,12 @@ public final class XdsServer implements BidiStreamMethod {
             long heapBytes,
             Clock clock,
             ScheduledExecutorService thread) {
-        this.config = config;
+
         this.watches = operations.watches();
         this.thread = thread;
         this.counters = new XdsCounters(clock);
         this.changes = new XdsChangeNotifier(config.pushInterval(), thread);
-        this.mirrors = new XdsMirrorReader(mirrorSet, clusterId);
+        this.mirrors = new XdsMirrorReader(mirrorSet, clusterId, config.maxStaleness());
         this.follower = new XdsMirrorFollower(operations.federation(), mirrorSet, changes, this::execute);
         this.pushes = new FairPushQueue(config.maxBytesPerSecond(), clock, thread);
         this.resources = new XdsResourceCache(heapBytes / CACHE_HEAP_DIVISOR, changes, mirrors, pushes, counters);
@@ -126,7 +126,7 @@ public final class XdsServer implements BidiStreamMethod {
 
     /** Admits the caller of a stream. May be called from any thread. */
     CompletableFuture<AuthorizedStream> admit(ApiCaller caller, XdsCall call) {
-        return watches.openStream(caller, config.maxStaleness(), call);
+        return watches.openStream(caller, call);
     }
 
     /** Runs a task on the xDS thread. May be called from any thread. */

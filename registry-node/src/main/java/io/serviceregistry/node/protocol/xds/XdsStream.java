@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.xds;
 
 import com.google.protobuf.ByteString;
+import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.operation.AuthorizedStream;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.access.Permissions;
@@ -23,6 +24,9 @@ final class XdsStream {
     /** The tick at which a client that has not subscribed to endpoints counts as new. The first tick may come at once. */
     private static final int WILDCARD_WAIT_TICKS = 2;
 
+    /** Seconds for which a node without a quorum serves fresh mirrors on a new stream, before it lets the client try another node. */
+    private static final int STALE_STREAM_TICKS = 5;
+
     private final XdsServer server;
     private final XdsCall call;
     private final AuthorizedStream access;
@@ -34,6 +38,9 @@ final class XdsStream {
     private long heapBytes;
     private long nonces;
     private int ticks;
+
+    /** True once this stream has seen a local state that was recent enough. */
+    private boolean hadFreshState;
 
     XdsStream(XdsServer server, XdsCall call, AuthorizedStream access, XdsClientInfo client) {
         this.server = server;
@@ -54,6 +61,10 @@ final class XdsStream {
         if (request.type() == XdsResourceType.ENDPOINTS) {
             resumeWildcard(subscription.names());
         }
+        server.mirrors.findTooOld(from).filter(tooOld -> !hasReadableName(from)).ifPresent(tooOld -> {
+            counters().onStreamRejected(client, tooOld);
+            throw tooOld;
+        });
         if (added) {
             trackMissingPermissions(from);
         }
@@ -103,6 +114,7 @@ final class XdsStream {
      */
     AuthorizedReadView authorize() {
         AuthorizedReadView from = access.read();
+        checkStaleness(from);
         server.follower.checkLinks(from);
         if (!from.permissions().equals(permissions)) {
             permissions = from.permissions();
@@ -172,6 +184,23 @@ final class XdsStream {
             case ROUTES, CLUSTER -> new XdsConfigSubscription(this, type);
             case ENDPOINTS -> new XdsEndpointSubscription(this);
         };
+    }
+
+    private void checkStaleness(AuthorizedReadView from) {
+        Optional<NotFreshEnoughException> tooOld = server.mirrors.findTooOld(from);
+        if (tooOld.isPresent() && (hadFreshState || ticks >= STALE_STREAM_TICKS)) {
+            throw tooOld.get();
+        }
+        if (tooOld.isEmpty() && !hadFreshState) {
+            hadFreshState = true;
+            invalidate();
+        }
+    }
+
+    private boolean hasReadableName(AuthorizedReadView from) {
+        return subscriptions.values().stream()
+                .flatMap(XdsSubscription::names)
+                .anyMatch(name -> server.mirrors.sourceOf(name, from) instanceof XdsEndpointSource.Readable);
     }
 
     private void resumeWildcard(Stream<XdsResourceName> endpoints) {
