@@ -210,13 +210,11 @@ class AccessCommandsClusterTest {
 
         assertThat(run(0, invite)).contains("The earlier token:federation-west.1 expires in 1d");
         run(0, "federation connect --invitation ~/first-invitation", west);
-        run(0, invite + " --overlap 0s");
+        assertThat(run(0, invite + " --overlap 0s")).contains("Revoked the earlier token:federation-west.1");
         run(0, "federation connect --invitation ~/invitation", west);
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(
-                        () -> assertThat(run(1, "federation connect --invitation ~/first-invitation -o json", west))
-                                .contains("\"cause\":\"UNAUTHENTICATED\"")
-                                .doesNotContain("reg_"));
+        assertThat(run(1, "federation connect --invitation ~/first-invitation -o json", west))
+                .contains("\"cause\":\"UNAUTHENTICATED\"")
+                .doesNotContain("reg_");
         run(0, "federation connect --invitation ~/invitation", west);
         assertThat(run(0, "federation status -o json", west))
                 .contains("\"has_token\":true")

@@ -16,6 +16,7 @@ import io.serviceregistry.cli.text.GrpcAddress;
 import io.serviceregistry.client.AccessMode;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.Grant;
+import io.serviceregistry.client.GrantNotFoundException;
 import io.serviceregistry.client.GrantPage;
 import io.serviceregistry.client.GrantRequest;
 import io.serviceregistry.client.Identity;
@@ -141,10 +142,24 @@ public final class FederationInviteCommand extends CliCommand {
         session.noticeUnlessJson("Created " + token.who() + ", which may only discover the exported services.");
         // Only now, so that a failure above leaves the running link untouched.
         for (GrantRequest earlier : tokens.expireAfter(overlap, grants.header().registryTimeMillis())) {
+            if (overlap.isZero()) {
+                revoke(earlier.who());
+                continue;
+            }
             var unused = session.client().setGrant(earlier);
             session.noticeUnlessJson("The earlier " + earlier.who() + " expires in " + HumanDuration.format(overlap)
                     + ": run 'federation connect' with the new invitation.");
         }
+    }
+
+    /** Revokes a token at once. An expiry would take effect only at the leader's next tick, after this command has returned. */
+    private void revoke(String who) {
+        try {
+            var unused = session.client().revokeGrant(who);
+        } catch (GrantNotFoundException expired) {
+            return;
+        }
+        session.noticeUnlessJson("Revoked the earlier " + who + ": run 'federation connect' with the new invitation.");
     }
 
     private List<Rule> rules() {
