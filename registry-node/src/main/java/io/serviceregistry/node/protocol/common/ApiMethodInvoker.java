@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.common;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
@@ -44,6 +45,14 @@ public interface ApiMethodInvoker {
             MethodDescriptor method,
             Message request,
             ResponseReader reader);
+
+    /** A response that its method encoded itself. A caller may use these bytes, and so avoid parsing the whole message. */
+    record EncodedResponse(ByteString bytes, Supplier<Message> parser) implements Supplier<Message> {
+        @Override
+        public Message get() {
+            return parser.get();
+        }
+    }
 
     /** Receives the responses of a streaming call. Its methods are called by one thread at a time, and must not block. */
     interface ResponseReader {

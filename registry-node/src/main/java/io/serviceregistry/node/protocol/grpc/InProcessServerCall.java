@@ -62,8 +62,10 @@ final class InProcessServerCall<Q, R> extends ServerCall<Q, R> implements ApiMet
     public void sendMessage(R message) {
         if (message instanceof ByteString bytes && bytes.size() <= maxBytes) {
             reservation.growTo((long) EXPANSION * bytes.size());
+            reader.onNext(new ApiMethodInvoker.EncodedResponse(bytes, () -> read(message)));
+        } else {
+            reader.onNext(() -> read(message));
         }
-        reader.onNext(() -> read(message));
     }
 
     private Message read(R message) {

@@ -5,13 +5,12 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -52,6 +51,46 @@ final class EntityTag {
 
     /** Returns the ETag of a response, which must not contain lease state. */
     static String of(String clusterId, Message response) {
+        MessageDigest digest = start(clusterId, response);
+        return format(
+                digest,
+                response instanceof GetInstanceResponse found
+                        ? "." + found.getInstance().getModifiedRevision()
+                        : "");
+    }
+
+    /**
+     * Returns the ETag that {@link #of(String, Message)} computes for a whole lookup response.
+     *
+     * @param rest the response without its instances
+     * @param instances the {@link #canonical} encoding of each instance, as a field of the response
+     */
+    static String of(String clusterId, DiscoverResponse rest, Stream<byte[]> instances) {
+        MessageDigest digest = start(
+                clusterId,
+                DiscoverResponse.newBuilder()
+                        .setHeader(rest.getHeader())
+                        .setService(rest.getService())
+                        .build());
+        instances.forEach(digest::update);
+        digest.update(canonical(rest.toBuilder().clearHeader().clearService().build()));
+        return format(digest, "");
+    }
+
+    /** Returns the encoding of a message that is the same on every node. */
+    static byte[] canonical(Message message) {
+        byte[] bytes = new byte[message.getSerializedSize()];
+        CodedOutputStream coded = CodedOutputStream.newInstance(bytes);
+        coded.useDeterministicSerialization();
+        try {
+            message.writeTo(coded);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes;
+    }
+
+    private static MessageDigest start(String clusterId, Message response) {
         Message.Builder content = response.toBuilder();
         FieldDescriptor headerField = response.getDescriptorForType().findFieldByName("header");
         content.clearField(headerField);
@@ -67,19 +106,12 @@ final class EntityTag {
         }
         MessageDigest digest = sha256();
         digest.update(clusterId.getBytes(StandardCharsets.UTF_8));
-        CodedOutputStream coded =
-                CodedOutputStream.newInstance(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-        coded.useDeterministicSerialization();
-        try {
-            content.build().writeTo(coded);
-            coded.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        digest.update(canonical(content.build()));
+        return digest;
+    }
+
+    private static String format(MessageDigest digest, String revision) {
         byte[] half = Arrays.copyOf(digest.digest(), BYTES);
-        String revision = response instanceof GetInstanceResponse found
-                ? "." + found.getInstance().getModifiedRevision()
-                : "";
         return "W/\"" + Base64.getUrlEncoder().withoutPadding().encodeToString(half) + revision + '"';
     }
 

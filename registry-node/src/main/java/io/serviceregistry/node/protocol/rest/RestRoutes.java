@@ -41,6 +41,8 @@ public final class RestRoutes implements HttpRoutes {
     private final String clusterId;
     private final Executor executor;
     private final RandomGenerator random;
+    private final ResponseJsonPrinter printer = new ResponseJsonPrinter(SERVICES);
+    private final LookupJsonCache lookups = new LookupJsonCache(printer);
     private @Nullable CompletableFuture<HttpData> openApi;
 
     /**
@@ -63,7 +65,7 @@ public final class RestRoutes implements HttpRoutes {
 
     @Override
     public void addTo(ServerBuilder server) {
-        ResponseJsonPrinter printer = new ResponseJsonPrinter(SERVICES);
+
         server.route()
                 .get("/openapi.json")
                 .build((ctx, request) -> HttpResponse.of(openApi(ctx.blockingTaskExecutor())
@@ -72,7 +74,7 @@ public final class RestRoutes implements HttpRoutes {
             server.route()
                     .methods(binding.http())
                     .path(pattern(binding.path().routePattern()))
-                    .build(service(binding, printer));
+                    .build(service(binding));
         }
     }
 
@@ -86,8 +88,8 @@ public final class RestRoutes implements HttpRoutes {
     }
 
     /** Returns the handler of a binding. Its metrics use the name of the gRPC method, as they do for gRPC. */
-    private HttpService service(RestBinding binding, ResponseJsonPrinter printer) {
-        HttpService service = handler(binding, printer);
+    private HttpService service(RestBinding binding) {
+        HttpService service = handler(binding);
         String name = binding.method().getName();
         boolean mayWait = ApiMethodInvoker.mayWait(binding.method().getInputType());
         return (ctx, request) -> {
@@ -99,10 +101,10 @@ public final class RestRoutes implements HttpRoutes {
         };
     }
 
-    private HttpService handler(RestBinding binding, ResponseJsonPrinter printer) {
+    private HttpService handler(RestBinding binding) {
         RestRequestReader reader = new RestRequestReader(binding);
         if (!binding.method().isServerStreaming()) {
-            return new UnaryRestHandler(binding, reader, calls, printer, clusterId, executor);
+            return new UnaryRestHandler(binding, reader, calls, printer, lookups, clusterId, executor);
         }
         RestWatchHandler watches = new RestWatchHandler(binding, reader, calls, printer);
         return binding.isLongPoll()

@@ -19,10 +19,14 @@ import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
+import io.serviceregistry.node.protocol.http.ResponseBody;
 import io.serviceregistry.node.protocol.http.json.JsonRequestParser;
+import io.serviceregistry.proto.v1.DiscoverResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Serves one unary gRPC method over REST. Responses are serialized on {@code executor}, because printing a large one as JSON is slow. */
 record UnaryRestHandler(
@@ -30,9 +34,13 @@ record UnaryRestHandler(
         RestRequestReader reader,
         ApiMethodInvoker calls,
         ResponseJsonPrinter printer,
+        LookupJsonCache lookups,
         String clusterId,
         Executor executor)
         implements HttpService {
+    /** The body of a response, and its ETag, or null if it must not be cached. */
+    private record Content(
+            ResponseBody.Writer body, @Nullable String tag) {}
 
     @Override
     public HttpResponse serve(ServiceRequestContext ctx, HttpRequest request) {
@@ -70,11 +78,7 @@ record UnaryRestHandler(
                         // other responses.
                         result -> ctx.log().isComplete()
                                 ? HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE)
-                                : response(
-                                        ctx,
-                                        request.headers(),
-                                        KeyTextField.addTo(result.get(), message),
-                                        withLeaseState),
+                                : response(ctx, request.headers(), content(result, message, withLeaseState)),
                         executor)
                 .exceptionally(failure -> problem(failure, conditional));
     }
@@ -87,21 +91,34 @@ record UnaryRestHandler(
                 .toHttpResponse();
     }
 
-    private HttpResponse response(
-            ServiceRequestContext ctx, RequestHeaders request, Message result, boolean withLeaseState) {
-        ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK).contentType(MediaType.JSON);
-        if (withLeaseState || !EntityTag.appliesTo(binding)) {
-            headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
-            return MemoryLimitedResponses.send(ctx, headers.build(), printer.body(result, true));
+    private Content content(Supplier<Message> result, Message.Builder request, boolean withLeaseState) {
+        boolean cacheable = !withLeaseState && EntityTag.appliesTo(binding);
+        if (result instanceof ApiMethodInvoker.EncodedResponse encoded
+                && binding.method().getOutputType().equals(DiscoverResponse.getDescriptor())) {
+            LookupJsonCache.Lookup lookup = lookups.read(encoded.bytes());
+            return new Content(lookup.body(!cacheable), cacheable ? lookup.entityTag(clusterId) : null);
         }
-        Message stable = LeaseStateParameter.strip(result);
-        String tag = EntityTag.of(clusterId, stable);
+        Message whole = KeyTextField.addTo(result.get(), request);
+        if (!cacheable) {
+            return new Content(printer.body(whole, true), null);
+        }
+        Message stable = LeaseStateParameter.strip(whole);
+        return new Content(printer.body(stable, false), EntityTag.of(clusterId, stable));
+    }
+
+    private static HttpResponse response(ServiceRequestContext ctx, RequestHeaders request, Content content) {
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK).contentType(MediaType.JSON);
+        String tag = content.tag();
+        if (tag == null) {
+            headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
+            return MemoryLimitedResponses.send(ctx, headers.build(), content.body());
+        }
         headers.set(HttpHeaderNames.CACHE_CONTROL, "no-cache").set(HttpHeaderNames.ETAG, tag);
         if (EntityTag.matches(EntityTag.parseHeader(request, HttpHeaderNames.IF_NONE_MATCH), tag)) {
             return HttpResponse.of(headers.status(HttpStatus.NOT_MODIFIED)
                     .removeAndThen(HttpHeaderNames.CONTENT_TYPE)
                     .build());
         }
-        return MemoryLimitedResponses.send(ctx, headers.build(), printer.body(stable, false));
+        return MemoryLimitedResponses.send(ctx, headers.build(), content.body());
     }
 }
