@@ -6,7 +6,9 @@ resolves to all nodes. The other two have no TLS for xDS, so the nodes run on lo
 A command to a driver is the line `NAME COUNT DEADLINE_SECONDS`. The driver calls xds:///NAME that many times, and
 responds with `ok` and one word for each call: the port of the backend, or the status code of a failure.
 """
+import copy
 import re
+import signal
 import socket
 import subprocess
 import sys
@@ -66,6 +68,33 @@ class LoopbackCluster(BackendCluster):
         for name in names:
             self.rest(service, f"/{name}", "PATCH", {"status": status})
 
+    @contextmanager
+    def partitioned(self, *nodes: str) -> Iterator[None]:
+        """Drops the traffic from other nodes to these nodes, until they reject xDS streams. Clients still reach them."""
+        hosts = ", ".join(self.HOSTS[node] for node in nodes)
+        rule = f"ip daddr {{ {hosts} }} tcp dport {{ 7601, 7701 }} drop"
+        subprocess.run(["nft", f"table ip cut {{ chain in {{ type filter hook input priority 0; {rule}; }}; }}"], check=True)
+        if len(nodes) == 1:
+            # A leader needs no incoming connection, so another node must take over.
+            self.running[nodes[0]].send_signal(signal.SIGSTOP)
+            self.running[nodes[0]] = self.running.pop(nodes[0])  # the REST calls go to the first node
+            soon(lambda: self.register("shop-probe", "a", A))
+            self.running[nodes[0]].send_signal(signal.SIGCONT)
+        for node in nodes:
+            soon(lambda node=node: self.expect_stale(node))
+        yield
+        subprocess.run(["nft", "delete table ip cut"], check=True)
+        self.await_ready()
+        soon(lambda: self.register("shop-probe", "a", A))
+
+    def expect_stale(self, node: str) -> None:
+        query = "read.consistency=local&read.max_age_millis=15000"
+        try:
+            response = call(f"http://{self.HOSTS[node]}:{self.HTTP_PORT}/v1/namespaces/default/services?{query}", headers=root())
+        except Failure as rejection:
+            response = str(rejection)
+        expect(f"the state of {node} is too old in {response}", "NOT_FRESH_ENOUGH" in response, True)
+
     def metric(self, node: str, name: str) -> float:
         metrics = call(f"http://{self.HOSTS[node]}:{self.HTTP_PORT}/metrics")
         values = re.findall(rf"^{name}(?:{{.*}})? (\S+)$", metrics, re.M)
@@ -88,6 +117,10 @@ class RemoteCluster(BackendCluster):
         super().__init__({name: {"enabled": False} for name in ("consul", "dns", "eureka")})
 
 
+def root() -> dict[str, str]:
+    return {"Authorization": f"Bearer {Path('root.token').read_text().strip()}"}
+
+
 def registryctl(*arguments: str) -> str:
     program = HERE.parents[1] / "registry-cli/bin/registryctl"
     done = subprocess.run([program, *arguments, "--timeout=60s"], capture_output=True, text=True, timeout=120)
@@ -103,7 +136,8 @@ class Client:
         bootstrap = Path(f"{language}.json").resolve()
         options = ["--client", language, "--zone", "a", "--token-file", "shop.token", *connection]
         bootstrap.write_text(registryctl("xds", "bootstrap", *options))
-        self.driver = Driver(language, "env", f"GRPC_XDS_BOOTSTRAP={bootstrap}", *command)
+        self.command = ["env", f"GRPC_XDS_BOOTSTRAP={bootstrap}", *command]
+        self.driver = Driver(language, *self.command)
         self.calls = 0
         self.failures: Counter[str] = Counter()
 
@@ -112,6 +146,11 @@ class Client:
         self.calls += count
         self.failures.update({code: number for code, number in outcomes.items() if code not in BACKENDS})
         return outcomes
+
+    def restart(self) -> None:
+        self.driver.process.kill()
+        self.driver.process.wait()
+        self.driver = Driver(self.name, *self.command)
 
     def await_backends(self, name: str, *ports: str) -> None:
         soon(lambda: expect(f"{self.name} calls {name} at", set(self.call(name, 60)), set(ports)))
@@ -232,6 +271,54 @@ class Mesh:
             self.change_under_load("shop-orders", lambda: self.cluster.set_status("shop-orders", "draining", "b"), A, C)
             self.change_under_load("shop-orders", lambda: self.cluster.set_status("shop-orders", "up", "b"), A, B, C)
 
+    def last_instance(self) -> None:
+        name, cluster = "shop-last", self.cluster
+        cluster.register(name, "a", A)
+        self.await_backends(name, A)
+        for _ in range(2):  # the second time, the clients have used both routes
+            cluster.set_status(name, "draining", "a")
+            self.await_backends(name, "UNAVAILABLE")
+            cluster.set_status(name, "up", "a")
+            self.await_backends(name, A)
+        cluster.rest(name, "/a", "DELETE")
+        self.await_backends(name, "UNAVAILABLE")
+        cluster.register(name, "b", B)
+        self.await_backends(name, B)
+        say("the last instance got no calls after a drain or after its service was removed, and the service returned")
+
+    def first_node_partitioned(self) -> None:
+        name, cluster = "shop-last", self.cluster
+        expect("n1 has streams", cluster.metric("n1", "registry_xds_streams") > 0, True)
+        with self.no_call_fails("the partition of the first node"), cluster.partitioned("n1"):
+            self.change_under_load(name, lambda: cluster.register(name, "c", C), B, C)
+            with self.other_clients() as started:
+                started.await_backends(name, B, C)
+        self.each(Client.restart)
+        self.change_under_load(name, lambda: cluster.set_status(name, "draining", "c"), B)
+        expect("n1 has streams again", cluster.metric("n1", "registry_xds_streams") >= len(self.clients), True)
+        say("running and new clients left a partitioned node, and new clients used it again after the partition")
+
+    def no_quorum(self) -> None:
+        name = "shop-far~failover"
+        self.cluster.set_status("shop-far", "up", "a")
+        self.await_backends(name, A)
+        with self.cluster.partitioned(*self.cluster.HOSTS):
+            self.await_backends(name, B, C)
+            with self.no_call_fails("the loss of the quorum"):
+                self.await_backends("shop-orders", A, B, C)
+        self.await_backends(name, A)
+        say("~failover left a cluster without a quorum, and returned to it")
+
+    @contextmanager
+    def other_clients(self) -> Iterator["Mesh"]:
+        """Starts a second process of each client."""
+        others = [copy.copy(client) for client in self.clients]
+        for client in others:
+            client.driver, client.failures = Driver(client.name, *client.command), Counter()
+        yield Mesh(self.cluster, others)
+        for client in others:
+            client.driver.process.kill()
+
     def zones(self) -> None:
         near = "shop-orders~near"
         self.await_backends(near, A, B)
@@ -247,8 +334,7 @@ class Mesh:
         name, east = "shop-far~failover", self.cluster
         west.await_ready()
         remote = {"name": "west", "addresses": [f"{west.HOSTS['w1']}:7401"], "namespaces": ["default"]}
-        root = {"Authorization": f"Bearer {Path('root.token').read_text().strip()}"}
-        call(f"http://{east.HOSTS['n1']}:{east.HTTP_PORT}/v1/remotes", "POST", {"remote": remote}, root)
+        call(f"http://{east.HOSTS['n1']}:{east.HTTP_PORT}/v1/remotes", "POST", {"remote": remote}, root())
         east.register("shop-far", "a", A, zone="a")
         west.register("shop-far", "b", B, zone="a")
         west.register("shop-far", "c", C, zone="b")
@@ -264,7 +350,6 @@ class Mesh:
         east.register("shop-far", "dead", CLOSED_PORT, zone="a")
         self.await_backends(f"{name}~near", B)
         east.expect_no_nack()
-        west.kill("w1")
         say("~failover left the local cluster when it was drained or unreachable, and returned to it")
 
     def permissions(self) -> None:
@@ -276,7 +361,14 @@ class Mesh:
         self.each(lambda client: soon(lambda: client.expect_rejected("secret")))
         with self.no_call_fails("the revocation of another name"):
             self.change_under_load("shop-new", lambda: self.cluster.register("shop-new", "b", B), A, B)
-        say("a name was rejected before it was granted, and after it was revoked")
+        self.cluster.allow("grant", "set", "token:shop", rules=[*RULES, "discover:secret"])
+        self.await_backends("secret", A)
+        # Without any discover permission, the node also closes the streams.
+        self.cluster.allow("grant", "set", "token:shop", rules=["register:none"])
+        self.each(lambda client: soon(lambda: client.expect_rejected("shop-new")))
+        self.cluster.allow("grant", "set", "token:shop", rules=RULES)
+        self.await_backends("shop-new", A, B)
+        say("a name was rejected before it was granted and after it was revoked, and worked after a new grant")
 
     def kill_nodes(self) -> None:
         """Kills each node that has a stream, and moves an instance while the node is down."""
@@ -314,8 +406,14 @@ def trial() -> None:
     mesh.odd_registrations()
     mesh.unknown_service()
     mesh.drain()
+    mesh.last_instance()
+    mesh.first_node_partitioned()
+    mesh.await_backends("shop-orders", A, B, C)
+    mesh.await_backends("shop-new", A)
     mesh.zones()
     mesh.failover(west)
+    mesh.no_quorum()
+    west.kill("w1")
     mesh.permissions()
     mesh.kill_nodes()
 
