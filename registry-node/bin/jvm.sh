@@ -125,7 +125,8 @@ node_flags() {
     # It would also double the heap whenever collections are frequent, as during the start. Only the free ratios below size it.
     internal_default Experimental -XX:G1ExpandByPercentOfAvailable=0
     # Return unused heap to the system after each marking cycle, and run one after five minutes without a collection.
-    user_sets "$SETS_FREE_RATIO" || flags+=(-XX:MinHeapFreeRatio=35 -XX:MaxHeapFreeRatio=50)
+    # Fixed ratios would grow the heap in every cycle under sustained writes, so the node's HeapSizer adjusts them.
+    user_sets "$SETS_FREE_RATIO" || default -XX:MinHeapFreeRatio=35 -XX:MaxHeapFreeRatio=50 -Dregistry.heap-sizer=true
     default -XX:G1PeriodicGCInterval=300000
     # A heap of that size is always above G1's adaptive threshold, which starts at 45 %: marking would run without a pause under load.
     default -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70

@@ -53,6 +53,7 @@ class ArchitectureTest {
         core:
         time:
         fault:
+        jvm:
         codec:       core
         storage:     fault
         config:      core storage

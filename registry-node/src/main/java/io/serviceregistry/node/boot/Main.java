@@ -11,6 +11,7 @@ import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.fault.HaltingFaultHandler;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.jvm.HeapSizer;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
@@ -91,6 +92,9 @@ public final class Main {
             }
             ClusterRecovery.adopt(config, recovered.clusterId());
             started.complete(Node.start(load(arguments), faults));
+        }
+        if (Boolean.getBoolean(HeapSizer.PROPERTY)) {
+            HeapSizer.start();
         }
         new CountDownLatch(1).await(); // blocks until a signal terminates the process
     }
