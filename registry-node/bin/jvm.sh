@@ -86,6 +86,12 @@ count_processors() {
   fi
 } 2>/dev/null
 
+# Whether the kernel provides transparent huge pages. Otherwise the JVM would print a warning, or reject the flag.
+has_huge_pages() {
+  local modes
+  read -r modes </sys/kernel/mm/transparent_hugepage/enabled && [[ $modes != *'[never]'* ]]
+} 2>/dev/null
+
 # Groups of options that conflict with each other: if the user sets one, no default of the group applies.
 readonly SETS_INITIAL_HEAP='-Xms|-XX:(InitialHeapSize|MinHeapSize|InitialRAM)'
 readonly SETS_MAX_HEAP='-Xmx|-XX:(MaxHeapSize|MaxRAMPercentage|MaxRAMFraction)'
@@ -134,12 +140,15 @@ node_flags() {
     user_sets '-XX:InitialTenuringThreshold' || default -XX:MaxTenuringThreshold=1
   fi
 
-  # On few processors C2 needs minutes under load, and until then the profiling code runs at a third of the speed of plain C1 code.
-  if ((processors <= 4)); then
+  # Until C2 has compiled a method, it runs at a third of the speed of plain C1 code. The nodes of "registryctl cluster up" share one
+  # machine and are short-lived, so they would not recover that cost.
+  if [ -n "${REGISTRYCTL_NODE_JARS:-}" ]; then
     user_sets "$SETS_COMPILER" || flags+=(-XX:TieredStopAtLevel=1)
-    # If the user enables C2, smaller compilation units shorten that time.
-    default -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6
+  elif has_huge_pages && ! user_sets '-XX:[+-]Use(LargePages|HugeTLBFS|ZGC|ShenandoahGC)'; then
+    default -XX:+UseTransparentHugePages
   fi
+  # Smaller compilation units let C2 finish sooner.
+  ((processors > 4)) || default -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6
 
   # A node that is out of memory exits, and its supervisor restarts it. A crash report goes to the log: no directory may be writable.
   default -XX:+ExitOnOutOfMemoryError

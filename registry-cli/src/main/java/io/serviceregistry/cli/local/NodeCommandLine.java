@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds the command line of a local node. The launcher script chooses the JVM flags, so a local node runs like an installed one.
+ * Builds the command line of a local node. The launcher script chooses the JVM flags, and gives a local node only the C1 compiler.
  *
  * @param javaHome the JDK or JRE that runs the node
  * @param launcher the script {@code bin/registry-node}

@@ -57,9 +57,9 @@ class LauncherTest {
             value = {
                 "-XX:MaxRAM=1g | MaxHeapSize=536870912 InitialHeapSize=33554432 UseG1GC=true",
                 "-XX:MaxRAM=64g | MaxHeapSize=4294967296",
-                "-XX:ActiveProcessorCount=4 | TieredStopAtLevel=1",
-                "-XX:ActiveProcessorCount=5 | TieredStopAtLevel=4",
-                "-Xms512m -Xmx512m -XX:TieredStopAtLevel=4 | InitialHeapSize=536870912 TieredStopAtLevel=4",
+                "-XX:ActiveProcessorCount=2 | TieredStopAtLevel=4",
+                "-XX:-UseTransparentHugePages | UseTransparentHugePages=false",
+                "-Xms512m -Xmx512m -XX:TieredStopAtLevel=1 | InitialHeapSize=536870912 TieredStopAtLevel=1",
                 "-XX:MaxRAM=8g -XX:MaxRAMPercentage=75 -Xmn200m | MaxHeapSize=6442450944 MaxNewSize=209715200",
                 "-XX:+UseSerialGC -XX:-ExitOnOutOfMemoryError | UseSerialGC=true ExitOnOutOfMemoryError=false",
                 "-XX:MaxGCPauseMillis=20 -XX:MinHeapFreeRatio=60 | MaxGCPauseMillis=20 MinHeapFreeRatio=60",

@@ -66,7 +66,7 @@ class ComparedSystemsClusterTest {
         try (LaunchedRegistryCluster registry = new LaunchedRegistryCluster(
                 directory,
                 checkout,
-                List.of(launcher.toString()),
+                List.of("env", "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1", launcher.toString()),
                 ConsulBenchmark.SETTINGS + LockAndKeyBenchmark.SETTINGS)) {
             registry.startAll();
 
