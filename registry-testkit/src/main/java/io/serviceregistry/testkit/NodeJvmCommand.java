@@ -53,6 +53,16 @@ public record NodeJvmCommand(Path javaHome, String classPath, String mainClass, 
         return withFlags(LOCAL_FLAGS).plusFlags(FEW_PROCESSORS ? List.of("-XX:TieredStopAtLevel=1") : List.of());
     }
 
+    /** Returns a copy with the flags that the launcher of a checkout gives a production node on this machine. */
+    public NodeJvmCommand withProductionFlags(Path checkout) {
+        String script = "JAVA_HOME=$1; . \"$0\"; find_java; node_flags; printf '%s\\n' \"${flags[@]}\"";
+        String defaults = checkout.resolve("registry-node/bin/jvm.sh").toString();
+        return withFlags(SystemCommand.run(List.of("bash", "-c", script, defaults, javaHome.toString()))
+                .lines()
+                .filter(line -> line.startsWith("-"))
+                .toList());
+    }
+
     public NodeJvmCommand withFlags(List<String> newFlags) {
         return new NodeJvmCommand(javaHome, classPath, mainClass, newFlags);
     }

@@ -142,6 +142,11 @@ public final class FaultsCommand implements Callable<Integer> {
     private boolean secure;
 
     @Option(
+            names = "--production-jvm",
+            description = "Start the nodes with the launcher's JVM options, instead of options for fast restarts.")
+    private boolean productionJvm;
+
+    @Option(
             names = "--short",
             description = "Shorten the members scenario to one rolling restart and 8 s of leadership transfers.")
     private boolean shortForm;
@@ -176,9 +181,12 @@ public final class FaultsCommand implements Callable<Integer> {
         PrintStream out = System.out;
         long theSeed = seed == null ? new Random().nextInt(1_000_000) : seed;
         Path theDirectory = directory == null ? Files.createTempDirectory("registry-faults-") : directory;
-        NodeJvmCommand shipped = NodeJvmCommand.ofCheckout(Path.of(System.getProperty("registry-bench.checkout", ".")));
-        // The {@code lapse} scenario never restarts a node and measures timing, so it uses the production JVM flags.
-        NodeJvmCommand nodeJava = scenario == ScenarioName.LAPSE ? shipped : shipped.withFastStartFlags();
+        Path checkout = Path.of(System.getProperty("registry-bench.checkout", "."));
+        NodeJvmCommand shipped = NodeJvmCommand.ofCheckout(checkout);
+        // The lapse scenario never restarts a node, and measures timing.
+        NodeJvmCommand nodeJava = productionJvm || scenario == ScenarioName.LAPSE
+                ? shipped.withProductionFlags(checkout)
+                : shipped.withFastStartFlags();
         FaultTestSettings plan = FaultTestSettings.of(theSeed, nodes, pace, nodeJava, theDirectory);
         out.println("seed " + theSeed);
         long startNanos = System.nanoTime();
@@ -186,7 +194,8 @@ public final class FaultsCommand implements Callable<Integer> {
         out.printf("%nafter %.0f s:%n%s", (System.nanoTime() - startNanos) / 1e9, report.text());
         out.println("again: " + System.getProperty("registry-bench.program", "registry-bench") + " faults --seed "
                 + theSeed + (scenario == ScenarioName.LEADER ? "" : " --scenario " + scenario) + scenarioOptions()
-                + " --nodes " + nodes + (pace == 1 ? "" : " --pace " + pace) + (secure ? " --secure" : ""));
+                + " --nodes " + nodes + (pace == 1 ? "" : " --pace " + pace) + (secure ? " --secure" : "")
+                + (productionJvm ? " --production-jvm" : ""));
         if (report.isClean() && !keep && directory == null) {
             DirectoryDeleter.delete(theDirectory);
         } else {
