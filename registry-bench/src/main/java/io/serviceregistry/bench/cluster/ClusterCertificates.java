@@ -31,7 +31,7 @@ public final class ClusterCertificates {
     private final Map<String, CertificateBuilder> nodes = new TreeMap<>();
     private int renewals;
 
-    ClusterCertificates(Path directory) {
+    public ClusterCertificates(Path directory) {
         this.directory = directory.toAbsolutePath();
         write(clientTrustFile(), bothRoots());
     }
@@ -40,7 +40,7 @@ public final class ClusterCertificates {
      * Creates the key and certificate of a node. The key never changes, because a node that started between the writes of a new key and its
      * certificate would exit.
      */
-    synchronized void add(String clusterId, String node, String host) {
+    public synchronized void add(String clusterId, String node, String host) {
         CertificateBuilder request = request(node)
                 .addSanUriName(URI.create("spiffe://" + clusterId + "/node/" + node))
                 .addSanIpAddress(host)
@@ -62,12 +62,12 @@ public final class ClusterCertificates {
         return renewals;
     }
 
-    Path clientTrustFile() {
+    public Path clientTrustFile() {
         return directory.resolve("clients-ca.pem");
     }
 
     /** Returns the {@code tls} section of a node's configuration. */
-    String settings(String node, Duration connectionAge) {
+    public String settings(String node, Duration connectionAge) {
         return """
                 tls:
                   mode: required

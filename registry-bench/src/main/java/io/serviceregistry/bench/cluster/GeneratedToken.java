@@ -61,7 +61,7 @@ public final class GeneratedToken {
         return RequestId.newBuilder().setClientId("token-" + name).setSequence(sequence);
     }
 
-    String hash() {
+    public String hash() {
         try {
             return HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 
 /** Runs diagnostic commands on a local JVM with the JDK's {@code jcmd} tool. */
 public record Jcmd(Path javaHome, long pid) {
+    private static final Pattern HEAP_COMMITTED = Pattern.compile("(?:total|committed) (\\d+)K");
     private static final Pattern HEAP_USED = Pattern.compile("heap\\s+total .*?used (\\d+)K");
 
     /** Creates a runner for one process. Fails if {@code javaHome} has no {@code jcmd}, as with a JRE. */
@@ -26,13 +27,22 @@ public record Jcmd(Path javaHome, long pid) {
         return heapBytesInUse(run("GC.heap_info"));
     }
 
+    /** Returns the current size of the heap in bytes, without a garbage collection. */
+    public long committedHeapBytes() {
+        return bytes(HEAP_COMMITTED, run("GC.heap_info"));
+    }
+
     /** Parses the used heap from the first line of G1's {@code GC.heap_info} output, whose wording differs between JDK releases. */
     static long heapBytesInUse(String info) {
-        Matcher used = HEAP_USED.matcher(info);
-        if (!used.find()) {
+        return bytes(HEAP_USED, info);
+    }
+
+    private static long bytes(Pattern field, String info) {
+        Matcher kibibytes = field.matcher(info);
+        if (!kibibytes.find()) {
             throw new IllegalStateException("GC.heap_info: " + info + " (expected: the output of G1)");
         }
-        return Long.parseLong(used.group(1)) << 10;
+        return Long.parseLong(kibibytes.group(1)) << 10;
     }
 
     /** Starts a Java Flight Recorder recording with the JDK's profile settings. */

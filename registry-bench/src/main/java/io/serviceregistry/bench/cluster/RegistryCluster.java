@@ -140,7 +140,12 @@ public final class RegistryCluster extends NodeProcesses {
 
     /** Permits a token to register, discover, and use locks and keys. Waits until the cluster's feature level supports that. */
     public void authorize(GeneratedToken token) {
-        ServerReadinessPoller.untilSuccess(addresses().get(0), operator, ServerReadinessPoller.INTERVAL, channel -> {
+        authorize(addresses().get(0), operator, token);
+    }
+
+    /** Like {@link #authorize(GeneratedToken)}, for any cluster. */
+    public static void authorize(String address, ClientCredentials operator, GeneratedToken token) {
+        ServerReadinessPoller.untilSuccess(address, operator, ServerReadinessPoller.INTERVAL, channel -> {
             var unused = AccessServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(ServerReadinessPoller.DEADLINE)
                     .setGrant(token.grant("*").toBuilder()

@@ -34,6 +34,11 @@ abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
 
     abstract List<String> command(String id);
 
+    /** Returns the credentials with which clients connect. */
+    ClientCredentials credentials() {
+        return ClientCredentials.NONE;
+    }
+
     /** Performs a linearizable read. Throws {@code StatusRuntimeException} on failure. */
     abstract void read(Channel channel, Duration deadline);
 
@@ -78,10 +83,7 @@ abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
             return NodeProcesses.accepts("127.0.0.1", port);
         });
         ServerReadinessPoller.untilSuccess(
-                address,
-                ClientCredentials.NONE,
-                Polling.INTERVAL,
-                channel -> read(channel, ServerReadinessPoller.DEADLINE));
+                address, credentials(), Polling.INTERVAL, channel -> read(channel, ServerReadinessPoller.DEADLINE));
     }
 
     /** Returns the id of the leader, waiting until there is one. */

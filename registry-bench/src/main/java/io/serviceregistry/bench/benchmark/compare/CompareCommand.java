@@ -36,7 +36,7 @@ public final class CompareCommand extends BenchmarkCommand {
     @Option(names = "--measure", split = ",", description = "Benchmarks to run.")
     private List<ComparisonBenchmark> measures = List.of(ComparisonBenchmark.values());
 
-    @Option(names = "--quick", description = "About 18 minutes: fewer and shorter rounds.")
+    @Option(names = "--quick", description = "About 30 minutes: fewer and shorter rounds.")
     private boolean quick;
 
     @Option(names = "--rounds", description = "Pairs of runs per metric (5; quick: 3).")
@@ -56,6 +56,18 @@ public final class CompareCommand extends BenchmarkCommand {
             paramLabel = "SECONDS",
             description = "Duration of the mixed load. Registrations are measured halfway through and after it (60).")
     private @Nullable Double mixedLoad;
+
+    @Option(
+            names = "--steady-load",
+            paramLabel = "SECONDS",
+            description = "Duration of the load before the measures steady and secure.")
+    private double steadyLoad = 180;
+
+    @Option(
+            names = "--sustained-writes",
+            paramLabel = "SECONDS",
+            description = "Duration of the registrations before the measure steady reports memory.")
+    private double sustainedWrites = 60;
 
     @Option(names = "--kills", description = "Leader kills per system (20; quick: 5).")
     private @Nullable Integer kills;
@@ -224,6 +236,8 @@ public final class CompareCommand extends BenchmarkCommand {
                 requireNonNullElse(restarts, quick ? 3 : 5),
                 seed,
                 !quick,
-                requireNonNullElse(mixedLoad, 60.0));
+                requireNonNullElse(mixedLoad, 60.0),
+                steadyLoad,
+                sustainedWrites);
     }
 }

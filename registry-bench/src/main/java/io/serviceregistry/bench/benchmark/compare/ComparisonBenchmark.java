@@ -10,6 +10,10 @@ enum ComparisonBenchmark {
     IDLE(ColdStartBenchmarks::idle),
     /** Measures the time until three empty nodes are ready, and the registration throughput in the following 6 s. */
     STARTUP(ColdStartBenchmarks::startup),
+    /** Measures registrations, lookups and key writes after minutes of load, and memory after sustained writes. */
+    STEADY(SteadyStateBenchmark::plaintext),
+    /** Measures the same throughput with TLS and access control in the registry. etcd still has neither. */
+    SECURE(SteadyStateBenchmark::secure),
     /** Measures registrations by 256, 64 and 1 callers after a mixed load, and the memory and restart time after that load. */
     REGISTRATIONS(ThroughputBenchmarks::registrations),
     /** Measures linearizable and local lookups of services with ten instances, by 256 callers. */
@@ -33,7 +37,7 @@ enum ComparisonBenchmark {
 
     /** Returns false if the benchmark warms up every load before it measures it, and shares no load with the generator's warm-up. */
     boolean needsWarmGenerator() {
-        return this != CONSUL && this != LOCKS;
+        return this != CONSUL && this != LOCKS && this != STEADY && this != SECURE;
     }
 
     List<PairedComparison> run(BenchmarkClusterFactory testbed) {

@@ -13,6 +13,8 @@ package io.serviceregistry.bench.benchmark.compare;
  * @param seed the random seed
  * @param further whether the registry is also compared with a new leader, a gRPC echo server and ZooKeeper
  * @param mixedLoadSeconds the duration of the mixed load; registrations are measured halfway through and after it
+ * @param steadyLoadSeconds the duration of the load before the steady state is measured
+ * @param sustainedWriteSeconds the duration of the registrations after that, during which the heap is sampled
  */
 record ComparisonSettings(
         int rounds,
@@ -24,4 +26,6 @@ record ComparisonSettings(
         int restarts,
         long seed,
         boolean further,
-        double mixedLoadSeconds) {}
+        double mixedLoadSeconds,
+        double steadyLoadSeconds,
+        double sustainedWriteSeconds) {}

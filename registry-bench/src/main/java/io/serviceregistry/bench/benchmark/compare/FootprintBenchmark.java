@@ -52,7 +52,7 @@ final class FootprintBenchmark {
     }
 
     /** Returns the memory size of each node in MiB, in ascending order, so that a comparison pairs the nodes by rank. */
-    private static List<Double> sizes(Stream<BenchmarkedGrpcCluster> clusters, ToLongFunction<ServerProcess> bytes) {
+    static List<Double> sizes(Stream<BenchmarkedGrpcCluster> clusters, ToLongFunction<ServerProcess> bytes) {
         return clusters.flatMap(cluster -> cluster.processes().stream())
                 .map(process -> bytes.applyAsLong(process) / MEBI)
                 .sorted()

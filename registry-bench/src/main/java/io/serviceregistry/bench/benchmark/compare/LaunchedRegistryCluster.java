@@ -1,7 +1,11 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.grpc.Channel;
+import io.serviceregistry.bench.cluster.ClusterCertificates;
+import io.serviceregistry.bench.cluster.GeneratedToken;
+import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.BenchmarkInstanceData;
+import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.RegistryLoadTarget;
@@ -17,11 +21,13 @@ import io.serviceregistry.testkit.SystemCommand;
 import io.serviceregistry.testkit.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.MatchResult;
@@ -34,12 +40,14 @@ import java.util.stream.Stream;
  */
 final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
     private static final Pattern ADDRESS = Pattern.compile("(\\w+): \"127\\.0\\.0\\.1:(\\d+)\"");
+    private static final String CLUSTER_ID = "local";
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 
     private final List<String> launcher;
     private final Map<String, Integer> freePortByShippedPort = new HashMap<>();
     private final Map<String, Set<Integer>> portsByProtocol = new HashMap<>();
     private final String writer = UUID.randomUUID().toString();
+    private ClientCredentials credentials = ClientCredentials.NONE;
 
     /**
      * Writes the configuration files without starting the nodes.
@@ -70,6 +78,31 @@ final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
         return Files.isExecutable(script)
                 && SystemCommand.run(List.of(script.toString(), java.toString()))
                         .endsWith(".jsa");
+    }
+
+    /** Starts all nodes with mutual TLS between them, TLS for clients, and access control. Clients then use a token with a grant. */
+    void startAllSecure() {
+        ClusterCertificates certificates = new ClusterCertificates(directory().resolve("tls"));
+        GeneratedToken operator = new GeneratedToken("bench");
+        Path operators = directory().resolve("operators").toAbsolutePath();
+        Unchecked.run(() -> Files.writeString(operators, "bench " + operator.hash()));
+        for (String id : IDS) {
+            certificates.add(CLUSTER_ID, id, "127.0.0.1");
+            String yaml = certificates.settings(id, Duration.ofHours(1)) + "auth: {mode: closed, operators: \""
+                    + operators + "\"}\n";
+            Unchecked.run(() -> Files.writeString(config(id), yaml, StandardOpenOption.APPEND));
+        }
+        credentials = new ClientCredentials(Optional.of(certificates.clientTrustFile()), operator.text());
+        startAll();
+        GeneratedToken load = new GeneratedToken("load");
+        RegistryCluster.authorize(addresses().get(0), credentials, load);
+        credentials = credentials.withToken(load.text());
+        IDS.forEach(this::awaitReady);
+    }
+
+    @Override
+    ClientCredentials credentials() {
+        return credentials;
     }
 
     private String withFreePort(MatchResult address) {
@@ -113,7 +146,7 @@ final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
 
     @Override
     public LoadTarget target(long seed) {
-        return new RegistryLoadTarget(addresses(), CONNECTIONS_PER_NODE, TTL, seed);
+        return new RegistryLoadTarget(addresses(), credentials, CONNECTIONS_PER_NODE, TTL, Duration.ZERO, seed);
     }
 
     @Override

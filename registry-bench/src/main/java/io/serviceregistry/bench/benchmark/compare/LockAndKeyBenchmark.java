@@ -47,7 +47,7 @@ final class LockAndKeyBenchmark implements AutoCloseable {
     private void startSystems() {
         LaunchedRegistryCluster registry = testbed.newRegistry(SETTINGS);
         registry.startAll();
-        add(registry, RegistryLockAndKeyTarget.connect(registry.addresses()));
+        add(registry, RegistryLockAndKeyTarget.connect(registry));
         EtcdCluster etcd = testbed.newEtcd();
         etcd.startAll();
         add(etcd, new EtcdLockAndKeyTarget(new GrpcChannels(etcd.addresses(), CONNECTIONS_PER_NODE)));

@@ -26,8 +26,10 @@ record RegistryLockAndKeyTarget(GrpcChannels channels) implements LockAndKeyTarg
     private static final int KEY_VALUE_FEATURE_LEVEL = 8;
 
     /** Connects to a running cluster, and waits until each node supports locks and keys. A new cluster starts at a lower feature level. */
-    static RegistryLockAndKeyTarget connect(List<String> addresses) {
-        GrpcChannels channels = new GrpcChannels(addresses, BenchmarkedCluster.CONNECTIONS_PER_NODE);
+    static RegistryLockAndKeyTarget connect(LaunchedRegistryCluster cluster) {
+        List<String> addresses = cluster.addresses();
+        GrpcChannels channels =
+                new GrpcChannels(addresses, cluster.credentials(), BenchmarkedCluster.CONNECTIONS_PER_NODE);
         for (int node = 0; node < addresses.size(); node++) {
             Channel channel = channels.forIndex(node);
             Polling.await("feature level " + KEY_VALUE_FEATURE_LEVEL, () -> {

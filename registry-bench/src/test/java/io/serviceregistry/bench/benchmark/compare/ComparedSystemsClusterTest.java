@@ -71,7 +71,7 @@ class ComparedSystemsClusterTest {
             registry.startAll();
 
             lookupsFindTheInstancesOnceAfterReplacement(ConsulApiCluster.of(registry));
-            locksAndKeysWork(RegistryLockAndKeyTarget.connect(registry.addresses()));
+            locksAndKeysWork(RegistryLockAndKeyTarget.connect(registry));
         }
     }
 
