@@ -75,6 +75,7 @@ public final class EnvoyBootstrap {
                 "envoy.filters.network.http_connection_manager",
                 "filters.network.http_connection_manager.v3.HttpConnectionManager");
         manager.put("stat_prefix", "services");
+        manager.putObject("http_protocol_options").put("accept_http_10", true);
         manager.putArray("upgrade_configs").addObject().put("upgrade_type", "websocket");
         putAdsSource(manager.putObject("rds").put("route_config_name", "~services"), "config_source");
         putExtension(

@@ -61,10 +61,13 @@ final class XdsStream {
         if (request.type() == XdsResourceType.ENDPOINTS) {
             resumeWildcard(subscription.names());
         }
-        server.mirrors.findTooOld(from).filter(tooOld -> !hasReadableName(from)).ifPresent(tooOld -> {
-            counters().onStreamRejected(client, tooOld);
-            throw tooOld;
-        });
+        server.mirrors
+                .findTooOld(from)
+                .filter(tooOld -> !listsServices() && !hasReadableName(from))
+                .ifPresent(tooOld -> {
+                    counters().onStreamRejected(client, tooOld);
+                    throw tooOld;
+                });
         if (added) {
             trackMissingPermissions(from);
         }
