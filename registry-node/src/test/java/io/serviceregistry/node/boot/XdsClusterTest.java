@@ -67,7 +67,7 @@ class XdsClusterTest {
     void anUnknownServiceIsEmptyAtOnceAndFillsWhenItIsRegistered() {
         try (TestXdsClient client = client("root")) {
             assertThat(client.subscribe(LDS, "late").accept(LDS).findValuesAsText("cluster"))
-                    .containsExactly("~no-healthy-instance");
+                    .containsExactly("late");
             assertThat(client.subscribe(CDS, "late")
                             .accept(CDS)
                             .at("/resources/0/type")
@@ -79,9 +79,7 @@ class XdsClusterTest {
 
             register("default", "late", "a", "grpc://10.0.0.1:80");
 
-            Map<String, JsonNode> filled = nextOfBothTypes(client);
-            assertThat(filled.get(LDS).findValuesAsText("cluster")).containsExactly("late");
-            assertThat(addresses(filled.get(EDS))).containsExactly("10.0.0.1:80");
+            assertThat(addresses(client.next(EDS))).containsExactly("10.0.0.1:80");
         }
     }
 

@@ -12,13 +12,25 @@ import java.util.Optional;
  * @param label the client's id and address, for the log
  * @param namespace the namespace of wildcards, and of names that specify none
  * @param zone the client's zone, or empty if it has none that an instance could have
- * @param supportsDeletion false for gRPC for Node.js, which keeps a deleted resource in its cache, and so ignores its return
  */
-record XdsClientInfo(String label, String namespace, String zone, boolean supportsDeletion) {
+record XdsClientInfo(String label, String namespace, String zone, Library library) {
+    /** The client libraries that need a workaround, by the {@code user_agent_name} that they send. */
+    enum Library {
+        GRPC_JAVA,
+        GRPC_NODE_JS,
+        OTHER;
+
+        static Library of(XdsMessageReader node) {
+            return switch (node.string(XdsField.NODE_USER_AGENT)) {
+                case "gRPC Java" -> GRPC_JAVA;
+                case "gRPC Node Pure JS" -> GRPC_NODE_JS;
+                default -> OTHER;
+            };
+        }
+    }
+
     /** Maximum number of entries in {@code node.metadata}. Istio's proxies send about 50. */
     private static final int MAX_METADATA = 1_000;
-
-    private static final String NODE_JS = "gRPC Node Pure JS";
 
     /** Parses a {@code Node} message, or throws {@link FieldValidationException} if it is malformed. */
     static XdsClientInfo parse(XdsMessageReader node, String address) {
@@ -27,7 +39,7 @@ record XdsClientInfo(String label, String namespace, String zone, boolean suppor
                 MessageEscaper.quote(node.string(XdsField.NODE_ID)) + " at " + address,
                 InstanceValidator.namespace("node.metadata.namespace", metadata(node, "namespace")),
                 zone.length() <= InstanceValidator.MAX_SHORT_NAME_BYTES ? zone : "",
-                !node.string(XdsField.NODE_USER_AGENT).equals(NODE_JS));
+                Library.of(node));
     }
 
     /** Returns the token in a {@code Node} message, or an empty string. It may be as long as a token in a header. */

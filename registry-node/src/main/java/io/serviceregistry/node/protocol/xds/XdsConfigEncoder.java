@@ -19,6 +19,7 @@ final class XdsConfigEncoder {
             "envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager";
     private static final String ROUTER = "envoy.extensions.filters.http.router.v3.Router";
     private static final String PROTOCOL_OPTIONS = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
+    private static final String AGGREGATE = "envoy.extensions.clusters.aggregate.v3.ClusterConfig";
     private static final int DISCOVERY_TYPE_EDS = 3;
     private static final int API_VERSION_V3 = 2;
     private static final int SERVICE_UNAVAILABLE = 503;
@@ -30,16 +31,22 @@ final class XdsConfigEncoder {
         return XdsResource.of(
                 type,
                 switch (type) {
-                    case LISTENER -> listener(name, name);
-                    case ROUTES -> routes(name, name);
+                    case LISTENER -> listener(name);
+                    case ROUTES -> routes(name);
                     case CLUSTER -> cluster(name);
                     case ENDPOINTS -> throw new IllegalArgumentException("endpoints depend on the catalog");
                 });
     }
 
-    /** Returns a listener that fails all calls. */
-    static XdsResource emptyListener(String name) {
-        return XdsResource.of(XdsResourceType.LISTENER, listener(name, EMPTY_CLUSTER));
+    /** Returns an aggregate cluster whose only member is the empty cluster. */
+    static XdsResource emptiedCluster(String name) {
+        XdsMessageWriter members = message().add(XdsField.AGGREGATE_CLUSTERS, EMPTY_CLUSTER);
+        XdsMessageWriter aggregate = message()
+                .add(XdsField.CUSTOM_TYPE_NAME, "envoy.clusters.aggregate")
+                .add(XdsField.CUSTOM_TYPE_CONFIG, members.packAs(AGGREGATE));
+        return XdsResource.of(
+                XdsResourceType.CLUSTER,
+                message().add(XdsField.CLUSTER_NAME, name).add(XdsField.CLUSTER_CUSTOM_TYPE, aggregate));
     }
 
     /**
@@ -68,13 +75,13 @@ final class XdsConfigEncoder {
     }
 
     /** Returns an API listener for gRPC. Its route is inline, which saves a round trip. */
-    private static XdsMessageWriter listener(String name, String cluster) {
+    private static XdsMessageWriter listener(String name) {
         XdsMessageWriter router = message()
                 .add(XdsField.FILTER_NAME, "envoy.filters.http.router")
                 .add(XdsField.FILTER_CONFIG, message().packAs(ROUTER));
         XdsMessageWriter manager = message()
                 .add(XdsField.HTTP_STAT_PREFIX, "registry")
-                .add(XdsField.HTTP_ROUTES, routes(name, cluster))
+                .add(XdsField.HTTP_ROUTES, routes(name))
                 .add(XdsField.HTTP_FILTERS, router);
         return message()
                 .add(XdsField.LISTENER_NAME, name)
@@ -83,8 +90,8 @@ final class XdsConfigEncoder {
                         message().add(XdsField.API_LISTENER_CONFIG, manager.packAs(CONNECTION_MANAGER)));
     }
 
-    private static XdsMessageWriter routes(String name, String cluster) {
-        return message().add(XdsField.ROUTES_NAME, name).add(XdsField.ROUTES_HOSTS, virtualHost(cluster, "*"));
+    private static XdsMessageWriter routes(String name) {
+        return message().add(XdsField.ROUTES_NAME, name).add(XdsField.ROUTES_HOSTS, virtualHost(name, "*"));
     }
 
     private static XdsMessageWriter virtualHost(String cluster, String... domains) {

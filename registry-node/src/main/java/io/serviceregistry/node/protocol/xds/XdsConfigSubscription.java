@@ -10,11 +10,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A subscription to routes or clusters. Each response has all subscribed resources, and a client deletes a cluster that is missing from it.
+ * A subscription to listeners, routes or clusters. Each response has all subscribed resources, and a client deletes a listener or cluster
+ * that is missing from it.
  *
- * <p>A wildcard subscription to clusters, and the route configuration {@code ~services}, list the services of the client's namespace.
+ * <p>A wildcard subscription to clusters, and the route configuration {@code ~services}, list the services of the client's namespace. A
+ * wildcard subscription to listeners lists none, because Envoy cannot use the listeners of gRPC.
  */
 final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNotifier.Listener {
+    private static final String WILDCARD = "*";
 
     private final SortedMap<String, Entry> entries = new TreeMap<>();
     private final XdsChangeNotifier.ServiceList topic;
@@ -35,7 +38,7 @@ final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNo
 
     /** Returns true if the responses list the services of the client's namespace. */
     boolean listsServices() {
-        return wildcard;
+        return wildcard && type != XdsResourceType.LISTENER;
     }
 
     @Override
@@ -103,11 +106,11 @@ final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNo
         }
         XdsResponse response = new XdsResponse(type, 0);
         for (Entry entry : entries.values()) {
-            if (entry.isEmptyCluster() || entry.findAllowed(from).isPresent()) {
+            if (entry.findAllowed(from).isPresent() || entry.isEmptyWhileDenied()) {
                 entry.clearError();
                 response.add(stream.resources().config(type, entry.text), 0);
             } else {
-                entry.omitFrom(response, () -> stream.resources().config(type, entry.text));
+                entry.addErrorTo(response);
             }
         }
         List<String> services = listsServices() ? stream.wildcard().services(home, from.permissions()) : List.of();

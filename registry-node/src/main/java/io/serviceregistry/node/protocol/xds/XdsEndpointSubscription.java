@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -108,11 +109,8 @@ final class XdsEndpointSubscription extends XdsSubscription {
         long instances = 0;
         for (Iterator<EndpointEntry> all = pending.iterator(); all.hasNext() && instances < MAX_INSTANCES_PER_PUSH; ) {
             EndpointEntry entry = all.next();
-            Update update = entry.findAllowed(from)
-                    .map(name -> read(entry, name, from))
-                    .orElseGet(() -> entry.isEmptyCluster()
-                            ? replace(entry, XdsEndpointEncoder.empty(entry.text), 0)
-                            : withdraw(entry, entry::addErrorTo));
+            Update update =
+                    entry.findAllowed(from).map(name -> read(entry, name, from)).orElseGet(() -> notAllowed(entry));
             instances += update.instancesRead();
             if (!entry.requested && update.hash() == entry.sentHash) {
                 all.remove();
@@ -148,6 +146,17 @@ final class XdsEndpointSubscription extends XdsSubscription {
         }
         entry.clearError();
         return replace(entry, resource, readable.sizeOf(name.service()));
+    }
+
+    private Update notAllowed(EndpointEntry entry) {
+        if (entry.isEmptyWhileDenied()) {
+            entry.report(
+                    XdsOmission.DENIED_NAME,
+                    stream.denial(Objects.requireNonNull(entry.name).service()));
+        } else if (!entry.isEmptyCluster()) {
+            return withdraw(entry, entry::addErrorTo);
+        }
+        return replace(entry, XdsEndpointEncoder.empty(entry.text), 0);
     }
 
     private static Update replace(EndpointEntry entry, XdsResource resource, int instancesRead) {

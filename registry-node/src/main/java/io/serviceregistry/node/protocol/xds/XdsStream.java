@@ -183,8 +183,11 @@ final class XdsStream {
 
     private XdsSubscription newSubscription(XdsResourceType type) {
         return switch (type) {
-            case LISTENER -> new XdsListenerSubscription(this);
-            case ROUTES, CLUSTER -> new XdsConfigSubscription(this, type);
+            case LISTENER, ROUTES -> new XdsConfigSubscription(this, type);
+            case CLUSTER ->
+                client.library() == XdsClientInfo.Library.GRPC_JAVA
+                        ? new JavaClusterSubscription(this)
+                        : new XdsConfigSubscription(this, type);
             case ENDPOINTS -> new XdsEndpointSubscription(this);
         };
     }

@@ -6,7 +6,6 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +14,9 @@ import org.jspecify.annotations.Nullable;
  * states. A rejected response counts as delivered: it is not repeated, and the next change is sent as usual. Confined to the xDS thread.
  */
 abstract sealed class XdsSubscription implements FairPushQueue.Push
-        permits XdsConfigSubscription, XdsEndpointSubscription, XdsListenerSubscription {
+        permits XdsConfigSubscription, XdsEndpointSubscription, JavaClusterSubscription {
     /** Maximum number of instances that one push reads, unless it has only one resource. Bounds the time for which it occupies the thread. */
     static final int MAX_INSTANCES_PER_PUSH = 50_000;
-
-    static final String WILDCARD = "*";
 
     /** Estimated heap for one subscribed name, without its text. */
     private static final int NAME_BYTES = 400;
@@ -128,14 +125,12 @@ abstract sealed class XdsSubscription implements FairPushQueue.Push
             return text.equals(XdsConfigEncoder.EMPTY_CLUSTER);
         }
 
-        /** Reports that this name is invalid or denied. A client that must not lose the resource gets {@code substitute} instead. */
-        final void omitFrom(XdsResponse response, Supplier<XdsResource> substitute) {
-            if (name == null || stream.client().supportsDeletion()) {
-                addErrorTo(response);
-            } else {
-                response.add(substitute.get(), 0);
-                report(XdsOmission.DENIED_NAME, stream.denial(name.service()));
-            }
+        /**
+         * Returns true if this name is served like an unknown service while it is denied. gRPC for Node.js keeps a deleted resource in its cache,
+         * and so would ignore its return. Listeners and clusters reveal nothing, because they depend only on the name.
+         */
+        final boolean isEmptyWhileDenied() {
+            return name != null && stream.client().library() == XdsClientInfo.Library.GRPC_NODE_JS;
         }
 
         /** Returns the name if it is valid and the caller may discover its service. */

@@ -24,6 +24,7 @@ public final class EnvoySchema {
             "envoy.config.listener.v3.Listener",
             "envoy.config.route.v3.RouteConfiguration",
             "envoy.config.cluster.v3.Cluster",
+            "envoy.extensions.clusters.aggregate.v3.ClusterConfig",
             "envoy.config.endpoint.v3.ClusterLoadAssignment",
             "envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager",
             "envoy.extensions.filters.http.router.v3.Router",

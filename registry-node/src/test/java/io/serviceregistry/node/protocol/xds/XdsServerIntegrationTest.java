@@ -123,32 +123,6 @@ class XdsServerIntegrationTest {
     }
 
     @Test
-    void aListenerRoutesToTheEmptyClusterWhileItsServiceHasNoEndpoint() {
-        String empty = XdsConfigEncoder.EMPTY_CLUSTER;
-        TestXdsClient client = client().subscribe(LDS, "orders", "orders~endpoint=none");
-        assertThat(client.accept(LDS).findValuesAsText("cluster")).containsExactly("orders", empty);
-        assertThat(names(client.subscribe(CDS, empty).accept(CDS))).containsExactly(empty);
-        assertThat(names(client.subscribe(EDS, empty).accept(EDS))).containsExactly(empty);
-
-        fixture.applyAsOperator(Fixtures.updateStatus("orders/1", 0, DeclaredInstanceStatus.DRAINING));
-        assertThat(client.accept(LDS).findValuesAsText("cluster")).containsExactly(empty, empty);
-
-        fixture.applyAsOperator(register("orders/2"));
-        assertThat(client.accept(LDS).findValuesAsText("cluster")).containsExactly("orders", empty);
-    }
-
-    @Test
-    void nodeJsGetsAnEmptyRouteForADeniedNameAndNoEndpoints() {
-        fixture.applyAsOperator(new SetClosed(true), grant("shop", rule(AccessVerb.DISCOVER, "pay")));
-        TestXdsClient client = client().withUserAgent("gRPC Node Pure JS").withMetadata("token", token("shop"));
-
-        assertThat(client.subscribe(LDS, "orders", "unknown").accept(LDS).findValuesAsText("cluster"))
-                .containsExactly(XdsConfigEncoder.EMPTY_CLUSTER, XdsConfigEncoder.EMPTY_CLUSTER);
-        assertThat(names(client.subscribe(CDS, "orders").accept(CDS))).containsExactly("orders");
-        assertThat(names(client.subscribe(EDS, "orders").accept(EDS))).isEmpty();
-    }
-
-    @Test
     void aWildcardFollowsTheServicesOfTheClientsNamespace() {
         TestXdsClient envoy = client().withMetadata("namespace", "prod").subscribe(CDS);
         assertThat(names(envoy.accept(CDS))).isEmpty();
@@ -200,7 +174,8 @@ class XdsServerIntegrationTest {
                 .toArray(Command[]::new));
         XdsCounters counters = new XdsCounters(fixture.clock);
         FairPushQueue pushes = new FairPushQueue(1, fixture.clock, new ManualScheduler(fixture.clock));
-        XdsWildcard wildcard = new XdsWildcard(new XdsClientInfo("envoy", "default", "", true), counters, pushes);
+        XdsWildcard wildcard = new XdsWildcard(
+                new XdsClientInfo("envoy", "default", "", XdsClientInfo.Library.OTHER), counters, pushes);
         assertThat(wildcard.services(unrestrictedView())).hasSize(XdsWildcard.MAX_SERVICES);
 
         fixture.applyAsOperator(register("a/1"), register("b/1"), Fixtures.deregister("s1/1", 0));

@@ -12,21 +12,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A subscription to the listeners of gRPC clients. Each response has all of them, and a client deletes one that is missing. A wildcard lists
- * none, because Envoy cannot use them.
- *
- * <p>gRPC for Java treats an empty endpoint list as an error, and keeps calling the previous endpoints. So while the list of a name is empty,
- * its listener routes to {@link XdsConfigEncoder#EMPTY_CLUSTER}.
+ * The cluster subscription of gRPC for Java, which treats an empty endpoint list as an error, and keeps calling the previous endpoints. So
+ * while the list of a name is empty, its cluster delegates to {@link XdsConfigEncoder#EMPTY_CLUSTER}. The route must not change instead: a
+ * call selects its cluster only once, so one with wait-for-ready would never see the service return.
  */
-final class XdsListenerSubscription extends XdsSubscription {
-    private final SortedMap<String, ListenerEntry> entries = new TreeMap<>();
+final class JavaClusterSubscription extends XdsSubscription {
+    private final SortedMap<String, ClusterEntry> entries = new TreeMap<>();
 
     /** The entries whose endpoints may have changed, oldest first. */
-    private final Set<ListenerEntry> unchecked = new LinkedHashSet<>();
+    private final Set<ClusterEntry> unchecked = new LinkedHashSet<>();
 
-    private boolean hadRequest;
-
-    /** True if the listeners may differ from those that were sent. */
+    /** True if the clusters may differ from those that were sent. */
     private boolean pending;
 
     /** True if the client waits for a response even if nothing has changed. */
@@ -34,13 +30,13 @@ final class XdsListenerSubscription extends XdsSubscription {
 
     private long sentVersion;
 
-    private final class ListenerEntry extends Entry implements XdsChangeNotifier.Listener {
+    private final class ClusterEntry extends Entry implements XdsChangeNotifier.Listener {
         boolean empty;
 
         /** True if this stream has seen endpoints of the name, so that an empty list proves that they are gone. */
         boolean hadEndpoints;
 
-        ListenerEntry(String text) {
+        ClusterEntry(String text) {
             super(text);
         }
 
@@ -51,24 +47,23 @@ final class XdsListenerSubscription extends XdsSubscription {
         }
     }
 
-    XdsListenerSubscription(XdsStream stream) {
-        super(stream, XdsResourceType.LISTENER);
+    JavaClusterSubscription(XdsStream stream) {
+        super(stream, XdsResourceType.CLUSTER);
     }
 
     @Override
     boolean subscribe(Set<String> names) {
-        for (ListenerEntry entry : List.copyOf(entries.values())) {
+        for (ClusterEntry entry : List.copyOf(entries.values())) {
             if (!names.contains(entry.text)) {
                 entries.remove(entry.text);
                 unchecked.remove(entry);
                 stream.changes().removeListener(entry.flow(), entry);
             }
         }
-        boolean added = !hadRequest;
-        hadRequest = true;
+        boolean added = false;
         for (String name : names) {
-            if (!name.equals(WILDCARD) && !entries.containsKey(name)) {
-                ListenerEntry entry = new ListenerEntry(name);
+            if (!entries.containsKey(name)) {
+                ClusterEntry entry = new ClusterEntry(name);
                 entries.put(name, entry);
                 unchecked.add(entry);
                 stream.changes().addListener(entry.flow(), entry);
@@ -101,9 +96,8 @@ final class XdsListenerSubscription extends XdsSubscription {
     @Override
     Optional<XdsResponse> nextResponse(AuthorizedReadView from) {
         long instances = 0;
-        for (Iterator<ListenerEntry> all = unchecked.iterator();
-                all.hasNext() && instances < MAX_INSTANCES_PER_PUSH; ) {
-            ListenerEntry entry = all.next();
+        for (Iterator<ClusterEntry> all = unchecked.iterator(); all.hasNext() && instances < MAX_INSTANCES_PER_PUSH; ) {
+            ClusterEntry entry = all.next();
             all.remove();
             instances += entry.findAllowed(from)
                     .map(name -> checkEndpoints(entry, name, from))
@@ -133,11 +127,11 @@ final class XdsListenerSubscription extends XdsSubscription {
     }
 
     private boolean isResponseDue() {
-        return requested || (pending && !entries.isEmpty());
+        return (requested || pending) && !entries.isEmpty();
     }
 
-    /** Updates the route of a name, unless its endpoints are unknown. Returns the number of instances that were read. */
-    private int checkEndpoints(ListenerEntry entry, XdsResourceName name, AuthorizedReadView from) {
+    /** Updates the cluster of a name, unless its endpoints are unknown. Returns the number of instances that were read. */
+    private int checkEndpoints(ClusterEntry entry, XdsResourceName name, AuthorizedReadView from) {
         stream.pushes().chargeReads(1);
         XdsEndpointSource source = stream.mirrors().sourceOf(name, from);
         if (source instanceof XdsEndpointSource.Readable readable) {
@@ -158,16 +152,16 @@ final class XdsListenerSubscription extends XdsSubscription {
         return 0;
     }
 
-    private void setEmpty(ListenerEntry entry, boolean empty) {
+    private void setEmpty(ClusterEntry entry, boolean empty) {
         pending |= empty != entry.empty;
         entry.empty = empty;
     }
 
-    private void add(ListenerEntry entry, XdsResponse response, AuthorizedReadView from) {
-        if (entry.findAllowed(from).isEmpty()) {
-            entry.omitFrom(response, () -> XdsConfigEncoder.emptyListener(entry.text));
+    private void add(ClusterEntry entry, XdsResponse response, AuthorizedReadView from) {
+        if (!entry.isEmptyCluster() && entry.findAllowed(from).isEmpty()) {
+            entry.addErrorTo(response);
         } else if (entry.empty) {
-            response.add(XdsConfigEncoder.emptyListener(entry.text), 0);
+            response.add(XdsConfigEncoder.emptiedCluster(entry.text), 0);
         } else {
             entry.clearError();
             response.add(stream.resources().config(type, entry.text), 0);
