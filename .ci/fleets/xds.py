@@ -4,7 +4,8 @@ Each client uses the file that `registryctl xds bootstrap` prints. Java connects
 resolves to all nodes. The other two have no TLS for xDS, so the nodes run on loopback, where a token needs none.
 
 A command to a driver is the line `NAME COUNT DEADLINE_SECONDS`. The driver calls xds:///NAME that many times, and
-responds with `ok` and one word for each call: the port of the backend, or the status code of a failure.
+responds with `ok` and one word for each call: the port of the backend, or the status code of a failure. A call
+with a deadline of a minute or more uses wait-for-ready.
 """
 import copy
 import re
@@ -12,13 +13,14 @@ import signal
 import socket
 import subprocess
 import sys
+import time
 from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import contextmanager
 from importlib.util import find_spec
 from pathlib import Path
-from threading import Event
+from threading import Event, Timer
 
 from driver import Driver
 from stage import BUILT, HERE, HOST, PATIENCE_SECONDS, Cluster, Failure, call, expect, java, launch, perform, say, soon
@@ -282,7 +284,8 @@ class Mesh:
             self.await_backends(name, A)
         cluster.rest(name, "/a", "DELETE")
         self.await_backends(name, "UNAVAILABLE")
-        cluster.register(name, "b", B)
+        Timer(2, lambda: cluster.register(name, "b", B)).start()
+        self.each(lambda client: expect(f"the waiting call of {client.name}", set(client.call(name, 1, 60)), {B}))
         self.await_backends(name, B)
         say("the last instance got no calls after a drain or after its service was removed, and the service returned")
 
@@ -293,16 +296,38 @@ class Mesh:
             self.change_under_load(name, lambda: cluster.register(name, "c", C), B, C)
             with self.other_clients() as started:
                 started.await_backends(name, B, C)
+                started.outlast_resource_timers(name, B, C)
         self.each(Client.restart)
         self.change_under_load(name, lambda: cluster.set_status(name, "draining", "c"), B)
         expect("n1 has streams again", cluster.metric("n1", "registry_xds_streams") >= len(self.clients), True)
         say("running and new clients left a partitioned node, and new clients used it again after the partition")
 
+    def outlast_resource_timers(self, name: str, *ports: str) -> None:
+        """Keeps calling, because a client may report a name as missing 15 s after a stream that did not deliver it."""
+        with self.no_call_fails("the 16 s after new clients had found a node"):
+            self.change_under_load(name, lambda: time.sleep(16), *ports)
+
+    def first_node_waiting(self) -> None:
+        """Starts the first node without its data, so that it waits for an operator."""
+        self.cluster.kill("n1")
+        Path("n1").rename("n1-data")
+        self.cluster.start("n1")
+        soon(lambda: socket.create_connection((self.cluster.HOSTS["n1"], 7401)).close())
+        with self.other_clients() as started:
+            started.await_backends("shop-last", B)
+            started.outlast_resource_timers("shop-last", B)
+        self.cluster.kill("n1")
+        Path("n1").rename("n1-empty")
+        Path("n1-data").rename("n1")
+        self.cluster.start("n1")
+        self.cluster.await_ready()
+        say("new clients left a first node that waits for its cluster")
+
     def no_quorum(self) -> None:
         name = "shop-far~failover"
         self.cluster.set_status("shop-far", "up", "a")
         self.await_backends(name, A)
-        with self.cluster.partitioned(*self.cluster.HOSTS):
+        with self.cluster.partitioned(*self.cluster.running):
             self.await_backends(name, B, C)
             with self.no_call_fails("the loss of the quorum"):
                 self.await_backends("shop-orders", A, B, C)
@@ -412,10 +437,10 @@ def trial() -> None:
     mesh.await_backends("shop-new", A)
     mesh.zones()
     mesh.failover(west)
-    mesh.no_quorum()
-    west.kill("w1")
     mesh.permissions()
+    mesh.first_node_waiting()
     mesh.kill_nodes()
+    mesh.no_quorum()
 
 
 if __name__ == "__main__":

@@ -8,8 +8,9 @@ const clients = new Map();
 function call(name, deadlineSeconds) {
   if (!clients.has(name)) clients.set(name, new grpc.Client(`xds:///${name}`, grpc.credentials.createInsecure()));
   const options = {deadline: Date.now() + 1000 * deadlineSeconds};
+  const metadata = new grpc.Metadata({waitForReady: deadlineSeconds >= 60});
   return new Promise(resolve => {
-    clients.get(name).makeUnaryRequest('/fleets.Backend/Identify', Buffer.from, String, '', options, (error, port) => {
+    clients.get(name).makeUnaryRequest('/fleets.Backend/Identify', Buffer.from, String, '', metadata, options, (error, port) => {
       if (error) console.error(`${name}: ${error.message}`);
       resolve(error ? grpc.status[error.code] : port);
     });

@@ -12,7 +12,8 @@ def channel(name: str) -> grpc.Channel:
 
 def call(name: str, deadline_seconds: int) -> str:
     try:
-        return channel(name).unary_unary("/fleets.Backend/Identify")(b"", timeout=deadline_seconds).decode()
+        method = channel(name).unary_unary("/fleets.Backend/Identify")
+        return method(b"", timeout=deadline_seconds, wait_for_ready=deadline_seconds >= 60).decode()
     except grpc.RpcError as error:
         print(f"{name}: {error.code().name}: {error.details()}", file=sys.stderr, flush=True)
         return error.code().name

@@ -35,6 +35,9 @@ public final class XdsClient {
 
     private static String call(Channel channel, int deadlineSeconds) {
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadlineSeconds, TimeUnit.SECONDS);
+        if (deadlineSeconds >= 60) {
+            options = options.withWaitForReady();
+        }
         try {
             return ClientCalls.blockingUnaryCall(channel, XdsBackends.IDENTIFY, options, "");
         } catch (StatusRuntimeException e) {

@@ -139,7 +139,10 @@ final class WaitingNode {
         http.add(config.consul().protocol(), () -> server -> {});
         http.add(config.eureka().protocol(), () -> server -> {});
         List<ProtocolServer> clientServers = new ArrayList<>();
-        clientServers.add(new NotReadyGrpcServer(ListenerSettings.forClients(config, tls, quotas), this::notReady));
+        clientServers.add(new NotReadyGrpcServer(
+                ListenerSettings.forClients(config, tls, quotas),
+                this::notReady,
+                config.xds().enabled() ? List.of(XdsWiring.rejecting(this::notReady)) : List.of()));
         if (config.dns().protocol().enabled()) {
             clientServers.add(new DnsServer(
                     ListenerSettings.forProtocol(config, config.dns().protocol(), tls, quotas),

@@ -11,12 +11,19 @@ import io.serviceregistry.node.protocol.grpc.service.BidiStreamGrpcService;
 import io.serviceregistry.node.protocol.xds.XdsCounters;
 import io.serviceregistry.node.protocol.xds.XdsOmission;
 import io.serviceregistry.node.protocol.xds.XdsServer;
+import io.serviceregistry.node.protocol.xds.XdsStreamRejection;
 import io.serviceregistry.node.time.Clock;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 
 /** Starts the xDS server and registers its metrics. A class of its own, so that a node without xDS loads none of the classes it uses. */
 final class XdsWiring {
     private XdsWiring() {}
+
+    /** Returns the gRPC service of a node that waits for its cluster. */
+    static BindableService rejecting(Supplier<? extends Throwable> cause) {
+        return new BidiStreamGrpcService(XdsServer.METHOD, XdsStreamRejection.ofEveryStream(cause));
+    }
 
     /** Returns the gRPC service of a server that runs on {@code thread} until that is shut down. */
     static BindableService start(

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.grpc;
 
+import io.grpc.BindableService;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
@@ -14,6 +15,7 @@ import io.serviceregistry.node.net.listener.ReloadingSslContext;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +25,16 @@ import org.jspecify.annotations.Nullable;
  * the wait.
  */
 public final class NotReadyGrpcServer implements ProtocolServer {
+    /** Small, because this server does not count the memory of requests. */
+    private static final int MAX_REQUEST_BYTES = 64 << 10;
+
     private final ListenerSettings listener;
     private final Supplier<NotServingException> reason;
     private final Server server;
 
-    /** Creates a server that does not listen yet. {@code reason} must not block. */
-    public NotReadyGrpcServer(ListenerSettings listener, Supplier<NotServingException> reason) {
+    /** Creates a server that does not listen yet. {@code reason} must not block. {@code services} reject their calls themselves. */
+    public NotReadyGrpcServer(
+            ListenerSettings listener, Supplier<NotServingException> reason, List<BindableService> services) {
         this.listener = listener;
         this.reason = reason;
         XdsClientRedirector redirector = new XdsClientRedirector();
@@ -39,6 +45,8 @@ public final class NotReadyGrpcServer implements ProtocolServer {
                         redirector::wrap)
                 .intercept(redirector)
                 .directExecutor()
+                .maxInboundMessageSize(MAX_REQUEST_BYTES)
+                .addServices(services.stream().map(BindableService::bindService).toList())
                 .fallbackHandlerRegistry(new AnyMethod())
                 .build();
     }

@@ -1,9 +1,12 @@
 package io.serviceregistry.node.protocol.xds;
 
 import com.google.protobuf.ByteString;
+import io.serviceregistry.node.api.error.NotFreshEnoughException;
+import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.operation.AuthorizedStream;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.net.limits.MemoryReservation;
+import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.BidiStreamMethod;
 import io.serviceregistry.node.watch.WatchSlotOwner;
 import java.util.Objects;
@@ -34,6 +37,9 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
     /** Null before the caller is admitted, and after the call has ended. This field and the following ones are confined to the xDS thread. */
     private @Nullable XdsStream stream;
 
+    /** Handles the rest of a call that is closed for all other purposes, or null. */
+    private @Nullable XdsStreamRejection rejection;
+
     private boolean memoryGranted;
     private boolean halfClosed;
     private boolean closed;
@@ -55,7 +61,11 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
                 Runnable releaseRequest = server.reserveRequest(request);
                 server.execute(() -> {
                     releaseRequest.run();
-                    run(() -> apply(request));
+                    if (rejection != null) {
+                        rejection.answer(request);
+                    } else {
+                        run(() -> apply(request));
+                    }
                 });
             } else {
                 hadRequest = true;
@@ -75,6 +85,7 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
     @Override
     public void onHalfClose() {
         post(() -> halfClosed = true);
+        endRejection();
     }
 
     @Override
@@ -85,6 +96,7 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
     @Override
     public void end(RuntimeException cause) {
         post(() -> close(cause));
+        endRejection();
     }
 
     /** Runs a task unless the call has ended. An exception closes this call only. */
@@ -163,8 +175,7 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
                 .whenComplete((access, failure) -> server.execute(() -> {
                     releaseRequest.run();
                     if (access == null) {
-                        server.counters().onStreamRejected(client, failure);
-                        close(failure);
+                        reject(client, first, failure);
                     } else {
                         start(access, client, first);
                     }
@@ -178,7 +189,35 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
         }
         stream = new XdsStream(server, this, access, client);
         server.counters().addStreams(1);
-        run(() -> apply(first));
+        run(() -> {
+            try {
+                apply(first);
+            } catch (NotServingException | NotFreshEnoughException e) {
+                reject(client, first, e);
+            }
+        });
+    }
+
+    private void reject(XdsClientInfo client, XdsRequest first, Throwable failure) {
+        server.counters().onStreamRejected(client, failure);
+        Throwable cause = ApiErrors.cause(failure);
+        // Other errors would recur on every node, and the client reports them only if the stream had no response.
+        boolean otherNodeMayServe = cause instanceof NotServingException || cause instanceof NotFreshEnoughException;
+        if (otherNodeMayServe && !closed && !halfClosed && client.library() == XdsClientInfo.Library.GRPC_NODE_JS) {
+            release();
+            rejection = new XdsStreamRejection(transport, failure, () -> {});
+            rejection.answer(first);
+        } else {
+            close(failure);
+        }
+    }
+
+    private void endRejection() {
+        server.execute(() -> {
+            if (rejection != null) {
+                rejection.onHalfClose();
+            }
+        });
     }
 
     private void apply(XdsRequest request) {

@@ -175,12 +175,13 @@ final class XdsEndpointSubscription extends XdsSubscription {
     }
 
     /** Returns the update for a name whose endpoints are unknown, which leaves the client's list as it is. */
-    private static Update withhold(EndpointEntry entry, String reason) {
-        return new Update(
-                entry.sentHash,
-                0,
-                0,
-                response -> entry.addErrorTo(response, XdsOmission.NOT_SYNCHRONIZED, Code.UNAVAILABLE, reason));
+    private Update withhold(EndpointEntry entry, String reason) {
+        return new Update(entry.sentHash, 0, 0, response -> {
+            entry.addErrorTo(response, XdsOmission.NOT_SYNCHRONIZED, Code.UNAVAILABLE, reason);
+            if (stream.mayMoveSoon() && stream.client().library() == XdsClientInfo.Library.GRPC_NODE_JS) {
+                response.add(XdsStreamRejection.invalidEndpoints(entry.text), 0);
+            }
+        });
     }
 
     private void recordSent(EndpointEntry entry, long hash) {

@@ -65,7 +65,6 @@ final class XdsStream {
                 .findTooOld(from)
                 .filter(tooOld -> !listsServices() && !hasReadableName(from))
                 .ifPresent(tooOld -> {
-                    counters().onStreamRejected(client, tooOld);
                     throw tooOld;
                 });
         if (added) {
@@ -151,6 +150,11 @@ final class XdsStream {
     /** Returns the message for a service that the caller may not discover. */
     String denial(ServiceKey service) {
         return String.valueOf(access.denial(service).getMessage());
+    }
+
+    /** Returns true if this stream will be closed within seconds, unless the node reaches a quorum. */
+    boolean mayMoveSoon() {
+        return !hadFreshState;
     }
 
     XdsClientInfo client() {

@@ -19,6 +19,7 @@ import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,20 @@ class XdsClientWorkaroundsIntegrationTest {
             assertThat(addresses(response)).isEmpty();
         }
         assertThat(fixture.xds.counters().omissions(XdsOmission.DENIED_NAME)).isEqualTo(1);
+    }
+
+    @Test
+    void nodeJsGetsAnInvalidListenerForEachNameBeforeItsStreamIsRejected() {
+        fixture.ageMillis = OptionalLong.of(15_001);
+        TestXdsClient client =
+                client("gRPC Node Pure JS").subscribe(LDS, "orders").subscribe(LDS, "orders", "pay");
+
+        assertThat(names(client.accept(LDS))).containsExactly("orders");
+        JsonNode last = client.accept(LDS);
+
+        assertThat(names(last)).containsExactlyInAnyOrder("orders", "pay");
+        assertThat(last.findValue("api_listener")).isNull();
+        assertThat(client.awaitStatus()).startsWith("UNAVAILABLE: NOT_FRESH_ENOUGH");
     }
 
     private TestXdsClient client(String library) {

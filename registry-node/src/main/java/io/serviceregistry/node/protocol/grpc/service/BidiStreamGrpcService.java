@@ -13,16 +13,24 @@ import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.ResponseMemoryInterceptor;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Serves a {@link BidiStreamMethod} as a gRPC service, with the caller identity, memory limits and errors of every other call. */
-public record BidiStreamGrpcService(BidiStreamMethod method) implements BindableService {
+public record BidiStreamGrpcService(String fullName, Function<BidiStreamMethod.Call, BidiStreamMethod.Listener> start)
+        implements BindableService {
+    public BidiStreamGrpcService(BidiStreamMethod method) {
+        this(
+                method.fullName(),
+                call -> method.open(CallerContext.forStreamStart(), ResponseMemoryInterceptor.reservation(), call));
+    }
+
     @Override
     public ServerServiceDefinition bindService() {
         MethodDescriptor<ByteString, ByteString> descriptor = MethodDescriptor.newBuilder(
                         ByteStringMarshaller.BYTES, ByteStringMarshaller.BYTES)
                 .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-                .setFullMethodName(method.fullName())
+                .setFullMethodName(fullName)
                 .build();
         return ServerServiceDefinition.builder(Objects.requireNonNull(descriptor.getServiceName()))
                 .addMethod(descriptor, ServerCalls.asyncBidiStreamingCall(this::open))
@@ -32,8 +40,7 @@ public record BidiStreamGrpcService(BidiStreamMethod method) implements Bindable
     private StreamObserver<ByteString> open(StreamObserver<ByteString> responses) {
         ServerCallStreamObserver<ByteString> call = (ServerCallStreamObserver<ByteString>) responses;
         call.disableAutoRequest();
-        BidiStreamMethod.Listener listener = method.open(
-                CallerContext.forStreamStart(), ResponseMemoryInterceptor.reservation(), new GrpcCall(call));
+        BidiStreamMethod.Listener listener = start.apply(new GrpcCall(call));
         call.setOnReadyHandler(listener::onReady);
         call.setOnCancelHandler(listener::onClose);
         call.setOnCloseHandler(listener::onClose);
