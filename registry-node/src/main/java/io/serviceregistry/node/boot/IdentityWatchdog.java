@@ -37,7 +37,7 @@ record IdentityWatchdog(NodeComponents node) implements Runnable {
                 monitor.rememberReporters(addresses);
                 node.faults.onFault(FaultKind.WRONG_DIRECTORY, refusal.get(), null);
             } else {
-                monitor.identity().save(votersIfReady());
+                monitor.identity().save(votersIfReady(), node.clock.wallMillis());
                 var unused = monitor.poll(addresses);
             }
         } catch (IOException e) {

@@ -106,7 +106,8 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
                 file);
         OriginSource origin =
                 new OriginSource(config.cluster().id(), config.node().id(), identity);
-        return new IdentityMonitor(identity, new IdentityProbeGrpcClient(origin, tls, new SystemClock()));
+        return new IdentityMonitor(
+                identity, new IdentityProbeGrpcClient(config.cluster(), origin, tls, new SystemClock()));
     }
 
     private LocalMembership membership(DataDirectory directory) throws StartException, IOException {

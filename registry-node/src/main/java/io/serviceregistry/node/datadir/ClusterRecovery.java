@@ -63,6 +63,7 @@ public final class ClusterRecovery {
             }
         }
         DataDirectory.requireNoOtherOwner(dataDir, cluster.id(), config.node().id());
+        requireNoEarlierHistory(backup, cluster, dataDir);
         if (options.besideOld()) {
             BackupRestore.requireMembersStopped(backup, config);
         } else {
@@ -71,6 +72,35 @@ public final class ClusterRecovery {
         ClusterRecovery recovery = new ClusterRecovery();
         String summary = BackupRestore.write(config, newId, backup, options, recovery::moveAside, progress);
         return recovery.aside == null ? summary : "moved the former data to " + recovery.aside + "; " + summary;
+    }
+
+    /**
+     * Rejects a backup that was made after this directory was recovered, but of the history that the recovery replaced. It looks newer, and may
+     * have a higher term, but lacks all writes since the recovery.
+     */
+    private static void requireNoEarlierHistory(BackupContents backup, ClusterConfig cluster, Path dataDir)
+            throws StartException {
+        if (cluster.id().equals(cluster.configuredId()) || cluster.id().equals(backup.clusterId())) {
+            return;
+        }
+        try {
+            long recoveredAtMillis = KnownVotersFile.read(dataDir).firstReadyMillis();
+            if (recoveredAtMillis == 0
+                    || backup.takenAtUnixMillis() < recoveredAtMillis
+                    || LogSalvage.of(dataDir.resolve("raft"), cluster.id())
+                                    .image()
+                                    .revision()
+                            <= backup.image().revision()) {
+                return;
+            }
+        } catch (IOException | UnknownCommandException e) {
+            return; // a damaged directory is a reason to recover, and is only moved aside
+        }
+        throw new StartException(
+                ExitCode.BACKUP_REFUSED,
+                "the backup is of cluster " + backup.clusterId() + ", which had already been recovered as "
+                        + cluster.id() + ", and " + dataDir
+                        + " has the writes since then (to keep them, use --salvage here, and recover every member from its result; to discard them, move the directory aside)");
     }
 
     /** Reads the state of a recovered directory. A damaged one is not replaced, because it may have writes that the backup lacks. */

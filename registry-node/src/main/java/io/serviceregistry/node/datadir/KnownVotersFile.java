@@ -20,16 +20,26 @@ public final class KnownVotersFile implements KnownVoters.Store {
     private static final String DIRECTORY = "directory.";
     private static final String MEMBERS = "members";
     private static final String REPORTERS = "reporters";
+    private static final String FIRST_READY = "first-ready-millis";
 
     private final RedundantFile file;
     private final KnownVoters loaded;
 
     KnownVotersFile(Path directory, VoterId self, StorageRepairRecorder repairs) throws IOException {
-        this.file = new RedundantFile(directory.resolve(NAME), "The data directories of the members. Do not edit.");
+        this.file = in(directory);
         KnownVoters found = parse(file.recover(repairs).orElseGet(Properties::new));
         DirectoryVersion own = found.directories().get(self.nodeId());
         // The recovery of an earlier release leaves this file behind.
         this.loaded = own != null && own.incarnation().equals(self.incarnation()) ? found : KnownVoters.NONE;
+    }
+
+    /** Reads the file of a stopped node, without repairing it. */
+    static KnownVoters read(Path directory) throws IOException {
+        return parse(in(directory).read().orElseGet(Properties::new));
+    }
+
+    private static RedundantFile in(Path directory) {
+        return new RedundantFile(directory.resolve(NAME), "The data directories of the members. Do not edit.");
     }
 
     /** Returns the content of the file when it was opened. */
@@ -43,6 +53,7 @@ public final class KnownVotersFile implements KnownVoters.Store {
         voters.directories().forEach((node, version) -> properties.setProperty(DIRECTORY + node, version.toString()));
         properties.setProperty(MEMBERS, join(voters.members()));
         properties.setProperty(REPORTERS, join(voters.reporters()));
+        properties.setProperty(FIRST_READY, Long.toString(voters.firstReadyMillis()));
         file.write(properties);
     }
 
@@ -66,7 +77,8 @@ public final class KnownVotersFile implements KnownVoters.Store {
                                     key -> key.substring(DIRECTORY.length()),
                                     key -> DirectoryVersion.parse(properties.getProperty(key)))),
                     split(properties.getProperty(MEMBERS, ""), member -> member),
-                    split(properties.getProperty(REPORTERS, ""), address -> HostPort.parse(REPORTERS, address)));
+                    split(properties.getProperty(REPORTERS, ""), address -> HostPort.parse(REPORTERS, address)),
+                    Long.parseLong(properties.getProperty(FIRST_READY, "0")));
         } catch (IllegalArgumentException e) {
             throw new IOException(NAME + ": " + e.getMessage() + " (expected: the file as the node wrote it)", e);
         }

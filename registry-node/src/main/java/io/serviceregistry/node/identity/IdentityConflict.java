@@ -8,6 +8,8 @@ public enum IdentityConflict {
     SUPERSEDED("was superseded when the member was replaced"),
     OUTDATED_COPY("is an outdated copy: the member has since run on a newer one"),
     FORKED("has run with other copies of the members' directories"),
+    BEFORE_RECOVERY("is from before the latest recovery of the cluster"),
+    OTHER_RECOVERY("has another history, which a recovery separated from this one"),
     CLONE("is a copy of one on which another process is running");
 
     private final String cause;
@@ -26,9 +28,12 @@ public enum IdentityConflict {
                 + " with an empty one and with all members in cluster.members, and run registryctl members replace "
                 + nodeId;
         String remedy = switch (this) {
-            case FOREIGN ->
+            case FOREIGN, OTHER_RECOVERY ->
                 "Check node.data-dir and the volume of every node, and restart those that run on a wrong directory. If the other nodes have the right data, "
                         + replace;
+            case BEFORE_RECOVERY ->
+                "If the recovery was a mistake, stop the recovered nodes. Otherwise stop this process, and run "
+                        + nodeId + " on its recovered directory. If it has none, " + replace;
             case SUPERSEDED, OUTDATED_COPY, FORKED ->
                 "Stop this process, and run " + nodeId + " on its current directory. If that is lost, " + replace;
             case CLONE -> "Stop this process. To move a node, stop it before you copy its directory";

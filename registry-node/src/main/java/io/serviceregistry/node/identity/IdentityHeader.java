@@ -13,20 +13,22 @@ import org.jspecify.annotations.Nullable;
  * @param process the random id of the sender's process
  * @param address the sender's peer address
  * @param recipient the latest version of the recipient's directory that the sender knows, or null if it knows none
+ * @param firstReadyMillis see {@link KnownVoters}
  */
 public record IdentityHeader(
         String bootstrap,
         long process,
         String address,
         DirectoryVersion sender,
-        @Nullable DirectoryVersion recipient) {
+        @Nullable DirectoryVersion recipient,
+        long firstReadyMillis) {
     private static final String UNKNOWN = "-";
     private static final int MAX_LENGTH = 1024; // parts of a header are stored
 
     /** Returns the header, or empty if the text is invalid or is empty, as it is in the calls of earlier releases. */
     public static Optional<IdentityHeader> parse(String text) {
         String[] parts = text.length() > MAX_LENGTH ? new String[0] : text.split(" ", -1);
-        if (parts.length < 5) {
+        if (parts.length < 6) {
             return Optional.empty();
         }
         try {
@@ -35,7 +37,8 @@ public record IdentityHeader(
                     Long.parseLong(parts[1]),
                     parts[2],
                     DirectoryVersion.parse(parts[3]),
-                    parts[4].equals(UNKNOWN) ? null : DirectoryVersion.parse(parts[4])));
+                    parts[4].equals(UNKNOWN) ? null : DirectoryVersion.parse(parts[4]),
+                    Long.parseLong(parts[5])));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -60,6 +63,8 @@ public record IdentityHeader(
                 + ' '
                 + sender
                 + ' '
-                + (recipient == null ? UNKNOWN : recipient);
+                + (recipient == null ? UNKNOWN : recipient)
+                + ' '
+                + firstReadyMillis;
     }
 }

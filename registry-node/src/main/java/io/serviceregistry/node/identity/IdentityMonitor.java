@@ -1,6 +1,7 @@
 package io.serviceregistry.node.identity;
 
 import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.identity.IdentityProbeClient.Lineage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * nodes apart; this class determines which side is the stray one, so that it serves no stale or foreign data and tells its operator.
  *
  * <p>A node that this node rejects cannot stop it alone. Nodes of another bootstrap stop it only if they have taken the place of most of its
- * voters, or if they outnumber its whole cluster. Thread-safe.
+ * voters, or if they outnumber its whole cluster. A member of a later recovery keeps it from becoming ready, but never stops it
+ * afterwards. Thread-safe.
  */
 public final class IdentityMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityMonitor.class);
@@ -85,9 +87,7 @@ public final class IdentityMonitor implements AutoCloseable {
             return false;
         }
         IdentityHeader header = response.header();
-        IdentityConflict conflict = header != null
-                ? identity.checkSender(response.nodeId(), header).orElse(null)
-                : identity.isForeign(response.bootstrap()) ? IdentityConflict.FOREIGN : null;
+        IdentityConflict conflict = conflictWith(response);
         Observation before = observations.put(address, new Observation(response, conflict));
         List<String> reporter = List.of(response.nodeId() + " at " + address);
         if (conflict == IdentityConflict.CLONE && !running && !response.waiting()) {
@@ -103,6 +103,28 @@ public final class IdentityMonitor implements AutoCloseable {
         return conflict == null;
     }
 
+    private @Nullable IdentityConflict conflictWith(IdentityProbeClient.Response response) {
+        IdentityHeader header = response.header();
+        if (response.lineage() != Lineage.SAME) {
+            boolean isEarlier = response.lineage() != Lineage.ONLY_OTHER_RECOVERED
+                    && (header == null || header.firstReadyMillis() < identity.firstReadyMillis());
+            return isEarlier ? IdentityConflict.BEFORE_RECOVERY : IdentityConflict.OTHER_RECOVERY;
+        }
+        if (header != null) {
+            return identity.checkSender(response.nodeId(), header).orElse(null);
+        }
+        return identity.isForeign(response.bootstrap()) ? IdentityConflict.FOREIGN : null;
+    }
+
+    /** Returns true if a node has served a recovery that is later than this node's history. */
+    private boolean isLaterRecovery(IdentityProbeClient.Response response) {
+        IdentityHeader header = response.header();
+        // A recovered directory that has never been ready may be the latest.
+        boolean comparable = response.lineage() == Lineage.ONLY_OTHER_RECOVERED
+                || (response.lineage() == Lineage.BOTH_RECOVERED && identity.firstReadyMillis() > 0);
+        return comparable && header != null && header.firstReadyMillis() > identity.firstReadyMillis();
+    }
+
     /** Records that this node starts Raft. From now on, another process on a copy of its directory is the clone. */
     public void onRunning() {
         running = true;
@@ -112,6 +134,15 @@ public final class IdentityMonitor implements AutoCloseable {
     public Optional<String> findRefusal(Set<String> voters) {
         if (permanentRefusal != null) {
             return Optional.of(permanentRefusal);
+        }
+        List<String> recovered = observations.values().stream()
+                .map(Observation::response)
+                .filter(this::isLaterRecovery)
+                .map(IdentityProbeClient.Response::nodeId)
+                .sorted()
+                .toList();
+        if (!recovered.isEmpty() && !identity.hasBeenReady()) {
+            return Optional.of(IdentityConflict.BEFORE_RECOVERY.explain(identity.nodeId(), recovered));
         }
         Set<String> foreignVoters = new TreeSet<>();
         Set<String> unknownNodes = new TreeSet<>();

@@ -8,6 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests the identity of whichever node listens at an address. Thread-safe and non-blocking. */
 public interface IdentityProbeClient extends AutoCloseable {
+    /** How the cluster id of a responding node relates to that of this node. Each recovery derives a new id from the configured one. */
+    enum Lineage {
+        SAME,
+        ONLY_THIS_RECOVERED,
+        ONLY_OTHER_RECOVERED,
+        BOTH_RECOVERED
+    }
+
     /**
      * The identity that a node reported.
      *
@@ -16,9 +24,9 @@ public interface IdentityProbeClient extends AutoCloseable {
      * @param waiting true if the node does not run Raft
      */
     record Response(
-            String nodeId, String bootstrap, @Nullable IdentityHeader header, boolean waiting) {}
+            String nodeId, String bootstrap, @Nullable IdentityHeader header, boolean waiting, Lineage lineage) {}
 
-    /** Returns a future that fails if no node of this cluster id responds in time, or if that node has an empty data directory. */
+    /** Returns a future that fails if no node of this cluster or of one of its recoveries responds in time, or if that node has an empty data directory. */
     CompletableFuture<Response> probe(HostPort address, Duration timeout);
 
     /** Closes the connections to all other addresses. */

@@ -11,9 +11,14 @@ import java.util.Set;
  * @param directories the latest known version of each node that has been a voter, including this node
  * @param members the node ids of the voters when this node was last ready; empty if it never was at feature level 10
  * @param reporters the peer addresses of nodes that made this node stop, and that it would otherwise not query at its next start
+ * @param firstReadyMillis the wall time at which this directory first was a ready voter, or 0. Orders a cluster and its recoveries
  */
-public record KnownVoters(Map<String, DirectoryVersion> directories, Set<String> members, Set<HostPort> reporters) {
-    public static final KnownVoters NONE = new KnownVoters(Map.of(), Set.of(), Set.of());
+public record KnownVoters(
+        Map<String, DirectoryVersion> directories,
+        Set<String> members,
+        Set<HostPort> reporters,
+        long firstReadyMillis) {
+    public static final KnownVoters NONE = new KnownVoters(Map.of(), Set.of(), Set.of(), 0);
 
     /** Stores the known voters in the data directory. */
     public interface Store {

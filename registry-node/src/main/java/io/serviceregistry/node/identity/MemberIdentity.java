@@ -34,6 +34,7 @@ public final class MemberIdentity implements IdentityCheck {
     private volatile DirectoryVersion own;
     private volatile KnownVoters stored;
     private volatile boolean ready;
+    private volatile boolean hasBeenReady;
     private volatile @Nullable DirectoryVersion cloned;
 
     /** @param process a random number that identifies this start of the node */
@@ -57,7 +58,7 @@ public final class MemberIdentity implements IdentityCheck {
 
     @Override
     public String headerFor(String recipient) {
-        return new IdentityHeader(bootstrap, process, address, own, known(recipient)).toString();
+        return new IdentityHeader(bootstrap, process, address, own, known(recipient), firstReadyMillis()).toString();
     }
 
     @Override
@@ -127,25 +128,27 @@ public final class MemberIdentity implements IdentityCheck {
      *
      * @param members the committed voters if this node is one of them and is ready at feature level 10; otherwise empty
      */
-    public synchronized void save(Set<String> members) throws IOException {
+    public synchronized void save(Set<String> members, long wallMillis) throws IOException {
         ready = !members.isEmpty();
+        hasBeenReady |= ready;
         boolean mayHaveCopies = members.size() > 1 && (own.writer() != process || own.equals(cloned));
         if (ready && (mayHaveCopies || !members.equals(stored.members()))) {
-            write(own.next(process), members, Set.of());
+            write(own.next(process), members, Set.of(), firstReadyMillis() == 0 ? wallMillis : firstReadyMillis());
         } else if (!others.isEmpty()) {
-            write(own, stored.members(), stored.reporters());
+            write(own, stored.members(), stored.reporters(), firstReadyMillis());
         }
     }
 
     /** Stores addresses that the next start must query. */
     synchronized void saveReporters(Set<HostPort> reporters) throws IOException {
-        write(own, stored.members(), reporters);
+        write(own, stored.members(), reporters, firstReadyMillis());
     }
 
-    private void write(DirectoryVersion version, Set<String> members, Set<HostPort> reporters) throws IOException {
+    private void write(DirectoryVersion version, Set<String> members, Set<HostPort> reporters, long firstReadyMillis)
+            throws IOException {
         Map<String, DirectoryVersion> all = new HashMap<>(others);
         all.put(nodeId, version);
-        KnownVoters next = new KnownVoters(all, members, reporters);
+        KnownVoters next = new KnownVoters(all, members, reporters, firstReadyMillis);
         if (!next.equals(stored)) {
             store.write(next);
             stored = next;
@@ -156,6 +159,15 @@ public final class MemberIdentity implements IdentityCheck {
     /** Returns the node ids of the voters when this node was last ready, or an empty set if they are unknown. */
     public Set<String> lastMembers() {
         return stored.members();
+    }
+
+    long firstReadyMillis() {
+        return stored.firstReadyMillis();
+    }
+
+    /** Returns true if this process has been a ready voter. */
+    boolean hasBeenReady() {
+        return hasBeenReady;
     }
 
     String nodeId() {

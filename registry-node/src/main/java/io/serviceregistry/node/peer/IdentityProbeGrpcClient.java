@@ -1,5 +1,6 @@
 package io.serviceregistry.node.peer;
 
+import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.identity.IdentityHeader;
 import io.serviceregistry.node.identity.IdentityProbeClient;
@@ -15,10 +16,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** Requests the identities of other nodes over gRPC. */
 public final class IdentityProbeGrpcClient implements IdentityProbeClient {
+    private final ClusterConfig cluster;
     private final OriginSource origin;
     private final AnyNodeChannels channels;
 
-    public IdentityProbeGrpcClient(OriginSource origin, NodeTls tls, Clock clock) {
+    public IdentityProbeGrpcClient(ClusterConfig cluster, OriginSource origin, NodeTls tls, Clock clock) {
+        this.cluster = cluster;
         this.origin = origin;
         this.channels = new AnyNodeChannels(tls, clock);
     }
@@ -30,9 +33,26 @@ public final class IdentityProbeGrpcClient implements IdentityProbeClient {
 
     @Override
     public CompletableFuture<IdentityProbeClient.Response> probe(HostPort address, Duration timeout) {
-        IntroduceRequest request = IntroduceRequest.newBuilder()
-                .setOrigin(origin.to(NodeTls.ANY_NODE))
-                .build();
+        return probe(origin, address, timeout)
+                .exceptionallyCompose(failure -> MembershipGrpcClient.findOtherClusterId(failure)
+                        .filter(other -> !other.equals(cluster.id()) && cluster.isConfiguredOrRecovered(other))
+                        .map(other -> probe(OriginSource.unidentified(other, origin.nodeId()), address, timeout))
+                        .orElseGet(() -> CompletableFuture.failedFuture(failure)));
+    }
+
+    private Lineage lineageOf(String other) {
+        if (other.equals(cluster.id())) {
+            return Lineage.SAME;
+        }
+        if (other.equals(cluster.configuredId())) {
+            return Lineage.ONLY_THIS_RECOVERED;
+        }
+        return cluster.id().equals(cluster.configuredId()) ? Lineage.ONLY_OTHER_RECOVERED : Lineage.BOTH_RECOVERED;
+    }
+
+    private CompletableFuture<IdentityProbeClient.Response> probe(OriginSource as, HostPort address, Duration timeout) {
+        IntroduceRequest request =
+                IntroduceRequest.newBuilder().setOrigin(as.to(NodeTls.ANY_NODE)).build();
         return channels.call(address, MembershipServiceGrpc.getIntroduceMethod(), request, timeout)
                 .thenApply(response -> {
                     MembershipInfo info = MembershipInfoMapper.fromSchema(response.getStanding());
@@ -43,7 +63,8 @@ public final class IdentityProbeGrpcClient implements IdentityProbeClient {
                             info.nodeId(),
                             info.record().bootstrapHash(),
                             IdentityHeader.parse(response.getIdentity()).orElse(null),
-                            response.getWaiting());
+                            response.getWaiting(),
+                            lineageOf(as.clusterId()));
                 });
     }
 

@@ -34,6 +34,20 @@ class IdentityMonitorTest {
     }
 
     @Test
+    void aLaterRecoveryKeepsANodeFromStartingButStopsNoReadyOne() throws IOException {
+        SimNode running = founder("n1", "recovery-1").ready(THREE);
+        SimNode lost = founder("n2", "recovery-1").ready(THREE).stop();
+        SimNode recovered = founder("n3", "recovery-2");
+        assertThat(recovered.refusal(THREE)).isEmpty();
+        recovered.ready(THREE);
+
+        assertThat(lost.startCopy().refusal(THREE)).contains("before the latest recovery", "reported by n3");
+        assertThat(running.refusal(THREE)).isEmpty();
+        assertThat(running.monitor.rejectedNodes()).isEqualTo(1);
+        assertThat(recovered.stop().startCopy().refusal(THREE)).isEmpty();
+    }
+
+    @Test
     void aWholeForeignClusterAtOtherAddressesStopsNoMember() throws IOException {
         for (String id : THREE) {
             founder(id, "other").ready(THREE);
@@ -167,14 +181,14 @@ class IdentityMonitorTest {
                 });
         String before = identity.headerFor("n2");
 
-        assertThatThrownBy(() -> identity.save(THREE)).hasMessage("disk full");
+        assertThatThrownBy(() -> identity.save(THREE, 1)).hasMessage("disk full");
         assertThat(identity.headerFor("n2")).isEqualTo(before);
     }
 
     @Test
     void aCallWithoutAnIdentityIsAcceptedOnlyUntilTheUpgradeIsComplete() throws IOException {
         SimNode n1 = founder("n1", "real");
-        n1.identity.save(Set.of());
+        n1.identity.save(Set.of(), 1);
         assertThat(n1.identity.findRejection("n2", "")).isEmpty();
         assertThat(n1.disk).isEqualTo(KnownVoters.NONE);
 
@@ -210,7 +224,7 @@ class IdentityMonitorTest {
         SimNode ready(Set<String> members) throws IOException {
             waiting = false;
             monitor.onRunning();
-            identity.save(members);
+            identity.save(members, processes);
             return this;
         }
 
@@ -242,8 +256,14 @@ class IdentityMonitorTest {
             other.accepts(this);
             IdentityHeader header = IdentityHeader.parse(other.identity.headerFor(voter.nodeId()))
                     .orElseThrow();
-            return CompletableFuture.completedFuture(
-                    new IdentityProbeClient.Response(other.voter.nodeId(), other.bootstrap, header, other.waiting));
+            return CompletableFuture.completedFuture(new IdentityProbeClient.Response(
+                    other.voter.nodeId(),
+                    other.bootstrap,
+                    header,
+                    other.waiting,
+                    bootstrap.startsWith("recovery") && !bootstrap.equals(other.bootstrap)
+                            ? Lineage.BOTH_RECOVERED
+                            : Lineage.SAME));
         }
 
         @Override

@@ -148,6 +148,6 @@ class OldClusterTest {
                   data-dir: unused
                 """.formatted(ports.toArray()), Map.of());
         return OldClusterDetector.findEvidence(
-                new BackupContents("old", List.of(oldPeer), StateImage.empty()), config, tls, timeout);
+                new BackupContents("old", List.of(oldPeer), 0, StateImage.empty()), config, tls, timeout);
     }
 }

@@ -79,7 +79,11 @@ public final class BackupFile {
             BackupHeader header = header(in, end - PREFIX_BYTES);
             requireFormat("format of the state", header.getStateFormat(), StateImageCodec.FORMAT);
             requireSupportedLevel(header.getFeatureLevel());
-            return new BackupContents(header.getClusterId(), header.getPeerAddressesList(), image(in, header));
+            return new BackupContents(
+                    header.getClusterId(),
+                    header.getPeerAddressesList(),
+                    header.getTakenAtUnixMillis(),
+                    image(in, header));
         } catch (CorruptSnapshotException e) {
             throw e.withContext(file.toString());
         }

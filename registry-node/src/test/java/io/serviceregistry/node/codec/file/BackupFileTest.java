@@ -36,8 +36,8 @@ class BackupFileTest {
     void roundTrips() throws IOException {
         Files.write(file, written(SampleStateImages.withEverything()));
         assertThat(BackupFile.read(file))
-                .isEqualTo(
-                        new BackupContents("cluster-1", List.of("10.0.0.1:7701"), SampleStateImages.withEverything()));
+                .isEqualTo(new BackupContents(
+                        "cluster-1", List.of("10.0.0.1:7701"), 1_700_000_000_000L, SampleStateImages.withEverything()));
     }
 
     @Test

@@ -1,0 +1,100 @@
+package io.serviceregistry.node.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.testkit.NodeProcesses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the return of the lost members after their cluster has been recovered without them. */
+@LongForm
+class ReturningMajorityClusterTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final List<String> LOST = List.of("n1", "n2");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theOldHistoryNeitherServesNorReplacesTheRecoveredOne() throws Exception {
+        try (NodeProcesses nodes = NodeProcesses.started(3, directory)) {
+            awaitVoters(nodes);
+            nodes.ids().forEach(nodes::kill);
+            Path backup = salvage(nodes, "n3");
+            // The old history continues in a higher term.
+            nodes.startAndAwait();
+            awaitVoters(nodes);
+            nodes.ids().forEach(nodes::kill);
+            for (String id : LOST) {
+                Files.move(nodes.dataDirectory(id), directory.resolve("old-" + id));
+            }
+            assertThat(nodes.ids()).allMatch(id -> nodes.recover(id, backup) == 0);
+            nodes.startAndAwait();
+            awaitVoters(nodes);
+
+            swap(nodes, "recovered-", "old-");
+            LOST.forEach(nodes::start);
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(LOST)
+                            .allSatisfy(
+                                    id -> assertThat(nodes.log(id)).contains("is from before the latest recovery")));
+            nodes.ids().forEach(nodes::kill);
+            assertThat(nodes.recover("n3", salvage(nodes, "n1"))).isEqualTo(ExitCode.BACKUP_REFUSED.number());
+
+            swap(nodes, "old-", "recovered-");
+            nodes.startAndAwait();
+            awaitVoters(nodes);
+        }
+    }
+
+    private void swap(NodeProcesses nodes, String aside, String mounted) throws IOException {
+        for (String id : LOST) {
+            nodes.kill(id);
+            Files.move(nodes.dataDirectory(id), directory.resolve(aside + id));
+            Files.move(directory.resolve(mounted + id), nodes.dataDirectory(id));
+        }
+    }
+
+    private Path salvage(NodeProcesses nodes, String id) {
+        Path backup = directory.resolve(id + ".backup");
+        assertThat(nodes.startTool(id, "--salvage", backup.toString()).awaitExit())
+                .isZero();
+        return backup;
+    }
+
+    private static void awaitVoters(NodeProcesses nodes) {
+        for (String address : nodes.addresses()) {
+            ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
+                    .build();
+            try {
+                await().atMost(TIMEOUT)
+                        .ignoreExceptions()
+                        .until(() -> AdminServiceGrpc.newBlockingStub(channel)
+                                .status(StatusRequest.getDefaultInstance())
+                                .getReady());
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(nodes.ids())
+                        .allSatisfy(id -> assertThat(nodes.dataDirectory(id).resolve("voters.properties"))
+                                .content()
+                                .containsPattern("first-ready-millis=[1-9]")));
+    }
+}
