@@ -3,24 +3,20 @@ package io.serviceregistry.node.protocol.xds;
 import static io.serviceregistry.node.protocol.xds.XdsMessageWriter.message;
 
 import com.google.protobuf.ByteString;
-import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.internal.TrafficRule;
-import io.serviceregistry.node.api.validation.ParsedEndpoint;
-import io.serviceregistry.node.api.view.BoundedCache;
-import io.serviceregistry.node.core.catalog.Endpoint;
-import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 
@@ -46,8 +42,6 @@ final class XdsEndpointEncoder {
     private static final int LOCALITY_BYTES = 64;
 
     private static final int FRAMING_BYTES = 2;
-    private static final int CACHE_ENTRY_BYTES = 200;
-    private static final int HEALTHY = 1;
 
     /** The {@code Metadata} of a locality from a stale mirror. */
     private static final ByteString STALE = message()
@@ -67,7 +61,7 @@ final class XdsEndpointEncoder {
      * @param region the name of the cluster, or empty to omit it
      * @param stale true if the instances come from a stale mirror
      */
-    record Group(String region, boolean stale, List<InstanceView> instances) {}
+    record Group(String region, boolean stale, List<XdsMember> members) {}
 
     /** The parts of a group in the order in which clients fail over. Those that are not empty get consecutive priorities. */
     private enum Tier {
@@ -77,23 +71,18 @@ final class XdsEndpointEncoder {
         PRESERVED
     }
 
-    /** An instance and its encoded {@code Endpoint}, which is equal for all spellings of an address. */
-    private record Member(InstanceView instance, ByteString endpoint) {
-        InstanceSpec spec() {
-            return instance.instance().spec();
-        }
-    }
+    /** The properties of an instance that determine its tier and its locality. */
+    private record Placement(String zone, int weight, boolean preserved) {}
 
     private record Locality(String zone, String subZone) {
         static final Comparator<Locality> ORDER =
                 Comparator.comparing(Locality::zone).thenComparing(Locality::subZone);
     }
 
-    private final BoundedCache<String, Optional<ByteString>> endpointsByUri;
     private final XdsCounters counters;
 
-    XdsEndpointEncoder(long cacheBytes, XdsCounters counters) {
-        this.endpointsByUri = new BoundedCache<>(cacheBytes, (uri, endpoint) -> CACHE_ENTRY_BYTES + uri.length());
+    XdsEndpointEncoder(XdsCounters counters) {
+
         this.counters = counters;
     }
 
@@ -119,12 +108,12 @@ final class XdsEndpointEncoder {
         Set<ByteString> seen = new HashSet<>();
         int priority = 0;
         for (Group group : groups) {
-            List<Member> members = members(name, group.instances(), seen, omit);
+            List<XdsMember> members = listable(group.members(), seen, omit);
             IntUnaryOperator scale = scale(members);
-            for (SortedMap<Locality, List<Member>> tier :
+            for (SortedMap<Locality, List<XdsMember>> tier :
                     tiers(name, zone, members).values()) {
                 int sizeBefore = assignment.size();
-                for (Map.Entry<Locality, List<Member>> locality : tier.entrySet()) {
+                for (Map.Entry<Locality, List<XdsMember>> locality : tier.entrySet()) {
                     addLocality(assignment, group, locality.getKey(), locality.getValue(), priority, scale, omit);
                 }
                 priority += assignment.size() > sizeBefore ? 1 : 0;
@@ -138,61 +127,25 @@ final class XdsEndpointEncoder {
         return XdsResource.of(XdsResourceType.ENDPOINTS, assignment);
     }
 
-    /** Returns the healthy instances whose IP address is not in {@code seen}, and adds those addresses. A live instance is preferred. */
-    private List<Member> members(
-            XdsResourceName name,
-            List<InstanceView> instances,
-            Set<ByteString> seen,
-            BiConsumer<XdsOmission, InstanceView> omit) {
-        List<InstanceView> healthy = instances.stream()
-                .filter(InstanceView::countsAsHealthy)
-                .sorted(Comparator.comparing(InstanceView::preserved))
-                .toList();
-        List<Member> members = new ArrayList<>(healthy.size());
-        for (InstanceView instance : healthy) {
-            Optional<String> uri = findUri(instance.instance().spec().endpoints(), name.endpoint());
-            Optional<ByteString> endpoint =
-                    uri.flatMap(text -> endpointsByUri.get(text, any -> true, () -> encodeEndpoint(text)));
-            if (endpoint.isEmpty()) {
-                omit.accept(uri.isEmpty() ? XdsOmission.NO_ENDPOINT : XdsOmission.NO_IP_ADDRESS, instance);
-            } else if (seen.add(endpoint.get())) {
-                members.add(new Member(instance, endpoint.get()));
+    /** Returns the members whose IP address is not in {@code seen}, and adds those addresses. A live instance is preferred. */
+    private static List<XdsMember> listable(
+            List<XdsMember> healthy, Set<ByteString> seen, BiConsumer<XdsOmission, InstanceView> omit) {
+        List<XdsMember> liveFirst = new ArrayList<>(healthy);
+        liveFirst.sort(Comparator.comparing(member -> member.instance().preserved()));
+        List<XdsMember> members = new ArrayList<>(healthy.size());
+        for (XdsMember member : liveFirst) {
+            XdsOmission omission = member.omission();
+            if (omission == null && seen.add(member.endpoint())) {
+                members.add(member);
             } else {
-                omit.accept(XdsOmission.DUPLICATE_ADDRESS, instance);
+                omit.accept(omission == null ? XdsOmission.DUPLICATE_ADDRESS : omission, member.instance());
             }
         }
         return members;
     }
 
-    /** Returns the named endpoint. The default is the one named "ip", where the Eureka API stores the IP address, or else the first. */
-    private static Optional<String> findUri(List<Endpoint> endpoints, String name) {
-        String wanted = name.isEmpty() ? "ip" : name;
-        for (Endpoint endpoint : endpoints) {
-            if (endpoint.name().equals(wanted)) {
-                return Optional.of(endpoint.uri());
-            }
-        }
-        return name.isEmpty() && !endpoints.isEmpty()
-                ? Optional.of(endpoints.get(0).uri())
-                : Optional.empty();
-    }
-
-    private static Optional<ByteString> encodeEndpoint(String uri) {
-        if (!ParsedEndpoint.isValid(uri)) {
-            return Optional.empty();
-        }
-        ParsedEndpoint parsed = ParsedEndpoint.of(uri);
-        return CidrBlock.findAddress(parsed.host()).map(ip -> {
-            XdsMessageWriter socket =
-                    message().add(XdsField.SOCKET_HOST, ip.getHostAddress()).add(XdsField.SOCKET_PORT, parsed.port());
-            return message()
-                    .add(XdsField.ENDPOINT_ADDRESS, message().add(XdsField.ADDRESS_SOCKET, socket))
-                    .toByteString();
-        });
-    }
-
-    private static Map<Tier, SortedMap<Locality, List<Member>>> tiers(
-            XdsResourceName name, String zone, List<Member> members) {
+    private static Map<Tier, SortedMap<Locality, List<XdsMember>>> tiers(
+            XdsResourceName name, String zone, List<XdsMember> members) {
         boolean liveFirst = TrafficRule.excludesPreserved(
                 members, member -> member.instance().preserved());
         long inZone = members.stream()
@@ -201,24 +154,29 @@ final class XdsEndpointEncoder {
                 .count();
         boolean preferZone = name.minInZone() > 0 && !zone.isEmpty() && inZone >= name.minInZone();
         IntFunction<String> weightClass = weightClasses(members);
-        Map<Tier, SortedMap<Locality, List<Member>>> tiers = new EnumMap<>(Tier.class);
-        for (Member member : members) {
-            InstanceSpec spec = member.spec();
-            boolean preserved = member.instance().preserved();
-            Tier tier = liveFirst && preserved
+        Map<Tier, SortedMap<Locality, List<XdsMember>>> tiers = new EnumMap<>(Tier.class);
+        Function<Placement, List<XdsMember>> localityOf = place -> {
+            Tier tier = liveFirst && place.preserved()
                     ? Tier.PRESERVED
-                    : preferZone && spec.zone().equals(zone) ? Tier.NEAR : Tier.LIVE;
+                    : preferZone && place.zone().equals(zone) ? Tier.NEAR : Tier.LIVE;
             // gRPC for Java retains only one of two equal localities, even if their priorities differ.
-            String subZone = weightClass.apply(spec.weight()) + (preserved ? "-preserved" : "");
-            tiers.computeIfAbsent(tier, first -> new TreeMap<>(Locality.ORDER))
-                    .computeIfAbsent(new Locality(spec.zone(), subZone), first -> new ArrayList<>())
-                    .add(member);
+            String subZone = weightClass.apply(place.weight()) + (place.preserved() ? "-preserved" : "");
+            return tiers.computeIfAbsent(tier, first -> new TreeMap<>(Locality.ORDER))
+                    .computeIfAbsent(new Locality(place.zone(), subZone), first -> new ArrayList<>());
+        };
+        Map<Placement, List<XdsMember>> localities = new HashMap<>();
+        for (XdsMember member : members) {
+            Placement place = new Placement(
+                    member.spec().zone(),
+                    member.spec().weight(),
+                    member.instance().preserved());
+            localities.computeIfAbsent(place, localityOf).add(member);
         }
         return tiers;
     }
 
     /** Returns the name of each weight's class. If there are too many weights, the classes divide their range into equal ratios. */
-    private static IntFunction<String> weightClasses(List<Member> members) {
+    private static IntFunction<String> weightClasses(List<XdsMember> members) {
         int[] weights = members.stream()
                 .mapToInt(member -> member.spec().weight())
                 .distinct()
@@ -233,7 +191,7 @@ final class XdsEndpointEncoder {
     }
 
     /** Returns a function that scales weights down until their sum fits a signed 32-bit integer, as which gRPC for Java reads it. */
-    private static IntUnaryOperator scale(List<Member> members) {
+    private static IntUnaryOperator scale(List<XdsMember> members) {
         long sum = members.stream().mapToLong(member -> member.spec().weight()).sum();
         int divisor = (int) (sum / (Integer.MAX_VALUE - members.size())) + 1;
         return weight -> Math.max(1, weight / divisor);
@@ -243,7 +201,7 @@ final class XdsEndpointEncoder {
             XdsMessageWriter assignment,
             Group origin,
             Locality locality,
-            List<Member> members,
+            List<XdsMember> members,
             int priority,
             IntUnaryOperator scale,
             BiConsumer<XdsOmission, InstanceView> omit) {
@@ -255,12 +213,9 @@ final class XdsEndpointEncoder {
                 - (origin.stale() ? STALE.size() : 0);
         XdsMessageWriter group = message();
         int sum = 0;
-        for (Member member : members) {
+        for (XdsMember member : members) {
             int weight = scale.applyAsInt(member.spec().weight());
-            XdsMessageWriter encoded = message()
-                    .add(XdsField.MEMBER_ENDPOINT, member.endpoint())
-                    .add(XdsField.MEMBER_HEALTH, HEALTHY)
-                    .add(XdsField.MEMBER_WEIGHT, message().add(XdsField.UINT32_VALUE, weight));
+            ByteString encoded = member.withWeight(weight);
             if (group.size() + FRAMING_BYTES + encoded.size() > freeBytes) {
                 omit.accept(XdsOmission.TOO_MANY_INSTANCES, member.instance());
             } else {

@@ -5,6 +5,7 @@ import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.api.view.CatalogOrigin;
 import io.serviceregistry.node.api.view.FailoverCandidates;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,7 @@ final class XdsResourceCache {
 
     private final BoundedCache<Key, XdsResource> resources;
     private final XdsEndpointEncoder endpoints;
+    private final XdsMemberCache members;
     private final XdsChangeNotifier changes;
     private final XdsMirrorReader mirrors;
     private final FairPushQueue pushes;
@@ -50,7 +52,8 @@ final class XdsResourceCache {
                 (key, resource) -> ENTRY_BYTES
                         + resource.bytes().size()
                         + Math.min(1_000, 2 * resource.bytes().size()));
-        this.endpoints = new XdsEndpointEncoder(maxBytes, counters);
+        this.endpoints = new XdsEndpointEncoder(counters);
+        this.members = new XdsMemberCache(maxBytes);
         this.changes = changes;
         this.mirrors = mirrors;
         this.pushes = pushes;
@@ -77,16 +80,33 @@ final class XdsResourceCache {
     }
 
     private List<XdsEndpointEncoder.Group> groups(XdsResourceName name, FailoverCandidates candidates) {
-        Map<CatalogOrigin, List<InstanceView>> instances = new HashMap<>();
+        Map<CatalogOrigin, List<XdsMember>> byOrigin = new HashMap<>();
         for (AuthorizedReadView from : candidates.views()) {
-            instances.put(from.origin(), from.view().instancesOf(name.service()));
+            byOrigin.put(from.origin(), List.copyOf(members.of(from.origin().remoteName(), from.view(), name)));
             pushes.chargeReads(from.view().sizeOf(name.service()));
         }
-        return candidates.groups(from -> instances.getOrDefault(from.origin(), List.of())).stream()
+        return candidates
+                .groups(from -> byOrigin.getOrDefault(from.origin(), List.of()).stream()
+                        .map(XdsMember::instance)
+                        .toList())
+                .stream()
                 .map(group -> new XdsEndpointEncoder.Group(
                         mirrors.regionOf(name, group.from().origin()),
                         group.from().origin().stale(),
-                        group.healthy()))
+                        membersOf(
+                                group.healthy(),
+                                byOrigin.getOrDefault(group.from().origin(), List.of()))))
                 .toList();
+    }
+
+    /** Returns the members of some of a cluster's instances. Both lists are sorted by id. */
+    private static List<XdsMember> membersOf(List<InstanceView> instances, List<XdsMember> all) {
+        List<XdsMember> found = new ArrayList<>(instances.size());
+        for (XdsMember member : all) {
+            if (found.size() < instances.size() && member.instance().isIdenticalTo(instances.get(found.size()))) {
+                found.add(member);
+            }
+        }
+        return found;
     }
 }

@@ -11,9 +11,10 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.RevisionAndTime;
-import io.serviceregistry.node.protocol.xds.XdsEndpointEncoder.Group;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.RandomCatalogViews;
+import io.serviceregistry.node.testkit.SeededProperty;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -23,7 +24,7 @@ class XdsEndpointEncoderTest {
     private static final RevisionAndTime NOW = new RevisionAndTime(1, 1);
 
     private final XdsCounters counters = new XdsCounters(new ManualClock());
-    private final XdsEndpointEncoder encoder = new XdsEndpointEncoder(1 << 20, counters);
+    private final XdsEndpointEncoder encoder = new XdsEndpointEncoder(counters);
 
     @Test
     void listsEachIpAddressOnceHoweverItIsSpelled() {
@@ -182,10 +183,37 @@ class XdsEndpointEncoderTest {
                 .toList();
 
         XdsResource resource = encoder.encode(
-                XdsResourceName.parse("orders", "default"), "", List.of(new Group("", false, instances)));
+                XdsResourceName.parse("orders", "default"),
+                "",
+                List.of(new Group("", false, instances).withMembers("")));
 
         assertThat(resource.bytes().size()).isBetween(3_900_000, 4_001_000);
         assertThat(counters.omissions(XdsOmission.TOO_MANY_INSTANCES)).isPositive();
+    }
+
+    @Test
+    void patchedMembersEqualRebuiltOnes() {
+        XdsResourceName name = XdsResourceName.parse("a", "default");
+        SeededProperty.check(XdsEndpointEncoderTest.class, 4, seed -> {
+            XdsMemberCache cache = new XdsMemberCache(1 << 20);
+            RandomCatalogViews.forEach(
+                    seed,
+                    view -> assertThat(cache.of("", view, name))
+                            .isEqualTo(new Group("", false, view.instancesOf(name.service()))
+                                    .withMembers("")
+                                    .members()));
+        });
+    }
+
+    private record Group(String region, boolean stale, List<InstanceView> instances) {
+        XdsEndpointEncoder.Group withMembers(String endpoint) {
+            return new XdsEndpointEncoder.Group(
+                    region,
+                    stale,
+                    instances.stream()
+                            .flatMap(instance -> XdsMember.of(instance, endpoint).stream())
+                            .toList());
+        }
     }
 
     private JsonNode encode(String name, InstanceView... instances) {
@@ -197,7 +225,13 @@ class XdsEndpointEncoderTest {
     }
 
     private JsonNode encode(String name, List<Group> groups) {
-        XdsResource resource = encoder.encode(XdsResourceName.parse(name, "default"), "own", groups);
+        XdsResourceName parsed = XdsResourceName.parse(name, "default");
+        XdsResource resource = encoder.encode(
+                parsed,
+                "own",
+                groups.stream()
+                        .map(group -> group.withMembers(parsed.endpoint()))
+                        .toList());
         return EnvoySchema.response(resource.bytes()).at("/resources/0");
     }
 
