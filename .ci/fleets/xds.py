@@ -72,10 +72,11 @@ class LoopbackCluster(BackendCluster):
 
     @contextmanager
     def partitioned(self, *nodes: str) -> Iterator[None]:
-        """Drops the traffic from other nodes to these nodes, until they reject xDS streams. Clients still reach them."""
+        """Drops the traffic from other nodes to these nodes, and waits until their state is too old for xDS."""
         hosts = ", ".join(self.HOSTS[node] for node in nodes)
         rule = f"ip daddr {{ {hosts} }} tcp dport {{ 7601, 7701 }} drop"
-        subprocess.run(["nft", f"table ip cut {{ chain in {{ type filter hook input priority 0; {rule}; }}; }}"], check=True)
+        table = f"table ip cut {{ chain in {{ type filter hook input priority 0; {rule}; }}; }}"
+        subprocess.run(["nft", table], check=True)
         if len(nodes) == 1:
             # A leader needs no incoming connection, so another node must take over.
             self.running[nodes[0]].send_signal(signal.SIGSTOP)
@@ -92,7 +93,8 @@ class LoopbackCluster(BackendCluster):
     def expect_stale(self, node: str) -> None:
         query = "read.consistency=local&read.max_age_millis=15000"
         try:
-            response = call(f"http://{self.HOSTS[node]}:{self.HTTP_PORT}/v1/namespaces/default/services?{query}", headers=root())
+            url = f"http://{self.HOSTS[node]}:{self.HTTP_PORT}/v1/namespaces/default/services?{query}"
+            response = call(url, headers=root())
         except Failure as rejection:
             response = str(rejection)
         expect(f"the state of {node} is too old in {response}", "NOT_FRESH_ENOUGH" in response, True)
