@@ -31,11 +31,11 @@ public final class KubeExporter<K, V> implements CopyDirection {
     private record RegistryService(String namespace, String name) {}
 
     private interface TargetFactory<K, V> {
-        ExportTarget<K, V> create(Function<KubeName, Set<K>> originalKeys);
+        ExportTarget<?, K, V> create(Function<KubeName, Set<K>> originalKeys);
     }
 
     private final KubeBridgeSettings settings;
-    private final ExportTarget<K, V> writer;
+    private final ExportTarget<?, K, V> writer;
     private final IncrementalCopier<K, V, V> copier;
     private final SkippedObjectLog skipped;
     private final Map<KubeName, KubeService> exported = new HashMap<>();

@@ -23,7 +23,7 @@ public record KubeEndpointSlice(
         Map<String, List<KubeEndpoint>> endpoints,
         boolean malformed,
         List<String> problems)
-        implements KubeObject {
+        implements KubeExportObject {
     public static final String IPV4 = "IPv4";
     public static final String IPV6 = "IPv6";
     public static final String FQDN = "FQDN";

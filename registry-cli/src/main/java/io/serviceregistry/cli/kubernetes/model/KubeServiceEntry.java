@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record KubeServiceEntry(
         KubeName name, KubeEndpointSlice.Version version, boolean ownedByBridge, String ownerUid, JsonNode spec)
-        implements KubeObject {
+        implements KubeExportObject {
     private static final String NAME_SUFFIX = "-registry";
 
     /** Reads an entry, and throws {@link IllegalArgumentException} if it has no valid name. */

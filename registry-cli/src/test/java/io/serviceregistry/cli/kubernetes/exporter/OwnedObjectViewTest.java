@@ -11,17 +11,18 @@ import io.serviceregistry.cli.kubernetes.model.KubeServiceState;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class OwnedSliceViewTest {
-    private final OwnedSliceView view = new OwnedSliceView();
+class OwnedObjectViewTest {
+    private final OwnedObjectView<KubeEndpointSlice, ExportKey, ExportedEndpoint> view =
+            new OwnedObjectView<>(KubeServiceState::slices, EndpointSliceWriter::endpointsOf);
 
     @Test
     void aWriteOverridesAnOlderEventButNotANewerOne() {
         view.recordWrite(slice("u1", 2), false, 0);
 
         observe(slice("u1", 1));
-        assertThat(view.endpoints()).hasSize(2);
+        assertThat(view.parts()).hasSize(2);
         observe(slice("u1", 3));
-        assertThat(view.endpoints()).hasSize(3);
+        assertThat(view.parts()).hasSize(3);
     }
 
     @Test
@@ -29,19 +30,19 @@ class OwnedSliceViewTest {
         view.recordWrite(slice("u1", 1), true, 0);
 
         observe(slice("u1", 1));
-        assertThat(view.endpoints()).isEmpty();
+        assertThat(view.parts()).isEmpty();
         observe(slice("u2", 1));
-        assertThat(view.endpoints()).hasSize(1);
+        assertThat(view.parts()).hasSize(1);
     }
 
     @Test
     void aWriteThatTheWatchNeverConfirmsExpires() {
         view.recordWrite(slice("u1", 1), false, 0);
         assertThat(view.expireWrites(1)).isFalse();
-        assertThat(view.endpoints()).hasSize(1);
+        assertThat(view.parts()).hasSize(1);
 
         assertThat(view.expireWrites(Duration.ofMinutes(1).toNanos())).isTrue();
-        assertThat(view.endpoints()).isEmpty();
+        assertThat(view.parts()).isEmpty();
     }
 
     private void observe(KubeEndpointSlice slice) {
