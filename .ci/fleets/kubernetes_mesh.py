@@ -34,6 +34,7 @@ class MeshSteps:
     def run(self) -> None:
         self.without_istio()
         self.service_entry()
+        self.headless_service()
         self.edited_service()
         self.removals()
 
@@ -78,6 +79,8 @@ class MeshSteps:
         entry = self.await_entry({"default": 9001}, {"default": 9002})
         self.bridge.await_in_sync()
         expect("hosts", entry["spec"]["hosts"], [f"reviews.{NAMESPACE}.registry.internal"])
+        cluster_ip = self.kubernetes.request(f"{SERVICES}/reviews")["spec"]["clusterIP"]
+        expect("addresses", entry["spec"]["addresses"], ["241." + cluster_ip.partition(".")[2]])
         second = entry["spec"]["endpoints"][1]
         attributes = [second[field] for field in ("address", "locality", "weight", "labels")]
         expect("an endpoint", attributes, ["10.20.5.1", "eu/a", 2, {"version": "v2"}])
@@ -88,6 +91,16 @@ class MeshSteps:
         repaired = self.await_entry({"default": 9001}, {"default": 9002})
         expect("a field of another manager", repaired["spec"]["exportTo"], ["."])
         say("once the CRD was installed, a ServiceEntry was written that matches Istio's schema")
+
+    def headless_service(self) -> None:
+        annotations = {"export": "true", "service-entry": "true"}
+        self.kubernetes.create_service("headless", annotations, ports=[{"port": 80}], clusterIP="None")
+        self.bridge.await_log("Skipped ServiceEntry .*/headless-registry: it would capture all connections to port 80")
+        self.kubernetes.patch(f"{SERVICES}/headless", {"spec": {"ports": [{"port": 80, "appProtocol": "http"}]}})
+        path = f"{ENTRIES}/headless-registry"
+        soon(lambda: expect("addresses", self.kubernetes.request(path)["spec"]["addresses"], []))
+        self.kubernetes.request(f"{SERVICES}/headless", "DELETE")
+        say("a headless Service got its ServiceEntry only after its port declared HTTP")
 
     def edited_service(self) -> None:
         def slice_uids() -> set[str]:

@@ -4,13 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.util.NetUtil;
 import io.serviceregistry.cli.kubernetes.exporter.ExportedEndpointMapper.Mapped;
 import io.serviceregistry.cli.kubernetes.model.KubePort;
 import io.serviceregistry.cli.kubernetes.model.KubeService;
 import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceSpec;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -41,6 +45,13 @@ final class ServiceEntryMapper {
     /** SMTP, DNS, MySQL and MongoDB, for which Istio skips protocol detection in a Service, but not in a ServiceEntry. */
     private static final Set<Integer> PLAIN_TCP_PORTS = Set.of(25, 53, 3306, 27_017);
 
+    /** Istio routes these by host name. Without an address, any other port captures all connections to its port number. */
+    private static final Set<String> ROUTED_BY_HOST = Set.of("HTTP", "HTTP2", "GRPC", "GRPC-WEB", "HTTPS", "TLS");
+
+    // 241.0.0.0/8 and 2001:2:0:f1::/64 are reserved, and far from the addresses that Istio allocates.
+    private static final byte[] IPV4_PREFIX = {(byte) 241};
+    private static final byte[] IPV6_PREFIX = {0x20, 0x01, 0, 2, 0, 0, 0, (byte) 0xf1};
+
     private final ExportedEndpointMapper endpoints;
     private final KubeBridgeSettings.Istio istio;
 
@@ -59,6 +70,15 @@ final class ServiceEntryMapper {
         if (ports.isEmpty()) {
             skipped.accept(header + ": the Service has no TCP port");
             return Map.of();
+        }
+        for (KubePort port : ports) {
+            if (service.clusterIps().isEmpty()
+                    && !ROUTED_BY_HOST.contains(findProtocol(port).orElse(""))) {
+                skipped.accept(header + ": it would capture all connections to port " + port.number()
+                        + ", because the Service is headless; give the Service a cluster IP,"
+                        + " or set the port's appProtocol to http, kubernetes.io/h2c, https or tls");
+                return Map.of();
+            }
         }
         List<Mapped> usable = new ArrayList<>();
         // The export of the slices reports the unusable addresses.
@@ -97,12 +117,28 @@ final class ServiceEntryMapper {
                 .put("location", "MESH_EXTERNAL")
                 .put("resolution", "STATIC");
         json.putArray("hosts").add(service.name().name() + '.' + service.name().namespace() + '.' + istio.domain());
+        ArrayNode addresses = json.putArray("addresses");
+        service.clusterIps().forEach(clusterIp -> addresses.add(virtualAddress(clusterIp)));
         ArrayNode list = json.putArray("ports");
         for (KubePort port : ports) {
             ObjectNode each = list.addObject().put("name", portName(port)).put("number", port.number());
             findProtocol(port).ifPresent(protocol -> each.put("protocol", protocol));
         }
         return json;
+    }
+
+    /**
+     * Replaces the prefix of a cluster IP. Kubernetes keeps the rest unique and stable within a Service range, so the bridge needs no
+     * allocator. The cluster IP itself would conflict with the Service's own listener in the proxy.
+     */
+    private static String virtualAddress(InetAddress clusterIp) {
+        byte[] address = clusterIp.getAddress();
+        byte[] prefix = clusterIp instanceof Inet4Address ? IPV4_PREFIX : IPV6_PREFIX;
+        System.arraycopy(prefix, 0, address, 0, prefix.length);
+        if (Arrays.equals(address, clusterIp.getAddress())) {
+            address[prefix.length - 1]++; // the Service range has this prefix
+        }
+        return NetUtil.bytesToIpAddress(address);
     }
 
     private JsonNode endpoint(InstanceSpec spec, String address, List<KubePort> ports) {

@@ -23,7 +23,7 @@ record ServiceEntryPart(KubeName service, String endpoint) {
     /** The field of the header that has the uid of the owning Service. The other fields are those of the entry's spec. */
     static final String OWNER_FIELD = "ownerUid";
 
-    private static final List<String> SPEC_FIELDS = List.of("hosts", "location", "resolution", "ports");
+    private static final List<String> SPEC_FIELDS = List.of("hosts", "addresses", "location", "resolution", "ports");
 
     static ServiceEntryPart headerOf(KubeName service) {
         return new ServiceEntryPart(service, "");

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.kubernetes.model;
 
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.internal.SelectorSyntax;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.Set;
  * @param registryService the name of the service in the registry
  * @param createdByBridge true if it has the bridge's manager label
  * @param ipv6First true if its primary address family is IPv6
+ * @param clusterIps empty if it is headless
  */
 public record KubeService(
         KubeName name,
@@ -23,6 +25,7 @@ public record KubeService(
         String registryService,
         boolean createdByBridge,
         boolean ipv6First,
+        List<InetAddress> clusterIps,
         List<KubePort> ports,
         InstanceAttributes attributes,
         ExportOptions exportOptions,

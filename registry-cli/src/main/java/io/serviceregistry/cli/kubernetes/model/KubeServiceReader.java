@@ -2,7 +2,9 @@ package io.serviceregistry.cli.kubernetes.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.internal.SelectorSyntax;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,6 +109,7 @@ public final class KubeServiceReader {
                 renamed.isEmpty() ? name.name() : renamed,
                 created,
                 KubeFields.array(spec, "ipFamilies").path(0).asText().equals(KubeEndpointSlice.IPV6),
+                clusterIps(spec),
                 ports,
                 attributes,
                 exported ? exportOptions(annotations) : KubeService.ExportOptions.DEFAULT,
@@ -123,6 +126,7 @@ public final class KubeServiceReader {
                 name.name(),
                 created,
                 false,
+                List.of(),
                 List.of(),
                 KubeService.InstanceAttributes.DEFAULT,
                 KubeService.ExportOptions.DEFAULT,
@@ -141,6 +145,13 @@ public final class KubeServiceReader {
             throw new IllegalArgumentException(
                     KubeFields.describe(KubeMarks.SELECTOR, selector, String.valueOf(e.getMessage())), e);
         }
+    }
+
+    private static List<InetAddress> clusterIps(JsonNode spec) {
+        List<InetAddress> addresses = new ArrayList<>();
+        KubeFields.array(spec, "clusterIPs")
+                .forEach(each -> CidrBlock.findAddress(each.asText()).ifPresent(addresses::add));
+        return List.copyOf(addresses);
     }
 
     private static boolean isEnabled(JsonNode annotations, String key) {

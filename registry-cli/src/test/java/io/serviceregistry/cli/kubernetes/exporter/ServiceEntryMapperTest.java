@@ -54,6 +54,7 @@ class ServiceEntryMapperTest {
         "'', '', 3306, TCP"
     })
     void aPortHasTheProtocolThatIstioGivesTheService(String name, String appProtocol, int number, String protocol) {
+        service.withArray("/spec/clusterIPs").add("10.96.0.7");
         service.withObject("/spec/ports/0")
                 .put("name", name)
                 .put("appProtocol", appProtocol)
@@ -62,10 +63,35 @@ class ServiceEntryMapperTest {
         assertThat(map(List.of()).at("/ports/0/protocol").asText()).isEqualTo(protocol);
     }
 
+    @ParameterizedTest
+    @CsvSource({"10.96.3.7, 241.96.3.7", "241.0.0.7, 242.0.0.7", "fd00:96::1:2:3:4, 2001:2:0:f1:1:2:3:4"})
+    void theAddressIsDerivedFromTheClusterIp(String clusterIp, String address) {
+        service.withArray("/spec/clusterIPs").add(clusterIp);
+
+        assertThat(map(List.of()).path("addresses"))
+                .extracting(JsonNode::asText)
+                .containsExactly(address);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tcp", "mysql", "undeclared"})
+    void aHeadlessServiceGetsAnEntryOnlyIfAllPortsAreRoutedByHostName(String name) {
+        service.withArray("/spec/clusterIPs").add("None");
+        ObjectNode port =
+                service.withArray("/spec/ports").addObject().put("name", name).put("port", 81);
+
+        assertThat(mapper.map(KubeServiceReader.read(service), List.of(), skipped::add))
+                .isEmpty();
+        assertThat(skipped).singleElement().asString().contains("port 81", "cluster IP", "appProtocol");
+
+        port.put("appProtocol", "tls");
+        assertThat(map(List.of()).path("ports")).hasSize(2);
+    }
+
     @Test
     void anInstanceThatLacksATcpPortIsSkipped() {
         service.withArray("/spec/ports")
-                .add(KubeFixtures.json("{'name':'admin','port':81}"))
+                .add(KubeFixtures.json("{'name':'admin','port':81,'appProtocol':'http'}"))
                 .add(KubeFixtures.json("{'name':'quic','port':80,'protocol':'UDP'}"));
 
         JsonNode entry = map(List.of(up(spec(1)), up(spec(2).withEndpoint("admin", "http://192.0.2.1:3"))));
