@@ -40,7 +40,7 @@ class MeshSteps:
 
     def register(self, number: int) -> None:
         """Registers an instance. All have the same IP address, and the port tells them apart."""
-        metadata = {"version": f"v{number}", "note": "not a label"}
+        metadata = {"version": f"v{number}", "canary": "", "note": "not a label"}
         uri = f"grpc://10.20.5.1:{9000 + number}"
         self.registry.register_uri("reviews", f"r{number}", uri, zone="a", weight=number, metadata=metadata)
 
@@ -83,7 +83,7 @@ class MeshSteps:
         expect("addresses", entry["spec"]["addresses"], ["241." + cluster_ip.partition(".")[2]])
         second = entry["spec"]["endpoints"][1]
         attributes = [second[field] for field in ("address", "locality", "weight", "labels")]
-        expect("an endpoint", attributes, ["10.20.5.1", "eu/a", 2, {"version": "v2"}])
+        expect("an endpoint", attributes, ["10.20.5.1", "eu/a", 2, {"version": "v2", "canary": ""}])
         expect("schema errors", schema_errors(entry), "")
         second["weight"] = -1
         expect("the schema rejects a negative weight", "weight must be" in schema_errors(entry), True)

@@ -99,10 +99,7 @@ final class ExportedEndpointMapper {
                 String name = unnamedPrimary ? PRIMARY_PORT_NAME : portName(endpoint);
                 target(endpoint, reason -> skipped.accept("instance " + instance.key() + ": " + reason))
                         .map(target -> new KubePort(
-                                name,
-                                target.port(),
-                                target.scheme().equals("udp") ? "UDP" : "TCP",
-                                appProtocol(target.scheme())))
+                                name, target.port(), protocol(target.scheme()), appProtocol(target.scheme())))
                         .filter(port -> KubeName.isDnsLabel(name))
                         .ifPresent(port -> addPort(ports, port, unnamedPrimary));
             }
@@ -131,13 +128,18 @@ final class ExportedEndpointMapper {
         }
     }
 
+    private static String protocol(String scheme) {
+        String name = scheme.toUpperCase(Locale.ROOT);
+        return name.equals("UDP") || name.equals("SCTP") ? name : "TCP";
+    }
+
     /**
      * Returns a value that both Istio and Linkerd understand; Linkerd would treat "grpc" as opaque TCP. The scheme "http" is left to
      * detection, because it also stands for HTTP/2 without TLS.
      */
     private static String appProtocol(String scheme) {
         return switch (scheme.toLowerCase(Locale.ROOT)) {
-            case "", "http", "ws", "udp" -> "";
+            case "", "http", "ws", "udp", "sctp" -> "";
             case "grpc", "h2c", "http2" -> "kubernetes.io/h2c";
             case "https", "grpcs", "wss" -> "https";
             default -> "tcp";

@@ -104,7 +104,7 @@ final class ServiceEntryMapper {
         usable.stream()
                 .limit(MAX_ENDPOINTS)
                 .forEach(each -> each.ports().forEach((address, own) -> {
-                    JsonNode endpoint = endpoint(each.instance().spec(), address, tcpPorts(own));
+                    JsonNode endpoint = endpoint(each.instance().spec(), address, tcpPorts(own), skipped);
                     parts.putIfAbsent(ServiceEntryPart.endpointOf(service.name(), endpoint), endpoint);
                 }));
         return parts;
@@ -141,23 +141,29 @@ final class ServiceEntryMapper {
         return NetUtil.bytesToIpAddress(address);
     }
 
-    private JsonNode endpoint(InstanceSpec spec, String address, List<KubePort> ports) {
+    private JsonNode endpoint(InstanceSpec spec, String address, List<KubePort> ports, Consumer<String> skipped) {
         ObjectNode json =
                 JsonNodeFactory.instance.objectNode().put("address", address).put("weight", spec.weight());
         ports.forEach(port -> json.withObject("/ports").put(portName(port), port.number()));
         spec.metadata().forEach((key, value) -> {
-            if (isLabel(key) && isLabel(value)) {
+            if (isLabel(key) && (value.isEmpty() || isLabel(value))) {
                 json.withObject("/labels").put(key, value);
             }
         });
-        String locality = locality(spec);
+        String locality = locality(spec, skipped);
         return locality.isEmpty() ? json : json.put("locality", locality);
     }
 
     /** Returns "region/zone". Istio compares zones only within a region, so a zone without a region gives no locality. */
-    private String locality(InstanceSpec spec) {
-        String named = spec.metadata().getOrDefault(REGION_KEY, "");
-        String region = isLabel(named) ? named : istio.region();
+    private String locality(InstanceSpec spec, Consumer<String> skipped) {
+        String named = spec.metadata().getOrDefault(REGION_KEY, "").strip();
+        if (!named.isEmpty() && !isLabel(named)) {
+            // The default region would make a remote instance look local.
+            skipped.accept("the locality of instance " + spec.key() + ": its metadata entry " + REGION_KEY
+                    + " is invalid (expected: a Kubernetes label value, such as eu-west-1)");
+            return "";
+        }
+        String region = named.isEmpty() ? istio.region() : named;
         return region.isEmpty() || spec.zone().isEmpty() ? region : region + '/' + spec.zone();
     }
 

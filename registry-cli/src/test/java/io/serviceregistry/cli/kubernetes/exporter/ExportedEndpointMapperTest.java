@@ -108,6 +108,13 @@ class ExportedEndpointMapperTest {
                 .containsExactly(new KubePort("default", 1, "TCP", appProtocol));
     }
 
+    @ParameterizedTest
+    @CsvSource({"sctp, SCTP", "SCTP, SCTP", "UDP, UDP"})
+    void aCreatedPortHasTheTransportOfItsScheme(String scheme, String protocol) {
+        assertThat(mapper.servicePorts(List.of(up(spec(scheme + "://192.0.2.1:1"))), skipped::add))
+                .containsExactly(new KubePort("default", 1, protocol, ""));
+    }
+
     private List<String> map(Instance... instances) {
         List<String> lines = new ArrayList<>();
         mapper.map(KubeServiceReader.read(service), List.of(instances), skipped::add)

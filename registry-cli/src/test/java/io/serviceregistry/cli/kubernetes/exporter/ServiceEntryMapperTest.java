@@ -89,6 +89,23 @@ class ServiceEntryMapperTest {
     }
 
     @Test
+    void aLabelMayHaveAnEmptyValue() {
+        assertThat(map(List.of(up(spec(1).withMetadata("canary", "")))).at("/endpoints/0/labels"))
+                .isEqualTo(KubeFixtures.json("{'canary':''}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', eu/a, 0", "' us ', us/a, 0", "US East, '', 1", "x/y, '', 1"})
+    void anInvalidRegionIsReportedAndGivesNoLocality(String region, String locality, int problems) {
+        JsonNode entry = map(List.of(up(spec(1).withZone("a").withMetadata("region", region))));
+
+        assertThat(entry.at("/endpoints/0/locality").asText()).isEqualTo(locality);
+        assertThat(skipped)
+                .hasSize(problems)
+                .allMatch(problem -> problem.contains("orders/o1: its metadata entry region"));
+    }
+
+    @Test
     void anInstanceThatLacksATcpPortIsSkipped() {
         service.withArray("/spec/ports")
                 .add(KubeFixtures.json("{'name':'admin','port':81,'appProtocol':'http'}"))
