@@ -48,6 +48,11 @@ final class EndpointSliceWriter extends ExportTarget<KubeEndpointSlice, ExportKe
     }
 
     @Override
+    KubeService.Scope scope() {
+        return KubeService.Scope.SLICES;
+    }
+
+    @Override
     KubeName serviceOf(ExportKey key) {
         return key.service();
     }

@@ -52,6 +52,14 @@ abstract class ExportTarget<O extends KubeExportObject, K, V> implements CopyTar
     /** Returns the originals of a Service, and reports each instance that cannot be exported. */
     abstract Map<K, V> map(KubeService service, Collection<Instance> instances, Consumer<String> skipped);
 
+    /** Returns the scope of the problems that this target reports. */
+    abstract KubeService.Scope scope();
+
+    /** Returns false if the Service certainly should have no objects of this kind. */
+    boolean isWantedBy(KubeService service) {
+        return service.exported() || service.malformed();
+    }
+
     abstract KubeName serviceOf(K key);
 
     abstract OwnedObjectView<O, K, V> newView(KubeName service);
@@ -87,7 +95,7 @@ abstract class ExportTarget<O extends KubeExportObject, K, V> implements CopyTar
     @Override
     public final boolean mayHaveUnreadOriginal(K key, V copy) {
         KubeService service = view(serviceOf(key)).watched().service();
-        return service != null && service.malformed();
+        return service != null && isWantedBy(service) && service.isExportUnknown();
     }
 
     @Override

@@ -30,6 +30,8 @@ import java.util.stream.Collectors;
 public final class KubeExporter<K, V> implements CopyDirection {
     private record RegistryService(String namespace, String name) {}
 
+    private record AnnotationTopic(KubeName service) {}
+
     private interface TargetFactory<K, V> {
         ExportTarget<?, K, V> create(Function<KubeName, Set<K>> originalKeys);
     }
@@ -114,13 +116,21 @@ public final class KubeExporter<K, V> implements CopyDirection {
     }
 
     private void serviceChanged(KubeName name, KubeServiceState state, KubeBridgeInbox.Batch batch) {
-        writer.observe(name, state);
-        KubeService service = state.service();
-        KubeService current = service != null && service.exported() ? service : null;
+        KubeService read = state.service();
+        KubeService service = read == null
+                ? null
+                : read.withFallbackSelector(writer.view(name).watched().service());
+        writer.observe(name, state.withService(service));
+        skipped.report(
+                new AnnotationTopic(name), service == null ? List.of() : service.problems(writer.scope()::equals));
+        KubeService current = service != null && writer.isWantedBy(service) ? service : null;
         if (!Objects.equals(exported.get(name), current)) {
             exported.compute(name, (any, previous) -> current);
-            boolean malformed = service != null && service.malformed();
-            refresh(name, batch, !batch.kubeListed() && !batch.registryListed() && !malformed);
+            boolean deletionsSeen = !batch.kubeListed() && !batch.registryListed();
+            refresh(name, batch, deletionsSeen);
+            if (current == null && deletionsSeen) {
+                writer.keys(name).forEach(copier::removeOrphan);
+            }
         }
         checkCopies(name);
     }
@@ -129,7 +139,8 @@ public final class KubeExporter<K, V> implements CopyDirection {
         KubeService service = exported.get(name);
         List<String> problems = new ArrayList<>();
         Map<K, V> endpoints = Map.of();
-        if (service != null) {
+        boolean unknown = service != null && service.isExportUnknown();
+        if (service != null && !unknown) {
             RegistryService source = sourceOf(service);
             WatchedInstances registry = batch.registry().getOrDefault(source.namespace(), WatchedInstances.NONE);
             endpoints = writer.map(service, instancesOf(registry, source.namespace(), source.name()), problems::add);
@@ -139,7 +150,7 @@ public final class KubeExporter<K, V> implements CopyDirection {
         Set<K> keys = endpoints.keySet();
         originalKeys.getOrDefault(name, Set.of()).stream()
                 .filter(key -> !keys.contains(key))
-                .forEach(deletionsSeen ? copier::remove : copier::forget);
+                .forEach(deletionsSeen && !unknown ? copier::remove : copier::forget);
         originalKeys.compute(name, (any, previous) -> keys.isEmpty() ? null : keys);
     }
 

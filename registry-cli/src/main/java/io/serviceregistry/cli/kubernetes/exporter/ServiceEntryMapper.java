@@ -62,9 +62,6 @@ final class ServiceEntryMapper {
 
     /** Returns the parts of the entry. An endpoint has no conditions, so only the instances that should get traffic are listed. */
     Map<ServiceEntryPart, JsonNode> map(KubeService service, Collection<Instance> instances, Consumer<String> skipped) {
-        if (!service.exportOptions().serviceEntry()) {
-            return Map.of();
-        }
         ServiceEntryPart header = ServiceEntryPart.headerOf(service.name());
         List<KubePort> ports = tcpPorts(service.ports());
         if (ports.isEmpty()) {

@@ -43,6 +43,21 @@ final class ServiceEntryWriter extends ExportTarget<KubeServiceEntry, ServiceEnt
     }
 
     @Override
+    KubeService.Scope scope() {
+        return KubeService.Scope.SERVICE_ENTRY;
+    }
+
+    /** While the annotation is invalid, keeps an existing entry current, and creates none. */
+    @Override
+    boolean isWantedBy(KubeService service) {
+        return switch (service.exportOptions().serviceEntry()) {
+            case ON -> true;
+            case OFF -> false;
+            case INVALID -> !keys(service.name()).isEmpty();
+        };
+    }
+
+    @Override
     KubeName serviceOf(ServiceEntryPart key) {
         return key.service();
     }

@@ -90,14 +90,14 @@ public final class KubeImporter implements CopyDirection {
         } else if (incomplete.remove(name)) {
             copier.checkAll();
         }
-        List<String> problems = new ArrayList<>(service == null ? List.of() : service.problems());
+        List<String> problems = new ArrayList<>(service == null ? List.of() : service.problems(this::reports));
         if (isImported) {
             state.slices().values().forEach(slice -> problems.addAll(slice.problems()));
         }
         if (service != null && service.exported() && !exportEnabled) {
             problems.add("the export to Service " + name + ": the bridge runs without --allow-cidr");
         }
-        if (service != null && service.exportOptions().serviceEntry() && !istioEnabled) {
+        if (service != null && service.exportOptions().serviceEntry() == KubeService.Flag.ON && !istioEnabled) {
             problems.add("the ServiceEntry of Service " + name
                     + ": the bridge runs without --istio-domain; if the entry exists, it is stale, so delete it");
         }
@@ -115,6 +115,15 @@ public final class KubeImporter implements CopyDirection {
                 .filter(Objects::nonNull)
                 .distinct()
                 .forEach(each -> endpointIds.forEach(id -> refresh(each, id, deletionsSeen)));
+    }
+
+    /** Returns true for the problems of the import, and for those of a direction that does not run. */
+    private boolean reports(KubeService.Scope scope) {
+        return switch (scope) {
+            case IMPORT -> true;
+            case SLICES -> !exportEnabled;
+            case SERVICE_ENTRY -> !istioEnabled;
+        };
     }
 
     /** Sets the state of a Service in its group, or removes the Service if {@code state} is null. */

@@ -6,6 +6,8 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Service, with its annotations parsed.
@@ -30,7 +32,7 @@ public record KubeService(
         InstanceAttributes attributes,
         ExportOptions exportOptions,
         boolean malformed,
-        List<String> problems)
+        List<Problem> scopedProblems)
         implements KubeObject {
 
     /** The values that the annotations set on each imported instance. */
@@ -39,12 +41,77 @@ public record KubeService(
                 new InstanceAttributes(Set.of(), InstanceSpec.DEFAULT_WEIGHT, Map.of());
     }
 
-    /** The annotations that select the exported instances, and that request an Istio ServiceEntry. */
-    public record ExportOptions(List<SelectorSyntax.Term> selector, boolean serviceEntry) {
-        static final ExportOptions DEFAULT = new ExportOptions(List.of(), false);
+    /** The kind of copy that a problem affects. */
+    public enum Scope {
+        IMPORT,
+        SLICES,
+        SERVICE_ENTRY
+    }
+
+    /** A part of the Service that was skipped. */
+    public record Problem(Scope scope, String description) {}
+
+    /** The value of an annotation that is true or false. */
+    public enum Flag {
+        ON,
+        OFF,
+        INVALID
+    }
+
+    /**
+     * The annotations that select the exported instances, and that request an Istio ServiceEntry.
+     *
+     * @param selector null if it is invalid. Ignoring it would send traffic to instances that it should exclude
+     */
+    public record ExportOptions(@Nullable List<SelectorSyntax.Term> selector, Flag serviceEntry) {
+        static final ExportOptions DEFAULT = new ExportOptions(List.of(), Flag.OFF);
 
         public boolean selects(InstanceSpec spec) {
-            return selector.stream().allMatch(term -> term.matches(spec.tags(), spec.zone(), spec.metadata()));
+            return selector != null
+                    && selector.stream().allMatch(term -> term.matches(spec.tags(), spec.zone(), spec.metadata()));
         }
+    }
+
+    @Override
+    public List<String> problems() {
+        return problems(scope -> true);
+    }
+
+    public List<String> problems(Predicate<Scope> wanted) {
+        return scopedProblems.stream()
+                .filter(problem -> wanted.test(problem.scope()))
+                .map(Problem::description)
+                .toList();
+    }
+
+    /** Returns true if the instances to export cannot be determined, so that the existing copies must remain. */
+    public boolean isExportUnknown() {
+        return malformed || exportOptions.selector() == null;
+    }
+
+    /** Returns this Service, with the selector of its previous version if its own is invalid and both export the same service. */
+    public KubeService withFallbackSelector(@Nullable KubeService previous) {
+        if (exportOptions.selector() != null
+                || previous == null
+                || !previous.exported
+                || !previous.uid.equals(uid)
+                || !previous.registryService.equals(registryService)) {
+            return this;
+        }
+        var options = new ExportOptions(previous.exportOptions.selector(), exportOptions.serviceEntry());
+        return new KubeService(
+                name,
+                uid,
+                imported,
+                exported,
+                registryService,
+                createdByBridge,
+                ipv6First,
+                clusterIps,
+                ports,
+                attributes,
+                options,
+                malformed,
+                scopedProblems);
     }
 }

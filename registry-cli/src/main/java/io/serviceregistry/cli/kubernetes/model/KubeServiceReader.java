@@ -1,6 +1,9 @@
 package io.serviceregistry.cli.kubernetes.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.cli.kubernetes.model.KubeService.Flag;
+import io.serviceregistry.cli.kubernetes.model.KubeService.Problem;
+import io.serviceregistry.cli.kubernetes.model.KubeService.Scope;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.internal.SelectorSyntax;
@@ -40,7 +43,9 @@ public final class KubeServiceReader {
 
     private final KubeName name;
     private final String uid;
-    private final List<String> problems = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
+    private Scope serviceScope = Scope.IMPORT; // of the problems that concern the whole Service
+    private Flag serviceEntry = Flag.INVALID;
 
     private KubeServiceReader(KubeName name, String uid) {
         this.name = name;
@@ -58,7 +63,8 @@ public final class KubeServiceReader {
         try {
             return reader.readFields(json);
         } catch (IllegalArgumentException e) {
-            return reader.withoutAnnotations(false, true, List.of("Service " + reader.name + ": " + e.getMessage()));
+            reader.problems.add(new Problem(reader.serviceScope, "Service " + reader.name + ": " + e.getMessage()));
+            return reader.withoutAnnotations(false, true);
         }
     }
 
@@ -70,6 +76,10 @@ public final class KubeServiceReader {
     private KubeService readFields(JsonNode json) {
         JsonNode metadata = json.path("metadata");
         JsonNode annotations = KubeFields.object(metadata, "annotations");
+        if (flag(annotations, KubeMarks.IMPORT) == Flag.OFF && annotations.has(KubeMarks.EXPORT)) {
+            serviceScope = Scope.SLICES;
+        }
+        serviceEntry = flag(annotations, KubeMarks.SERVICE_ENTRY);
         boolean imported = isEnabled(annotations, KubeMarks.IMPORT);
         boolean exported = isEnabled(annotations, KubeMarks.EXPORT);
         boolean created = KubeMarks.MANAGER.equals(
@@ -78,10 +88,10 @@ public final class KubeServiceReader {
         if (!annotations.has(KubeMarks.EXPORT)) {
             Stream.of(KubeMarks.SELECTOR, KubeMarks.SERVICE_ENTRY)
                     .filter(annotations::has)
-                    .forEach(key -> skip("key", key, "only together with " + KubeMarks.EXPORT));
+                    .forEach(key -> skip(Scope.SLICES, "key", key, "only together with " + KubeMarks.EXPORT));
         }
         if (!imported && !exported) {
-            return withoutAnnotations(created, false, problems);
+            return withoutAnnotations(created, false);
         }
         String renamed = KubeFields.text(annotations, KubeMarks.NAME).strip();
         KubeFields.require(
@@ -92,11 +102,13 @@ public final class KubeServiceReader {
         JsonNode spec = KubeFields.object(json, "spec");
         List<KubePort> ports = KubeFields.ports(spec);
         if (KubeFields.text(spec, "type").equals("ExternalName")) {
-            problems.add("Service " + name + ": a Service of type ExternalName has no endpoints");
-            return withoutAnnotations(created, false, problems);
+            problems.add(
+                    new Problem(serviceScope, "Service " + name + ": a Service of type ExternalName has no endpoints"));
+            return withoutAnnotations(created, false);
         }
         if (exported && (!KubeFields.object(spec, "selector").isEmpty() || ports.isEmpty())) {
-            problems.add("the export to Service " + name + ": the Service must have a port and no selector");
+            problems.add(new Problem(
+                    Scope.SLICES, "the export to Service " + name + ": the Service must have a port and no selector"));
             exported = false;
         }
         KubeService.InstanceAttributes attributes =
@@ -117,7 +129,7 @@ public final class KubeServiceReader {
                 List.copyOf(problems));
     }
 
-    private KubeService withoutAnnotations(boolean created, boolean malformed, List<String> reasons) {
+    private KubeService withoutAnnotations(boolean created, boolean malformed) {
         return new KubeService(
                 name,
                 uid,
@@ -129,21 +141,26 @@ public final class KubeServiceReader {
                 List.of(),
                 List.of(),
                 KubeService.InstanceAttributes.DEFAULT,
-                KubeService.ExportOptions.DEFAULT,
+                malformed ? new KubeService.ExportOptions(null, serviceEntry) : KubeService.ExportOptions.DEFAULT,
                 malformed,
-                List.copyOf(reasons));
+                List.copyOf(problems));
     }
 
-    /** Throws if the selector is invalid, because ignoring it would send traffic to instances that it should exclude. */
-    private static KubeService.ExportOptions exportOptions(JsonNode annotations) {
-        boolean serviceEntry = isEnabled(annotations, KubeMarks.SERVICE_ENTRY);
+    private KubeService.ExportOptions exportOptions(JsonNode annotations) {
+        if (serviceEntry == Flag.INVALID) {
+            skip(
+                    Scope.SERVICE_ENTRY,
+                    KubeMarks.SERVICE_ENTRY,
+                    KubeFields.text(annotations, KubeMarks.SERVICE_ENTRY),
+                    "true or false");
+        }
         // A YAML block scalar contains line breaks.
         String selector = KubeFields.text(annotations, KubeMarks.SELECTOR).replaceAll("\\s", " ");
         try {
             return new KubeService.ExportOptions(SelectorSyntax.parse(selector), serviceEntry);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    KubeFields.describe(KubeMarks.SELECTOR, selector, String.valueOf(e.getMessage())), e);
+            skip(Scope.SLICES, KubeMarks.SELECTOR, selector, String.valueOf(e.getMessage()));
+            return new KubeService.ExportOptions(null, serviceEntry);
         }
     }
 
@@ -155,19 +172,25 @@ public final class KubeServiceReader {
     }
 
     private static boolean isEnabled(JsonNode annotations, String key) {
-        if (!annotations.hasNonNull(key)) {
-            return false;
-        }
+        Flag flag = flag(annotations, key);
+        KubeFields.require(
+                flag != Flag.INVALID, key, KubeFields.text(annotations, key).strip(), "true or false");
+        return flag == Flag.ON;
+    }
+
+    private static Flag flag(JsonNode annotations, String key) {
         String value = KubeFields.text(annotations, key).strip();
-        boolean enabled = ENABLED.matcher(value).matches();
-        KubeFields.require(enabled || DISABLED.matcher(value).matches(), key, value, "true or false");
-        return enabled;
+        if (!annotations.hasNonNull(key) || DISABLED.matcher(value).matches()) {
+            return Flag.OFF;
+        }
+        return ENABLED.matcher(value).matches() ? Flag.ON : Flag.INVALID;
     }
 
     private void reportUnknownKeys(JsonNode annotations) {
         annotations.fieldNames().forEachRemaining(key -> {
             if (key.startsWith(ANNOTATION_PREFIX) && !ANNOTATIONS.contains(key)) {
                 skip(
+                        serviceScope,
                         "key",
                         key,
                         "import, export, name, tags, weight, selector or service-entry after " + ANNOTATION_PREFIX);
@@ -182,7 +205,11 @@ public final class KubeServiceReader {
             if (VISIBLE_WORD.matcher(tag).matches() && tags.size() < MAX_TAGS) {
                 tags.add(tag);
             } else if (!tag.isEmpty()) {
-                skip(KubeMarks.TAGS, tag, "up to 64 tags of up to 128 visible ASCII characters, separated by commas");
+                skip(
+                        Scope.IMPORT,
+                        KubeMarks.TAGS,
+                        tag,
+                        "up to 64 tags of up to 128 visible ASCII characters, separated by commas");
             }
         }
         return tags;
@@ -195,7 +222,7 @@ public final class KubeServiceReader {
             return weight;
         }
         if (!text.isEmpty()) {
-            skip(KubeMarks.WEIGHT, text, "1 to " + MAX_WEIGHT);
+            skip(Scope.IMPORT, KubeMarks.WEIGHT, text, "1 to " + MAX_WEIGHT);
         }
         return InstanceSpec.DEFAULT_WEIGHT;
     }
@@ -216,13 +243,14 @@ public final class KubeServiceReader {
                 metadata.put(key, value);
                 bytes += size;
             } else {
-                skip("metadata", key, "up to 60 entries with 7 KiB in total");
+                skip(Scope.IMPORT, "metadata", key, "up to 60 entries with 7 KiB in total");
             }
         }
         return metadata;
     }
 
-    private void skip(String annotation, String value, String expected) {
-        problems.add("an annotation of Service " + name + ": " + KubeFields.describe(annotation, value, expected));
+    private void skip(Scope scope, String annotation, String value, String expected) {
+        problems.add(new Problem(
+                scope, "an annotation of Service " + name + ": " + KubeFields.describe(annotation, value, expected)));
     }
 }

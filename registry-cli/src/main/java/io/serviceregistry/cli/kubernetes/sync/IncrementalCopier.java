@@ -74,6 +74,11 @@ public final class IncrementalCopier<K, S, T> {
         }
     }
 
+    /** Removes a copy that has no original, without the protection against mass deletion, because a seen change requires it. */
+    public void removeOrphan(K key) {
+        pending.add(key);
+    }
+
     /** Removes an original after the removal delay, unless it is put again. */
     public void removeAfterDelay(K key) {
         if (originals.containsKey(key)) {

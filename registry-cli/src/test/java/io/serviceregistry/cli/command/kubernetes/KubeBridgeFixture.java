@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.core.ThrowingRunnable;
 
 /** A fake API server and a registry namespace for one test, and the means to run bridges between them. */
 final class KubeBridgeFixture implements AutoCloseable {
@@ -116,7 +117,7 @@ final class KubeBridgeFixture implements AutoCloseable {
         eventually(() -> assertThat(bridge.printed().err()).contains(text));
     }
 
-    static void eventually(Runnable assertion) {
-        await().pollInterval(Duration.ofMillis(20)).atMost(TIMEOUT).untilAsserted(assertion::run);
+    static void eventually(ThrowingRunnable assertion) {
+        await().pollInterval(Duration.ofMillis(20)).atMost(TIMEOUT).untilAsserted(assertion);
     }
 }

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the properties of the export on which service meshes depend, between a real node and a fake API server. */
 class KubeMeshExportClusterTest {
@@ -152,10 +154,71 @@ class KubeMeshExportClusterTest {
                     .contains("192.0.2.1"));
 
             kube.put(orders(KubeMarks.SELECTOR, "version: v1"));
-            awaitLog(bridge, "Skipped Service shop/orders: serviceregistry.io/selector: 'version: v1'");
+            awaitLog(bridge, "of Service shop/orders: serviceregistry.io/selector: 'version: v1'");
             kube.put(orders());
             eventually(() -> assertThat(fixture.exported("orders")).hasSize(3));
             assertThat(fixture.writes()).hasSize(3);
+        }
+    }
+
+    @Test
+    void anInvalidEntryAnnotationStopsNoUpdateAndCreatesNoEntry() {
+        kube.put(orders(KubeMarks.SERVICE_ENTRY, "true"));
+        kube.put(KubeFixtures.service("other", KubeMarks.EXPORT, "true", KubeMarks.SERVICE_ENTRY, ""));
+        registerOrders(1);
+        try (RunningCommand bridge = fixture.bridge(EXPORT, ISTIO, "--health-port=0", "--health-bind=127.0.0.1")) {
+            awaitEndpoints(1);
+            kube.put(orders(KubeMarks.SERVICE_ENTRY, "ture"));
+            awaitLog(bridge, "service-entry: 'ture'");
+            registerOrders(2);
+            awaitEndpoints(2);
+            awaitProblems(bridge, 0, 2);
+        }
+        registerOrders(3);
+        try (RunningCommand bridge = fixture.bridge(EXPORT, ISTIO, "--health-port=0", "--health-bind=127.0.0.1")) {
+            awaitEndpoints(3);
+            kube.put(orders(KubeMarks.SERVICE_ENTRY, "true"));
+            awaitProblems(bridge, 0, 1);
+        }
+    }
+
+    @Test
+    void anInvalidSelectorFallsBackToTheLastValidOneAndNeverToAllInstances() {
+        kube.put(orders(KubeMarks.SERVICE_ENTRY, "true", KubeMarks.SELECTOR, "version!=v2"));
+        kube.put(KubeFixtures.service("late"));
+        registerOrders(1);
+        try (RunningCommand bridge = fixture.bridge(EXPORT, ISTIO)) {
+            awaitEndpoints(1);
+            kube.put(orders(KubeMarks.SERVICE_ENTRY, "true", KubeMarks.SELECTOR, "version in (2"));
+            awaitLog(bridge, "'version in (2'");
+            kube.put(KubeFixtures.service("late", KubeMarks.EXPORT, "true", KubeMarks.SELECTOR, "version="));
+            awaitLog(bridge, "'version='");
+            fixture.register("late", "l1", "http://192.0.2.9");
+            registerOrders(4);
+            awaitEndpoints(3);
+            assertThat(fixture.exported("orders")).asString().doesNotContain("192.0.2.2");
+            assertThat(fixture.exported("late")).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {KubeMarks.SELECTOR, KubeMarks.NAME})
+    void anotherInvalidAnnotationKeepsTheCopiesButAllowsTheDeletionOfTheEntry(String annotation) {
+        kube.put(orders(KubeMarks.SERVICE_ENTRY, "true"));
+        registerOrders(6); // enough for a mass deletion
+        try (RunningCommand bridge = fixture.bridge(EXPORT, ISTIO)) {
+            awaitLog(bridge, "In sync");
+            awaitEndpoints(6);
+        }
+        kube.put(orders(KubeMarks.SERVICE_ENTRY, "true", annotation, "("));
+        try (RunningCommand bridge = fixture.bridge(EXPORT, ISTIO, "--health-port=0", "--health-bind=127.0.0.1")) {
+            awaitLog(bridge, "In sync");
+            awaitEndpoints(6);
+
+            kube.put(orders(annotation, "("));
+            eventually(() -> assertThat(kube.all("ServiceEntry")).isEmpty());
+            assertThat(fixture.exported("orders")).hasSize(6);
+            awaitProblems(bridge, 1, 0);
         }
     }
 
@@ -197,6 +260,24 @@ class KubeMeshExportClusterTest {
         assertThat(purge.awaitExit()).isZero();
         assertThat(purge.printed().out()).contains("\"service_entries\":1");
         assertThat(kube.all("ServiceEntry")).containsExactly(foreign);
+    }
+
+    /** Waits until the slices of orders and the only ServiceEntry have this many endpoints. */
+    private void awaitEndpoints(int count) {
+        eventually(() -> {
+            assertThat(fixture.exported("orders")).hasSize(count);
+            assertThat(kube.all("ServiceEntry"))
+                    .extracting(entry -> entry.at("/spec/endpoints").size())
+                    .containsExactly(count);
+        });
+    }
+
+    private static void awaitProblems(RunningCommand bridge, int export, int istio) {
+        eventually(() -> assertThat(KubeBridgeFixture.get(bridge, "/metrics").body())
+                .contains(
+                        "problems{direction=\"import\"} 0",
+                        "problems{direction=\"export\"} " + export,
+                        "problems{direction=\"istio\"} " + istio));
     }
 
     private static ObjectNode orders(String... annotations) {
