@@ -22,6 +22,7 @@ WRITES = ("create", "update", "patch", "delete", "deletecollection")
 IMPORT, EXPORT = {"import": "true"}, {"export": "true"}
 EXPORT_FLAGS = ("--allow-cidr=10.20.0.0/16", "--create-services=pay*", f"--create-in={NAMESPACE}")
 EXPORT_VALUES = f"bridge.allowCidrs[0]=10.20.0.0/16,bridge.createServices[0]=pay*,bridge.createIn={NAMESPACE}"
+UNREADABLE_NAMESPACE = "--map-namespace=other=unreadable"
 READY = {"ready": True, "serving": True, "terminating": False}
 
 
@@ -361,12 +362,29 @@ class Trial:
         other = {"kubernetes.api-service-uid": "other"}
         self.registry.register_uri("kubernetes-bridge", "prod", "http://10.21.0.1", metadata=other)
         expect("the exit code if another cluster has the name", Bridge().process.wait(150), 6)
+        expect("the exit code of --purge in that case", Bridge("--purge").process.wait(150), 6)
         self.registry.register_uri("kubernetes-bridge", "prod", "http://10.21.0.1")
-        self.bridge = Bridge(*EXPORT_FLAGS)
-        self.bridge.await_log("In sync")
+        self.bridge = Bridge(*EXPORT_FLAGS, UNREADABLE_NAMESPACE)
+        self.bridge.await_log("Out of sync: cannot read the registry")
         soon(lambda: expect("the owner is recorded", "kubernetes.api-service-uid" in owner(), True))
         expect("the imported instances", self.registry.revisions("fresh"), before)
         say("with the released RBAC rules, a taken name was rejected, and imports without an owner were adopted")
+
+    def undecided_owner(self) -> None:
+        """Uses a name that has no readable imports, so that only the unreadable namespace could identify its owner."""
+        self.bridge.kill()
+        self.bridge = Bridge(*EXPORT_FLAGS, UNREADABLE_NAMESPACE, cluster="new")
+        self.registry.register("ledger", "l1", "10.20.6.1")
+        self.kubernetes.create_service("ledger", EXPORT)
+        soon(lambda: expect("ledger", self.exported("ledger"), {"10.20.6.1": READY}))
+        expect("the claimed names", list(self.registry.instances("kubernetes-bridge")), ["prod"])
+        caller = "jwt:system:serviceaccount:{}:{}".format(*self.account)
+        self.registry.grant(caller, "*", "register", "discover", namespace="*")
+        self.registry.await_statuses("kubernetes-bridge", {"new": "UP"}, only=False)
+        self.bridge.kill()
+        expect("the exit code of --purge", Bridge("--purge", cluster="new").process.wait(150), 0)
+        self.bridge = Bridge(*EXPORT_FLAGS)
+        say("an unreadable registry namespace delayed the claim of a name, but not the export")
 
     def garbage_collection_and_purge(self) -> None:
         for service in "orders", "billing":
@@ -400,6 +418,7 @@ def trial() -> None:
     steps.emptied_etcd()
     steps.service_meshes()
     steps.ownership()
+    steps.undecided_owner()
     steps.garbage_collection_and_purge()
     for node in list(steps.registry.running):
         steps.registry.kill(node)

@@ -33,8 +33,8 @@ class Registry(Cluster):
         response: Json = json.loads(call(f"http://127.0.0.1:{self.HTTP_PORT}/v1/{path}", method, body, headers))
         return response
 
-    def grant(self, caller: str, service: str, *verbs: str) -> None:
-        rule = {"verbs": verbs, "namespace": "default", "service": service}
+    def grant(self, caller: str, service: str, *verbs: str, namespace: str = "default") -> None:
+        rule = {"verbs": verbs, "namespace": namespace, "service": service}
         soon(lambda: self.request("grants", "POST", {"who": caller, "rules": [rule]}))
 
     def register(self, service: str, name: str, host: str, token: str = "") -> None:
@@ -69,14 +69,14 @@ class Registry(Cluster):
 class Bridge:
     """The bridge's process. It finds the API server and its credentials where a pod has them."""
 
-    def __init__(self, *flags: str) -> None:
+    def __init__(self, *flags: str, cluster: str = "prod") -> None:
         self.log = Path("bridge.log")
         self.log.touch()
         self.forget_log()
         mount = f'mount -t tmpfs pod /var/run && mkdir -p {POD_SECRETS} && mount --bind "$0" {POD_SECRETS} && exec "$@"'
         self.process = launch(
             "bridge",
-            *("unshare", "--mount", "sh", "-c", mount, SECRETS, REGISTRYCTL, "kubernetes", "--cluster=prod"),
+            *("unshare", "--mount", "sh", "-c", mount, SECRETS, REGISTRYCTL, "kubernetes", f"--cluster={cluster}"),
             *(f"--address={Registry.ADDRESSES}", "--token-file=registry.token", "--health-port=8080"),
             *("--watch-timeout=1s", "--kube-timeout=4s", "--retry-delay=1s", *flags),
             env=os.environ | {"KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(Relay.PORT)},

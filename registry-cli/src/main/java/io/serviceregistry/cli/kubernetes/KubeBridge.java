@@ -64,6 +64,12 @@ public final class KubeBridge implements AutoCloseable {
     private final Semaphore listedChanges = new Semaphore(0);
     private final CompletableFuture<RuntimeException> failure = new CompletableFuture<>();
 
+    /** The unstarted tasks that write at most to this Kubernetes cluster, and so cannot harm another one. */
+    private final List<Runnable> localTasks = new ArrayList<>();
+
+    /** The unstarted tasks that write to the registry, which only the owner of the name may do. */
+    private final List<Runnable> ownerTasks = new ArrayList<>();
+
     /** Creates a bridge. The caller must close {@code registry} after the bridge, which also stops the bridge's registry watches. */
     public KubeBridge(
             RegistryClient registry,
@@ -91,21 +97,43 @@ public final class KubeBridge implements AutoCloseable {
      */
     public void run(Duration ttl, KubeClusterOwnership ownership, KubeBridgeMonitor monitor)
             throws InterruptedException {
-        KubeClusterOwnership.Claim claim = awaitClaim(ownership, monitor);
-        InstanceSpec own = InstanceSpec.of(ownKey(settings))
-                .withMetadata(claim.identity().toMetadata())
-                .withStatus(ReportedStatus.STARTING)
-                .withLease(LeasePolicy.ofTtl(ttl).withoutRemoval());
-        RegistrationOptions options = RegistrationOptions.DEFAULT.keptOnClose().withListener(new OwnInstanceListener());
-        // If two clusters claim an unused name at the same time, only one succeeds.
-        Registration registration = registry.keepRegistered(own, claim.first() ? options.onlyIfAbsent() : options);
-        addThread(() -> keepIdentityCurrent(ownership, registration));
+        CompletableFuture<Registration> claimed = new CompletableFuture<>();
         Consumer<ReportedStatus> statusChanged = status -> {
-            var unused = registration.updateStatus(status); // the registration retries until it succeeds
+            var unused = claimed.thenCompose(own -> own.updateStatus(status)); // retried until it succeeds
         };
         for (KubeBridgeDirection direction : KubeBridgeDirection.enabledBy(settings)) {
-            addDirection(direction, status -> monitor.update(direction, status, statusChanged));
+            Runnable loop = addDirection(direction, status -> monitor.update(direction, status, statusChanged));
+            (direction == KubeBridgeDirection.IMPORT ? ownerTasks : localTasks).add(loop);
         }
+        addWatches(); // before any direction runs, so that each knows every watch that it must wait for
+        InstanceSpec starting = InstanceSpec.of(ownKey(settings))
+                .withStatus(ReportedStatus.STARTING)
+                .withLease(LeasePolicy.ofTtl(ttl).withoutRemoval());
+        Registration registration = registry.keepRegistered(
+                awaitClaim(ownership, starting, monitor),
+                RegistrationOptions.DEFAULT.keptOnClose().withListener(new OwnInstanceListener()));
+        claimed.complete(registration);
+        ownerTasks.add(() -> keepIdentityCurrent(ownership, registration));
+        start(localTasks);
+        start(ownerTasks);
+        throw awaitFailure();
+    }
+
+    @Override
+    public void close() {
+        threads.forEach(Thread::interrupt);
+        try {
+            for (Thread thread : threads) {
+                thread.join(STOP_TIMEOUT.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            writeThreads.shutdownNow();
+        }
+    }
+
+    private void addWatches() {
         watchRegistry(true);
         watchRegistry(false);
         KubeObjectCache cache = new KubeObjectCache((changes, listed) -> {
@@ -123,45 +151,36 @@ public final class KubeBridge implements AutoCloseable {
                 WatcherListener listener =
                         new WatcherListener(new KubeBridgeInbox.KubeWatch(resource, namespace), receivers);
                 listener.disconnected("");
-                addThread(new KubeResourceWatcher(api, resource, namespace, cache, timing, clock, listener));
+                localTasks.add(new KubeResourceWatcher(api, resource, namespace, cache, timing, clock, listener));
             }
         }
-        threads.forEach(
-                Thread::start); // last, so that no direction runs before it knows every watch that it must wait for
+    }
+
+    private RuntimeException awaitFailure() throws InterruptedException {
         try {
-            throw failure.get();
+            return failure.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a thread of the bridge failed: " + e.getCause(), e.getCause());
+            return new IllegalStateException("a thread of the bridge failed: " + e.getCause(), e.getCause());
         }
     }
 
-    @Override
-    public void close() {
-        threads.forEach(Thread::interrupt);
-        try {
-            for (Thread thread : threads) {
-                thread.join(STOP_TIMEOUT.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            writeThreads.shutdownNow();
-        }
-    }
-
-    private KubeClusterOwnership.Claim awaitClaim(KubeClusterOwnership ownership, KubeBridgeMonitor monitor)
+    private InstanceSpec awaitClaim(KubeClusterOwnership ownership, InstanceSpec own, KubeBridgeMonitor monitor)
             throws InterruptedException {
-        for (int attempt = 1; ; attempt++) {
+        for (int attempt = 1; !failure.isDone(); attempt++) {
             try {
-                return ownership.check();
+                return ownership.claim(api, own);
             } catch (IOException e) {
                 if (Thread.interrupted()) {
                     throw new InterruptedException();
+                }
+                if (e instanceof KubeClusterOwnership.UndecidedOwnerException) {
+                    start(localTasks); // a permission can be missing for long, and the slices must not go stale
                 }
                 monitor.logFailure(String.valueOf(e.getMessage()));
                 clock.sleep(Collections.min(List.of(Duration.ofSeconds(attempt), timing.maxRetryDelay())));
             }
         }
+        throw awaitFailure();
     }
 
     /** Stores changed uids, as after a loss of etcd, so that the next bridge of this cluster is not rejected. */
@@ -173,7 +192,7 @@ public final class KubeBridge implements AutoCloseable {
                     listedChanges.drainPermits();
                 }
                 Map<String, String> metadata =
-                        ownership.readIdentity(unread -> {}).toMetadata();
+                        ownership.readIdentity(api, unread -> {}).toMetadata();
                 if (!metadata.isEmpty() && !metadata.equals(registration.spec().metadata())) {
                     var unused = registration.updateMetadata(metadata);
                 }
@@ -187,7 +206,7 @@ public final class KubeBridge implements AutoCloseable {
         }
     }
 
-    private void addDirection(KubeBridgeDirection direction, Consumer<CopyDirectionLoop.Status> listener) {
+    private Runnable addDirection(KubeBridgeDirection direction, Consumer<CopyDirectionLoop.Status> listener) {
         KubeBridgeInbox inbox = new KubeBridgeInbox();
         inboxes.put(direction, inbox);
         SkippedObjectLog skipped = new SkippedObjectLog(log);
@@ -197,7 +216,7 @@ public final class KubeBridge implements AutoCloseable {
             case CREATE -> new KubeServiceCreator(api, settings, clock, skipped, log);
             case ISTIO -> KubeExporter.ofServiceEntries(api, writeThreads, settings, clock, skipped);
         };
-        addThread(new CopyDirectionLoop(copier, inbox, skipped, clock, timing.maxRetryDelay(), listener));
+        return new CopyDirectionLoop(copier, inbox, skipped, clock, timing.maxRetryDelay(), listener);
     }
 
     /** Watches the imported instances for the import, or all other instances for the remaining directions. */
@@ -219,11 +238,15 @@ public final class KubeBridge implements AutoCloseable {
                 .toList();
     }
 
-    /** Adds a thread whose unexpected failure stops the bridge. A restart is safe, whereas a lost change would leave a copy stale. */
-    private void addThread(Runnable task) {
-        Thread thread = threadFactory.newThread(task);
-        thread.setUncaughtExceptionHandler((any, thrown) -> failure.completeExceptionally(thrown));
-        threads.add(thread);
+    /** Moves each task to a thread whose failure stops the bridge. A restart is safe, whereas a lost change would leave a copy stale. */
+    private void start(List<Runnable> tasks) {
+        for (Runnable task : tasks) {
+            Thread thread = threadFactory.newThread(task);
+            thread.setUncaughtExceptionHandler((any, thrown) -> failure.completeExceptionally(thrown));
+            threads.add(thread);
+            thread.start();
+        }
+        tasks.clear();
     }
 
     private final class WatcherListener implements KubeResourceWatcher.Listener {

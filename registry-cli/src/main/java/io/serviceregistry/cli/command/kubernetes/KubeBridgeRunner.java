@@ -28,6 +28,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -78,13 +79,7 @@ final class KubeBridgeRunner {
                 Optional.ofNullable(options.healthPort).map(port -> serveHealth(port, monitor));
         try (RegistryClient registry = session.connectLongLived();
                 KubeBridge bridge = new KubeBridge(registry, api, settings, timing, session.clock(), this::log)) {
-            var ownership = new KubeClusterOwnership(
-                    registry,
-                    api,
-                    settings,
-                    options.takeOver.strip(),
-                    session.options().timeout());
-            bridge.run(ttl, ownership, monitor);
+            bridge.run(ttl, ownership(registry, settings), monitor);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -92,8 +87,22 @@ final class KubeBridgeRunner {
         }
     }
 
+    private KubeClusterOwnership ownership(RegistryClient registry, KubeBridgeSettings settings) {
+        return new KubeClusterOwnership(
+                registry, settings, options.takeOver.strip(), session.options().timeout());
+    }
+
     private void purge(KubeBridgeSettings settings) {
-        KubeApiClient api = settings.export().isEnabled() ? apiClient() : null;
+        boolean exports = settings.export().isEnabled();
+        boolean hasPodCredentials = session.variable("KUBERNETES_SERVICE_HOST").isPresent()
+                && (options.tokenFile != null || Files.exists(SERVICE_ACCOUNT));
+        KubeApiClient api = exports || options.api != null || hasPodCredentials ? apiClient() : null;
+        try {
+            ownership(session.client(), settings).checkPurge(api, session.clock(), this::log);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        }
         KubeBridgePurger purger = new KubeBridgePurger(settings);
         int instances =
                 purger.purgeInstances(session.client(), session.options().timeout());
@@ -101,7 +110,7 @@ final class KubeBridgeRunner {
         int slices;
         int entries;
         try {
-            slices = api == null ? 0 : purger.purgeSlices(api);
+            slices = api != null && exports ? purger.purgeSlices(api) : 0;
             entries = api != null && istio ? purger.purgeServiceEntries(api) : 0;
         } catch (IOException e) {
             CliExitCode exitCode =

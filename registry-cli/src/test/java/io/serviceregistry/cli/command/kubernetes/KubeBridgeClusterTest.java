@@ -12,6 +12,7 @@ import io.serviceregistry.cli.kubernetes.model.KubeMarks;
 import io.serviceregistry.cli.testkit.RunningCommand;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code registryctl kubernetes} between a real node and a fake API server. Each test has its own registry namespace. */
 class KubeBridgeClusterTest {
@@ -229,12 +231,7 @@ class KubeBridgeClusterTest {
 
     @Test
     void importsWithoutARecordedOwnerAreAdoptedOnlyByTheClusterThatRunsThem() throws IOException {
-        kube.setSystemUid("first");
-        kube.put(KubeFixtures.slice("web-a", "web", KubeFixtures.readyPods(1)));
-        try (RunningCommand bridge = fixture.bridge()) {
-            awaitLog(bridge, "In sync");
-            eventually(() -> assertThat(fixture.instances("kubernetes-bridge")).hasSize(1));
-        }
+        importOnePodAndStop();
         fixture.register("kubernetes-bridge", "prod", "http://192.0.2.1"); // without metadata, as in release 897366aa
         List<Instance> imported = fixture.instances("web");
 
@@ -248,6 +245,66 @@ class KubeBridgeClusterTest {
                     .containsEntry("kubernetes.cluster-uid", "first"));
         }
         assertThat(fixture.instances("web")).isEqualTo(imported);
+    }
+
+    @Test
+    void anotherClusterPurgesOnlyByAnExplicitTakeOver() throws IOException {
+        importOnePodAndStop();
+        try (FakeKubeApiServer other = otherCluster("second")) {
+            assertRejected(fixture.bridge(other, "--purge"), "--take-over=first");
+            assertThat(fixture.instances("web")).hasSize(1);
+
+            assertThat(fixture.bridge(other, "--purge", "--take-over=first").awaitExit())
+                    .isZero();
+            assertThat(fixture.instances("web")).isEmpty();
+        }
+    }
+
+    @Test
+    void aPurgeWithoutKubernetesRequiresAStoppedBridge() {
+        FakeKubeApiServer none = null;
+        kube.put(KubeFixtures.slice("web-a", "web", KubeFixtures.readyPods(1)));
+        try (RunningCommand bridge = fixture.bridge("--ttl=3s")) {
+            awaitLog(bridge, "In sync");
+            assertRejected(fixture.bridge(none, "--purge", "--timeout=3s"), "a bridge that is still running");
+        }
+        assertThat(fixture.bridge(none, "--purge").awaitExit()).isZero();
+        assertThat(fixture.instances("web")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBridgeThatLosesTheRaceForItsNameWritesNothing(boolean registeredBefore) {
+        importOnePodAndStop();
+        InstanceKey own = new InstanceKey(fixture.namespace, "kubernetes-bridge", "prod");
+        var unused = fixture.registry.deregister(own);
+        if (registeredBefore) {
+            fixture.register("kubernetes-bridge", "prod", "http://192.0.2.1");
+        }
+        kube.put(KubeFixtures.slice("web-a", "web", KubeFixtures.readyPods(2)));
+        kube.put(KubeFixtures.service("orders", KubeMarks.EXPORT, "true"));
+        fixture.register("orders", "o1", "http://192.0.2.1");
+        String lastReadOfTheCheck = "/namespaces/shop/endpointslices";
+        kube.hang(request -> request.contains(lastReadOfTheCheck));
+
+        RunningCommand bridge = fixture.bridge("--allow-cidr=192.0.2.0/24", "--kube-namespace=shop");
+        eventually(() -> assertThat(kube.requests()).anyMatch(request -> request.contains(lastReadOfTheCheck)));
+        var alsoUnused =
+                fixture.registry.register(InstanceSpec.of(own).withMetadata("kubernetes.cluster-uid", "winner"));
+        kube.release();
+
+        assertRejected(bridge, "--take-over=winner");
+        assertThat(fixture.statuses("web")).containsExactly("pod-1 UP");
+        assertThat(fixture.writes()).isEmpty();
+    }
+
+    private void importOnePodAndStop() {
+        kube.setSystemUid("first");
+        kube.put(KubeFixtures.slice("web-a", "web", KubeFixtures.readyPods(1)));
+        try (RunningCommand bridge = fixture.bridge()) {
+            awaitLog(bridge, "In sync");
+            eventually(() -> assertThat(fixture.statuses("kubernetes-bridge")).containsExactly("prod UP"));
+        }
     }
 
     /** Returns a cluster that has a Service of the same name, with another pod. */

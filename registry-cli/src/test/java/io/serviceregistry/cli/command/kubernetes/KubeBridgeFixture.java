@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.core.ThrowingRunnable;
+import org.jspecify.annotations.Nullable;
 
 /** A fake API server and a registry namespace for one test, and the means to run bridges between them. */
 final class KubeBridgeFixture implements AutoCloseable {
@@ -56,18 +57,22 @@ final class KubeBridgeFixture implements AutoCloseable {
         return bridge(kube, options);
     }
 
-    RunningCommand bridge(FakeKubeApiServer server, String... options) {
+    RunningCommand bridge(@Nullable FakeKubeApiServer server, String... options) {
         List<String> arguments = new ArrayList<>(List.of(
                 "kubernetes",
                 "--cluster=prod",
                 "--address=" + address,
-                "--kube-api=" + server.url(),
                 "--namespace=" + namespace,
-                "--retry-delay=20ms",
-                "--timeout=1m"));
+                "--retry-delay=20ms"));
+        if (server != null) {
+            arguments.add("--kube-api=" + server.url());
+        }
         arguments.addAll(List.of(options));
         if (arguments.stream().noneMatch(argument -> argument.startsWith("--removal-delay"))) {
             arguments.add("--removal-delay=0s");
+        }
+        if (arguments.stream().noneMatch(argument -> argument.startsWith("--timeout"))) {
+            arguments.add("--timeout=1m");
         }
         return new RunningCommand(new SystemCliClock(), arguments);
     }
