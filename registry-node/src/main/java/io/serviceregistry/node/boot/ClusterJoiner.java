@@ -158,7 +158,8 @@ final class ClusterJoiner {
         if (decision instanceof ClusterBootstrap.AwaitInvitation outsider
                 && membership.info().record().isRestored()) {
             return "the data directory was restored, but " + outsider.reason()
-                    + "; to join it, move this directory aside, start the node, and run registryctl members add or members replace";
+                    + "; to join it, move this directory aside, start the node, and run registryctl members add or members replace;"
+                    + " if it has no quorum, salvage its best survivor and recover every member from the result";
         }
         return decision instanceof ClusterBootstrap.AwaitInvitation outsider
                 ? "the data directory is empty and " + outsider.reason() + "; waiting to be added"

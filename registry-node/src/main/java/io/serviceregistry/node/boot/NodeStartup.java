@@ -63,9 +63,9 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
                     new ClusterJoiner(config, tls, membership, waiting).await(listenTime);
                 }
                 identities = identityMonitor(directory, membership, tls);
-                if (!isNew) {
+                if (!isNew || membership.info().record().isRestored()) {
                     new IdentityStartupCheck(config, identities, waiting)
-                            .await(directory.addresses(Runnable::run).load(), listenTime);
+                            .await(directory.addresses(Runnable::run).load(), isNew ? Duration.ZERO : listenTime);
                 }
                 identities.onRunning();
                 node = new Node(new NodeComponents(
@@ -107,7 +107,9 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
         OriginSource origin =
                 new OriginSource(config.cluster().id(), config.node().id(), identity);
         return new IdentityMonitor(
-                identity, new IdentityProbeGrpcClient(config.cluster(), origin, tls, new SystemClock()));
+                identity,
+                new IdentityProbeGrpcClient(config.cluster(), origin, tls, new SystemClock()),
+                directory.predecessors());
     }
 
     private LocalMembership membership(DataDirectory directory) throws StartException, IOException {

@@ -68,9 +68,10 @@ final class WaitingNode {
         this.supportedLevel = supportedLevel;
     }
 
-    /** Waits without a timeout. May be called once. The peer port stays open until {@link #close}. */
+    /** Waits without a timeout. The peer port stays open until {@link #close}. */
     void await(IdentityCheck identity, Condition condition)
             throws IOException, PortInUseException, InterruptedException {
+        close();
         PortQuotas quotas = PortQuotas.of(config, clock);
         OriginSource self =
                 new OriginSource(config.cluster().id(), config.node().id(), identity);

@@ -1,7 +1,10 @@
 package io.serviceregistry.node.datadir;
 
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.NodeAddresses;
 import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.membership.address.AddressBookEntry;
 import io.serviceregistry.node.membership.address.AddressBookStore;
 import io.serviceregistry.node.storage.file.RedundantFile;
@@ -12,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +31,28 @@ public final class AddressBookFile implements AddressBookStore {
 
     /** Reads the stored addresses. {@code writer} is a serial executor that may block on disk I/O. */
     AddressBookFile(Path directory, Executor writer, StorageRepairRecorder repairs) throws IOException {
-        this.file = new RedundantFile(directory.resolve(NAME), "Where the nodes said that they are. Do not edit.");
+        this.file = in(directory);
         this.writer = writer;
         this.loaded = parse(file.recover(repairs).orElseGet(Properties::new));
+    }
+
+    /** Returns the peer addresses that a stopped node knows. Its configuration may lack the members that were added or moved later. */
+    static List<HostPort> knownPeers(NodeConfig config) {
+        List<AddressBookEntry> stored;
+        try {
+            stored = parse(in(config.node().dataDir()).read().orElseGet(Properties::new));
+        } catch (IOException e) {
+            stored = List.of(); // damage must not prevent a salvage or a recovery
+        }
+        return Stream.concat(
+                        config.cluster().members().stream().map(ClusterMember::peer),
+                        stored.stream().map(entry -> entry.addresses().peer()))
+                .distinct()
+                .toList();
+    }
+
+    private static RedundantFile in(Path directory) {
+        return new RedundantFile(directory.resolve(NAME), "Where the nodes said that they are. Do not edit.");
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
@@ -14,7 +15,9 @@ import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Initializes a data directory from a backup, so that its node bootstraps a new cluster with that state. Every member must be restored from
@@ -78,8 +81,8 @@ public final class BackupRestore {
     static void requireOldClusterStopped(BackupContents backup, NodeConfig config, Consumer<String> progress)
             throws StartException {
         progress.accept("looking for members of cluster " + backup.clusterId());
-        Optional<String> evidence =
-                OldClusterDetector.findEvidence(backup, config, new NodeTls(config, new SystemClock()));
+        Optional<String> evidence = OldClusterDetector.findEvidence(
+                backup.clusterId(), peersOf(backup), config, new NodeTls(config, new SystemClock()));
         if (evidence.isPresent()) {
             throw new StartException(
                     ExitCode.OLD_CLUSTER_RUNS,
@@ -88,15 +91,23 @@ public final class BackupRestore {
         }
     }
 
-    /** Rejects a recovery beside a member that responds at a configured address, where clients would reach both clusters. */
-    static void requireMembersStopped(BackupContents backup, NodeConfig config) throws StartException {
-        Optional<String> evidence =
-                OldClusterDetector.findRunningMember(backup, config, new NodeTls(config, new SystemClock()));
+    static Set<HostPort> peersOf(BackupContents backup) {
+        return backup.peerAddresses().stream()
+                .map(text -> HostPort.parse("peer_addresses of the backup", text))
+                .collect(Collectors.toSet());
+    }
+
+    /** Rejects a recovery beside a member that responds, because clients could reach both clusters. */
+    static void requireMembersStopped(BackupContents backup, Set<HostPort> peers, NodeConfig config)
+            throws StartException {
+        Optional<String> evidence = OldClusterDetector.findRunningMember(
+                backup.clusterId(), peers, config, new NodeTls(config, new SystemClock()));
         if (evidence.isPresent()) {
             throw new StartException(
                     ExitCode.OLD_CLUSTER_RUNS,
                     "the cluster of the backup " + evidence.get()
-                            + " (stop that node; or, to join its cluster, start this node with an empty directory)");
+                            + " (stop that node; to join its cluster, start this node with an empty directory;"
+                            + " to test a backup, restore it with another cluster.id)");
         }
     }
 

@@ -5,6 +5,7 @@ import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.NodeIdentityFile;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
@@ -15,8 +16,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A recovery deletes nothing, and may be repeated after an interruption or after it has succeeded.
  */
 public final class ClusterRecovery {
+    private static final Comparator<StateImage> LOG_ORDER = Comparator.<StateImage>comparingLong(
+                    image -> image.scalars().term())
+            .thenComparingLong(StateImage::logIndex);
+
     private @Nullable Path aside;
 
     private ClusterRecovery() {}
@@ -64,13 +72,19 @@ public final class ClusterRecovery {
         }
         DataDirectory.requireNoOtherOwner(dataDir, cluster.id(), config.node().id());
         requireNoEarlierHistory(backup, cluster, dataDir);
-        if (options.besideOld()) {
-            BackupRestore.requireMembersStopped(backup, config);
-        } else {
+        checkLaterWrites(backup, cluster, dataDir, progress);
+        Set<HostPort> predecessors = new HashSet<>(BackupRestore.peersOf(backup));
+        predecessors.addAll(AddressBookFile.knownPeers(config));
+        if (!options.besideOld()) {
             BackupRestore.requireOldClusterStopped(backup, config, progress);
         }
+        BackupRestore.requireMembersStopped(backup, predecessors, config);
         ClusterRecovery recovery = new ClusterRecovery();
-        String summary = BackupRestore.write(config, newId, backup, options, recovery::moveAside, progress);
+        DataDirectory.Preparation prepare = root -> {
+            recovery.moveAside(root);
+            new PredecessorsFile(root).write(predecessors);
+        };
+        String summary = BackupRestore.write(config, newId, backup, options, prepare, progress);
         return recovery.aside == null ? summary : "moved the former data to " + recovery.aside + "; " + summary;
     }
 
@@ -101,6 +115,41 @@ public final class ClusterRecovery {
                 "the backup is of cluster " + backup.clusterId() + ", which had already been recovered as "
                         + cluster.id() + ", and " + dataDir
                         + " has the writes since then (to keep them, use --salvage here, and recover every member from its result; to discard them, move the directory aside)");
+    }
+
+    /**
+     * Checks whether the directory has writes that the backup lacks. A saved backup may be a deliberate step back, and only causes a
+     * warning. A salvaged one is meant to keep all writes, and is rejected.
+     */
+    private static void checkLaterWrites(
+            BackupContents backup, ClusterConfig cluster, Path dataDir, Consumer<String> progress)
+            throws StartException {
+        StateImage stored;
+        try {
+            stored = LogSalvage.of(dataDir.resolve("raft"), cluster.id()).image();
+        } catch (IOException | UnknownCommandException e) {
+            return; // the directory is empty or damaged
+        }
+        StateImage saved = backup.image();
+        boolean sameHistory = cluster.id().equals(backup.clusterId()) && stored.bootstrapId() == saved.bootstrapId();
+        boolean sameData = stored.revision() == saved.revision()
+                && stored.keys().entries().equals(saved.keys().entries());
+        if (sameData || (sameHistory && LOG_ORDER.compare(stored, saved) <= 0)) {
+            return;
+        }
+        if (sameHistory && backup.salvaged()) {
+            throw new StartException(
+                    ExitCode.BACKUP_REFUSED,
+                    dataDir + " has later writes than the salvaged backup: last term "
+                            + stored.scalars().term()
+                            + ", last index " + stored.logIndex()
+                            + " (to keep them, use --salvage here, and recover every member from its result;"
+                            + " to discard them, move the directory aside)");
+        }
+        if (sameHistory || stored.revision() > saved.revision()) {
+            progress.accept(
+                    "WARNING: " + dataDir + " has later writes than the backup, which the recovered cluster will lack");
+        }
     }
 
     /** Reads the state of a recovered directory. A damaged one is not replaced, because it may have writes that the backup lacks. */

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.datadir;
 
 import io.serviceregistry.node.config.cluster.NodeIdentityFile;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.identity.VoterId;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,7 +35,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final String FORMAT = "1";
 
     private static final Pattern MANAGED_FILE = Pattern.compile(
-            "log\\.created|raft(\\..*)?|damaged|mirrors|(node|membership|addresses|voters)\\.properties(\\..*)?");
+            "log\\.created|raft(\\..*)?|damaged|mirrors|(node|membership|addresses|voters|predecessors)\\.properties(\\..*)?");
 
     /** A marker file that exists for the whole duration of a restore. */
     private static final String RESTORE_MARKER = "restore.unfinished";
@@ -288,6 +290,15 @@ public final class DataDirectory implements AutoCloseable {
     public KnownVotersFile voters(VoterId self) throws StartException {
         try {
             return new KnownVotersFile(root, self, repairs);
+        } catch (IOException e) {
+            throw unusable(root, e);
+        }
+    }
+
+    /** Returns the peer addresses of the cluster that the recovery of this directory has replaced; empty if there was no recovery. */
+    public Set<HostPort> predecessors() throws StartException {
+        try {
+            return new PredecessorsFile(root).read();
         } catch (IOException e) {
             throw unusable(root, e);
         }

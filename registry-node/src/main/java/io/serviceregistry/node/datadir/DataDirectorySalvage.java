@@ -4,6 +4,7 @@ import io.serviceregistry.node.codec.UnknownCommandException;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -26,6 +27,9 @@ import java.util.List;
 
 /** Converts the data directory of a stopped node into an ordinary backup. Only reads the directory, which may be a read-only mount. */
 public final class DataDirectorySalvage {
+    /** The limit of {@code peer_addresses} in backup.proto. */
+    private static final int MAX_PEERS = 64;
+
     private final LogSalvage.Result result;
     private final BackupMetadata origin;
 
@@ -59,11 +63,12 @@ public final class DataDirectorySalvage {
                     ExitCode.NEWER_LEVEL,
                     prefix + "feature level " + result.image().featureLevel() + " needs a newer version");
         }
-        List<String> peers = config.cluster().members().stream()
-                .map(member -> member.peer().toString())
+        List<String> peers = AddressBookFile.knownPeers(config).stream()
+                .limit(MAX_PEERS)
+                .map(HostPort::toString)
                 .toList();
         long nowMillis = new SystemClock().wallMillis();
-        var origin = new BackupMetadata(config.cluster().id(), config.node().id(), version, nowMillis, peers);
+        var origin = new BackupMetadata(config.cluster().id(), config.node().id(), version, nowMillis, peers, true);
         return new DataDirectorySalvage(result, origin);
     }
 

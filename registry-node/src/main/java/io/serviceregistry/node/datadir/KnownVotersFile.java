@@ -57,11 +57,11 @@ public final class KnownVotersFile implements KnownVoters.Store {
         file.write(properties);
     }
 
-    private static String join(Set<?> values) {
+    static String join(Set<?> values) {
         return values.stream().map(Object::toString).sorted().collect(Collectors.joining(" "));
     }
 
-    private static <T> Set<T> split(String text, Function<String, T> parser) {
+    static <T> Set<T> split(String text, Function<String, T> parser) {
         return Stream.of(text.split(" ", -1))
                 .filter(word -> !word.isEmpty())
                 .map(parser)

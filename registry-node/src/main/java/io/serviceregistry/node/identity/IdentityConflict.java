@@ -10,6 +10,7 @@ public enum IdentityConflict {
     FORKED("has run with other copies of the members' directories"),
     BEFORE_RECOVERY("is from before the latest recovery of the cluster"),
     OTHER_RECOVERY("has another history, which a recovery separated from this one"),
+    RECOVERED_BESIDE_CLUSTER("was recovered, but the former cluster or another recovery of it is running"),
     CLONE("is a copy of one on which another process is running");
 
     private final String cause;
@@ -36,6 +37,9 @@ public enum IdentityConflict {
                         + nodeId + " on its recovered directory. If it has none, " + replace;
             case SUPERSEDED, OUTDATED_COPY, FORKED ->
                 "Stop this process, and run " + nodeId + " on its current directory. If that is lost, " + replace;
+            case RECOVERED_BESIDE_CLUSTER ->
+                "If that cluster has a quorum, it may have writes that the backup lacks: " + replace
+                        + ". Otherwise stop its nodes";
             case CLONE -> "Stop this process. To move a node, stop it before you copy its directory";
         };
         return describe(nodeId) + " (reported by " + String.join(", ", reporters) + "). " + remedy;

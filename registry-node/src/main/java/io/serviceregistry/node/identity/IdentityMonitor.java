@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A node that this node rejects cannot stop it alone. Nodes of another bootstrap stop it only if they have taken the place of most of its
  * voters, or if they outnumber its whole cluster. A member of a later recovery keeps it from becoming ready, but never stops it
- * afterwards. Thread-safe.
+ * afterwards. A recovered directory does not become ready for the first time while another history is running. Thread-safe.
  */
 public final class IdentityMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityMonitor.class);
@@ -41,6 +42,7 @@ public final class IdentityMonitor implements AutoCloseable {
 
     private final MemberIdentity identity;
     private final IdentityProbeClient client;
+    private final Set<HostPort> predecessors;
     private final Map<HostPort, Observation> observations = new ConcurrentHashMap<>();
     private final Map<HostPort, CompletableFuture<Boolean>> probes = new HashMap<>();
     private long polls;
@@ -49,7 +51,9 @@ public final class IdentityMonitor implements AutoCloseable {
     /** Set once, because an outdated directory does not become current when the node that reported it stops. */
     private volatile @Nullable String permanentRefusal;
 
-    public IdentityMonitor(MemberIdentity identity, IdentityProbeClient client) {
+    /** @param predecessors the peer addresses of the cluster that this directory's recovery has replaced; empty without a recovery */
+    public IdentityMonitor(MemberIdentity identity, IdentityProbeClient client, Set<HostPort> predecessors) {
+        this.predecessors = Set.copyOf(predecessors);
         this.identity = identity;
         this.client = client;
     }
@@ -66,6 +70,9 @@ public final class IdentityMonitor implements AutoCloseable {
     public synchronized Map<HostPort, CompletableFuture<Boolean>> poll(Set<HostPort> addresses) {
         Set<HostPort> targets = new HashSet<>(addresses);
         targets.addAll(identity.conflictingCallers());
+        if (!identity.hasBeenReady()) {
+            targets.addAll(predecessors);
+        }
         client.retainConnections(targets);
         observations.keySet().retainAll(targets);
         probes.keySet().retainAll(targets);
@@ -116,13 +123,34 @@ public final class IdentityMonitor implements AutoCloseable {
         return identity.isForeign(response.bootstrap()) ? IdentityConflict.FOREIGN : null;
     }
 
-    /** Returns true if a node has served a recovery that is later than this node's history. */
+    /** Returns true if a node has served a recovery that is later than this node's history, or is about to. */
     private boolean isLaterRecovery(IdentityProbeClient.Response response) {
         IdentityHeader header = response.header();
+        if (header == null) {
+            return false;
+        }
+        boolean readyLater = header.firstReadyMillis() > identity.firstReadyMillis();
         // A recovered directory that has never been ready may be the latest.
-        boolean comparable = response.lineage() == Lineage.ONLY_OTHER_RECOVERED
-                || (response.lineage() == Lineage.BOTH_RECOVERED && identity.firstReadyMillis() > 0);
-        return comparable && header != null && header.firstReadyMillis() > identity.firstReadyMillis();
+        boolean recoveredLater = readyLater && identity.firstReadyMillis() > 0;
+        return switch (response.lineage()) {
+            case ONLY_THIS_RECOVERED -> false;
+            case ONLY_OTHER_RECOVERED -> readyLater || (header.firstReadyMillis() == 0 && !response.waiting());
+            case BOTH_RECOVERED -> recoveredLater;
+            // Two recoveries of one backup have the same cluster id.
+            case SAME -> recoveredLater && !predecessors.isEmpty() && identity.isForeign(response.bootstrap());
+        };
+    }
+
+    private boolean runsOtherHistory(IdentityProbeClient.Response response) {
+        return !response.waiting() && (response.lineage() != Lineage.SAME || identity.isForeign(response.bootstrap()));
+    }
+
+    private List<String> nodesThat(Predicate<IdentityProbeClient.Response> condition) {
+        return observations.entrySet().stream()
+                .filter(seen -> condition.test(seen.getValue().response()))
+                .map(seen -> seen.getValue().response().nodeId() + " at " + seen.getKey())
+                .sorted()
+                .toList();
     }
 
     /** Records that this node starts Raft. From now on, another process on a copy of its directory is the clone. */
@@ -135,12 +163,11 @@ public final class IdentityMonitor implements AutoCloseable {
         if (permanentRefusal != null) {
             return Optional.of(permanentRefusal);
         }
-        List<String> recovered = observations.values().stream()
-                .map(Observation::response)
-                .filter(this::isLaterRecovery)
-                .map(IdentityProbeClient.Response::nodeId)
-                .sorted()
-                .toList();
+        List<String> rivals = nodesThat(this::runsOtherHistory);
+        if (!rivals.isEmpty() && !predecessors.isEmpty() && identity.firstReadyMillis() == 0) {
+            return Optional.of(IdentityConflict.RECOVERED_BESIDE_CLUSTER.explain(identity.nodeId(), rivals));
+        }
+        List<String> recovered = nodesThat(this::isLaterRecovery);
         if (!recovered.isEmpty() && !identity.hasBeenReady()) {
             return Optional.of(IdentityConflict.BEFORE_RECOVERY.explain(identity.nodeId(), recovered));
         }

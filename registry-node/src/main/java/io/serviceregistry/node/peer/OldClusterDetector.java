@@ -1,7 +1,6 @@
 package io.serviceregistry.node.peer;
 
 import io.grpc.Status;
-import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.value.HostPort;
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -52,17 +52,19 @@ public final class OldClusterDetector {
     }
 
     /** Returns why the old cluster counts as running, as a phrase that follows "the cluster of the backup", or empty if it is stopped. */
-    public static Optional<String> findEvidence(BackupContents backup, NodeConfig config, NodeTls tls) {
-        return findEvidence(backup, config, tls, DEFAULT_TIMEOUT);
+    public static Optional<String> findEvidence(String clusterId, Set<HostPort> peers, NodeConfig config, NodeTls tls) {
+        return findEvidence(clusterId, peers, config, tls, DEFAULT_TIMEOUT);
     }
 
-    /** Like {@link #findEvidence}, but only a member that responds at a configured address counts. */
-    public static Optional<String> findRunningMember(BackupContents backup, NodeConfig config, NodeTls tls) {
-        return search(backup.clusterId(), config, targets(List.of(), config), tls, SHORT_TIMEOUT, false);
+    static Optional<String> findEvidence(
+            String clusterId, Set<HostPort> peers, NodeConfig config, NodeTls tls, Duration timeout) {
+        return search(clusterId, config, targets(peers, config), tls, timeout, true);
     }
 
-    static Optional<String> findEvidence(BackupContents backup, NodeConfig config, NodeTls tls, Duration timeout) {
-        return search(backup.clusterId(), config, targets(backup.peerAddresses(), config), tls, timeout, true);
+    /** Like {@link #findEvidence}, but only a member that responds counts. */
+    public static Optional<String> findRunningMember(
+            String clusterId, Set<HostPort> peers, NodeConfig config, NodeTls tls) {
+        return search(clusterId, config, targets(peers, config), tls, SHORT_TIMEOUT, false);
     }
 
     private static Optional<String> search(
@@ -149,9 +151,9 @@ public final class OldClusterDetector {
                 || ClusterConfig.withoutRecoverySuffix(other).equals(ClusterConfig.withoutRecoverySuffix(oldId));
     }
 
-    private static Map<String, HostPort> targets(List<String> oldAddresses, NodeConfig config) {
+    private static Map<String, HostPort> targets(Set<HostPort> oldAddresses, NodeConfig config) {
         Map<String, HostPort> targets = new TreeMap<>();
-        oldAddresses.forEach(text -> targets.put(text, HostPort.parse("peer_addresses of the backup", text)));
+        oldAddresses.forEach(address -> targets.put(address.toString(), address));
         config.cluster().members().forEach(member -> targets.put(member.peer().toString(), member.peer()));
         targets.values().removeIf(OldClusterDetector::isUnresolvable);
         return targets;

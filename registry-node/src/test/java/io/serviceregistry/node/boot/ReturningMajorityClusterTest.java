@@ -9,6 +9,8 @@ import io.grpc.ManagedChannel;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;
@@ -59,6 +61,49 @@ class ReturningMajorityClusterTest {
             nodes.startAndAwait();
             awaitVoters(nodes);
         }
+    }
+
+    @Test
+    void aRecoveryYieldsToAMajorityThatReturnsFirstAndKeepsItsWrites() throws Exception {
+        try (NodeProcesses nodes = NodeProcesses.started(3, directory)) {
+            awaitVoters(nodes);
+            nodes.ids().forEach(nodes::kill);
+            Path backup = salvage(nodes, "n3");
+            nodes.withMemberList(id -> (LOST.contains(id) ? nodes.ids() : List.of(id))
+                    .stream().map(nodes::member).toList());
+            assertThat(nodes.recover("n3", backup)).isZero();
+
+            LOST.forEach(nodes::start);
+            register(nodes.address("n1"));
+            nodes.start("n3");
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(nodes.log("n3")).contains("was recovered, but the former cluster"));
+
+            nodes.kill("n3");
+            LOST.forEach(nodes::kill);
+            assertThat(nodes.recover("n1", backup)).isEqualTo(ExitCode.BACKUP_REFUSED.number());
+            assertThat(nodes.log("n1")).contains("has later writes than the salvaged backup");
+
+            assertThat(nodes.recover("n3", salvage(nodes, "n1"))).isZero();
+            assertThat(nodes.log("n3")).contains("restored 1 instances");
+            nodes.start("n3");
+            register(nodes.address("n3"));
+        }
+    }
+
+    private static void register(String address) {
+        RegisterRequest.Builder request = RegisterRequest.newBuilder();
+        request.getInstanceBuilder().getKeyBuilder().setService("orders").setInstanceId("a");
+        request.getInstanceBuilder().addEndpointsBuilder().setUri("http://10.0.0.1:80");
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+            ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
+                    .build();
+            try {
+                RegistrationServiceGrpc.newBlockingStub(channel).register(request.build());
+            } finally {
+                channel.shutdownNow();
+            }
+        });
     }
 
     private void swap(NodeProcesses nodes, String aside, String mounted) throws IOException {

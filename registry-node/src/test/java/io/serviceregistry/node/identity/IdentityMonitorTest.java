@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which nodes accept each other, and which side of a conflict stops, on a simulated network. */
 class IdentityMonitorTest {
@@ -38,13 +40,29 @@ class IdentityMonitorTest {
         SimNode running = founder("n1", "recovery-1").ready(THREE);
         SimNode lost = founder("n2", "recovery-1").ready(THREE).stop();
         SimNode recovered = founder("n3", "recovery-2");
-        assertThat(recovered.refusal(THREE)).isEmpty();
-        recovered.ready(THREE);
+        recovered.ready(THREE); // behind a partition
 
         assertThat(lost.startCopy().refusal(THREE)).contains("before the latest recovery", "reported by n3");
         assertThat(running.refusal(THREE)).isEmpty();
         assertThat(running.monitor.rejectedNodes()).isEqualTo(1);
         assertThat(recovered.stop().startCopy().refusal(THREE)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"recovery-", "same-id-recovery-"})
+    void aRecoveryWaitsWhileAnotherHistoryRunsAtAFormerAddress(String prefix) throws IOException {
+        founder("n3", "lost");
+        SimNode earlier = founder("n1", prefix + 1).ready(Set.of("n1"));
+        SimNode recovered = founder("n2", prefix + 2);
+        recovered.monitor.poll(Set.of());
+        assertThat(recovered.monitor.findRefusal(Set.of("n2")).orElseThrow())
+                .contains("another recovery of it is running", "n1 at");
+        assertThat(earlier.refusal(Set.of("n1"))).isEmpty();
+
+        earlier.stop();
+        assertThat(recovered.refusal(Set.of("n2"))).isEmpty();
+        recovered.ready(Set.of("n2"));
+        assertThat(earlier.startCopy().refusal(Set.of("n1"))).contains("before the latest recovery");
     }
 
     @Test
@@ -217,7 +235,8 @@ class IdentityMonitorTest {
             this.bootstrap = bootstrap;
             this.disk = stored;
             this.identity = new MemberIdentity(voter, bootstrap, processes, address, stored, next -> disk = next);
-            this.monitor = new IdentityMonitor(identity, this);
+            this.monitor = new IdentityMonitor(
+                    identity, this, bootstrap.contains("recovery") ? Set.copyOf(network.keySet()) : Set.of());
             network.put(address, this);
         }
 

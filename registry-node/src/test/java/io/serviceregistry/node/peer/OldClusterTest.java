@@ -7,11 +7,10 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.boot.FreePorts;
-import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.NodeTlsMode;
-import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.testkit.NodeTlsFiles;
@@ -32,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -147,7 +147,6 @@ class OldClusterTest {
                   id: n1
                   data-dir: unused
                 """.formatted(ports.toArray()), Map.of());
-        return OldClusterDetector.findEvidence(
-                new BackupContents("old", List.of(oldPeer), 0, StateImage.empty()), config, tls, timeout);
+        return OldClusterDetector.findEvidence("old", Set.of(HostPort.parse("peer", oldPeer)), config, tls, timeout);
     }
 }

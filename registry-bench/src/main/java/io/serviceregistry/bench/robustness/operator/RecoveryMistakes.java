@@ -61,9 +61,9 @@ final class RecoveryMistakes {
         older.add(backup);
     }
 
-    /** A majority loses its disks, and all members are recovered from a survivor. */
+    /** All members but one lose their disks, and all are recovered from the survivor. */
     void salvageAndRecover() {
-        List<String> lost = cluster.anyMembers(cluster.quorum());
+        List<String> lost = cluster.anyMembers(cluster.members().size() - 1);
         String survivor = cluster.membersExcept(lost).get(0);
         cluster.step(lost + " lose their disks, and " + survivor + " is salvaged");
         volumes.unmount(lost).forEach(volumes::keepForeign);

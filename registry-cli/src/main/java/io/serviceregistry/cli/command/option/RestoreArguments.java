@@ -9,8 +9,8 @@ import picocli.CommandLine.Option;
 public final class RestoreArguments {
     @Option(
             names = "--beside-old",
-            description = "Proceed although the original cluster may be running: to test a backup, or if lost machines"
-                    + " do not respond.")
+            description = "Proceed although the original cluster may be running: if lost machines do not respond, or"
+                    + " to test a backup with a restore.")
     private boolean besideOld;
 
     @Option(

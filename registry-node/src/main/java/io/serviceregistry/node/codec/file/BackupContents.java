@@ -8,7 +8,8 @@ import java.util.List;
  *
  * @param peerAddresses the nodes' peer addresses ("host:port") at the time of the backup; empty if the backup has none
  */
-public record BackupContents(String clusterId, List<String> peerAddresses, long takenAtUnixMillis, StateImage image) {
+public record BackupContents(
+        String clusterId, List<String> peerAddresses, long takenAtUnixMillis, boolean salvaged, StateImage image) {
     public BackupContents {
         peerAddresses = List.copyOf(peerAddresses);
     }

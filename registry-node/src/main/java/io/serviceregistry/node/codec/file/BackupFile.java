@@ -60,6 +60,7 @@ public final class BackupFile {
                 .setFeatureLevel(scalars.featureLevel())
                 .setStateDigest("%016x".formatted(image.digest()))
                 .addAllPeerAddresses(origin.peerAddresses())
+                .setSalvaged(origin.salvaged())
                 .build();
     }
 
@@ -83,6 +84,7 @@ public final class BackupFile {
                     header.getClusterId(),
                     header.getPeerAddressesList(),
                     header.getTakenAtUnixMillis(),
+                    header.getSalvaged(),
                     image(in, header));
         } catch (CorruptSnapshotException e) {
             throw e.withContext(file.toString());

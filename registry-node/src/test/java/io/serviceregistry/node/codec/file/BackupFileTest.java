@@ -37,7 +37,11 @@ class BackupFileTest {
         Files.write(file, written(SampleStateImages.withEverything()));
         assertThat(BackupFile.read(file))
                 .isEqualTo(new BackupContents(
-                        "cluster-1", List.of("10.0.0.1:7701"), 1_700_000_000_000L, SampleStateImages.withEverything()));
+                        "cluster-1",
+                        List.of("10.0.0.1:7701"),
+                        1_700_000_000_000L,
+                        false,
+                        SampleStateImages.withEverything()));
     }
 
     @Test
