@@ -12,11 +12,13 @@ import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts encoded lookup responses to JSON. Printing by reflection costs about 80 microseconds for an instance, so the JSON of each one is
@@ -64,6 +66,10 @@ final class LookupJsonCache {
             this.json = text.getBytes(UTF_8);
             this.leaseOffset = json.length - (text.length() - text.lastIndexOf(AFTER_LEASE_FIELDS));
         }
+
+        boolean isOf(byte[] bytes, int start, int end) {
+            return Arrays.equals(encoded, 0, encoded.length, bytes, start, end);
+        }
     }
 
     /** An instance of one response. {@code lease} has only its lease fields. */
@@ -80,25 +86,50 @@ final class LookupJsonCache {
         }
     }
 
-    /** One lookup response. */
-    final class Lookup {
-        private final DiscoverResponse rest;
-        private final List<Row> rows;
+    /** The ETag of a response, with everything that it was computed from. {@code restTag} covers the response without its instances. */
+    private record Tagged(String restTag, ByteBuffer list, String tag) {}
 
-        private Lookup(DiscoverResponse rest, List<Row> rows) {
+    /** One lookup response. Its instances are read only if they are needed, by one thread at a time. */
+    final class Lookup {
+
+        private final DiscoverResponse rest;
+        private final ByteString list;
+        private @Nullable List<Row> parsed;
+
+        private Lookup(DiscoverResponse rest, ByteString list) {
             this.rest = rest;
-            this.rows = rows;
+            this.list = list;
         }
 
-        String entityTag(String clusterId) {
-            return EntityTag.of(clusterId, rest, rows.stream().map(row -> row.printed().canonical));
+        /** Returns the ETag. If the last response to the query was equal, that takes one memory comparison. */
+        String entityTag(String clusterId, String query) {
+            String restTag = EntityTag.of(clusterId, rest);
+            ByteBuffer bytes = list.asReadOnlyByteBuffer();
+            return tags.get(
+                            query,
+                            last -> last.restTag().equals(restTag)
+                                    && last.list().equals(bytes),
+                            () -> new Tagged(
+                                    restTag,
+                                    bytes,
+                                    EntityTag.of(
+                                            clusterId, rest, rows().stream().map(row -> row.printed().canonical))))
+                    .tag();
+        }
+
+        private List<Row> rows() {
+            if (parsed == null) {
+                parsed = readRows(rest.getHeader().getCluster(), list.toByteArray());
+            }
+            return parsed;
         }
 
         ResponseBody.Writer body(boolean withLeaseState) {
             return out -> {
                 String frame = printer.withoutLeaseState(rest) + '\n';
-                int list = frame.indexOf(LIST_START) + LIST_START.length();
-                out.write(frame.substring(0, list).getBytes(UTF_8));
+                List<Row> rows = rows();
+                int split = frame.indexOf(LIST_START) + LIST_START.length();
+                out.write(frame.substring(0, split).getBytes(UTF_8));
                 for (int i = 0; i < rows.size(); i++) {
                     if (i > 0) {
                         out.write(',');
@@ -109,14 +140,18 @@ final class LookupJsonCache {
                         out.write(rows.get(i).printed().json);
                     }
                 }
-                out.write(frame.substring(list).getBytes(UTF_8));
+                out.write(frame.substring(split).getBytes(UTF_8));
             };
         }
     }
 
     private final ResponseJsonPrinter printer;
+    private final long maxBytes = Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+    private final BoundedCache<String, Tagged> tags = new BoundedCache<>(
+            maxBytes / 4,
+            (query, tagged) -> 2L * ENTRY_BYTES + query.length() + tagged.list().capacity());
     private final BoundedCache<Key, Printed> instances = new BoundedCache<>(
-            Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR),
+            maxBytes,
             (key, printed) ->
                     ENTRY_BYTES + key.instance().length() + 2L * printed.encoded.length + printed.json.length);
 
@@ -126,30 +161,41 @@ final class LookupJsonCache {
 
     /** Reads a {@code DiscoverResponse} as the gRPC service encodes it: its instances come last, and so do the lease fields of each. */
     Lookup read(ByteString response) {
-        byte[] bytes = response.toByteArray();
         try {
-            int listStart = offsetOf(
-                    CodedInputStream.newInstance(bytes), number -> number == DiscoverResponse.INSTANCES_FIELD_NUMBER);
-            DiscoverResponse rest = DiscoverResponse.parser().parseFrom(bytes, 0, listStart);
+            int listStart =
+                    offsetOf(response.newCodedInput(), number -> number == DiscoverResponse.INSTANCES_FIELD_NUMBER);
+            return new Lookup(
+                    DiscoverResponse.parseFrom(response.substring(0, listStart)), response.substring(listStart));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<Row> readRows(String cluster, byte[] bytes) {
+        try {
             List<Row> rows = new ArrayList<>();
             CodedInputStream in = CodedInputStream.newInstance(bytes);
-            in.skipRawBytes(listStart);
             while (in.readTag() != 0) {
                 int length = in.readRawVarint32();
-                rows.add(row(rest.getHeader().getCluster(), bytes, in.getTotalBytesRead(), length));
+                rows.add(row(cluster, bytes, in.getTotalBytesRead(), length));
                 in.skipRawBytes(length);
             }
-            return new Lookup(rest, rows);
+            return rows;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private Row row(String cluster, byte[] bytes, int start, int length) throws IOException {
+        Key key = new Key(cluster, keyOf(bytes, start, length));
+        Printed known = instances.find(key).orElse(null);
+        if (known != null && known.isOf(bytes, start, start + length)) {
+            return new Row(known, Instance.getDefaultInstance());
+        }
         int end = start + offsetOf(CodedInputStream.newInstance(bytes, start, length), LookupJsonCache::isLeaseField);
         Printed printed = instances.get(
-                new Key(cluster, keyOf(bytes, start, length)),
-                cached -> Arrays.equals(cached.encoded, 0, cached.encoded.length, bytes, start, end),
+                key,
+                cached -> cached.isOf(bytes, start, end),
                 () -> new Printed(Arrays.copyOfRange(bytes, start, end), printer));
         int leaseBytes = start + length - end;
         return new Row(

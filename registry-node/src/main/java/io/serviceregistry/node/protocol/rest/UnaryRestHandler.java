@@ -78,7 +78,10 @@ record UnaryRestHandler(
                         // other responses.
                         result -> ctx.log().isComplete()
                                 ? HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE)
-                                : response(ctx, request.headers(), content(result, message, withLeaseState)),
+                                : response(
+                                        ctx,
+                                        request.headers(),
+                                        content(request.path(), result, message, withLeaseState)),
                         executor)
                 .exceptionally(failure -> problem(failure, conditional));
     }
@@ -91,12 +94,12 @@ record UnaryRestHandler(
                 .toHttpResponse();
     }
 
-    private Content content(Supplier<Message> result, Message.Builder request, boolean withLeaseState) {
+    private Content content(String query, Supplier<Message> result, Message.Builder request, boolean withLeaseState) {
         boolean cacheable = !withLeaseState && EntityTag.appliesTo(binding);
         if (result instanceof ApiMethodInvoker.EncodedResponse encoded
                 && binding.method().getOutputType().equals(DiscoverResponse.getDescriptor())) {
             LookupJsonCache.Lookup lookup = lookups.read(encoded.bytes());
-            return new Content(lookup.body(!cacheable), cacheable ? lookup.entityTag(clusterId) : null);
+            return new Content(lookup.body(!cacheable), cacheable ? lookup.entityTag(clusterId, query) : null);
         }
         Message whole = KeyTextField.addTo(result.get(), request);
         if (!cacheable) {

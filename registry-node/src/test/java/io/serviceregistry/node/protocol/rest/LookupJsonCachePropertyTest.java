@@ -67,7 +67,7 @@ class LookupJsonCachePropertyTest {
 
         assertThat(text(lookup.body(withLeases))).isEqualTo(text(printer.body(whole, withLeases)));
         if (!withLeases) {
-            assertThat(lookup.entityTag("c")).isEqualTo(EntityTag.of("c", whole.build()));
+            assertThat(lookup.entityTag("c", "/query")).isEqualTo(EntityTag.of("c", whole.build()));
         }
     }
 
