@@ -6,11 +6,11 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.ResponseHeaders;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -42,7 +42,8 @@ public record ResponseBody(List<HttpData> chunks, long length) {
     public static final class Output extends OutputStream {
         private final MemoryReservation reservation;
         private final List<HttpData> chunks = new ArrayList<>();
-        private final ByteArrayOutputStream last = new ByteArrayOutputStream();
+        private byte[] last = new byte[0];
+        private int used;
         private long length;
 
         private Output(MemoryReservation reservation) {
@@ -62,20 +63,27 @@ public record ResponseBody(List<HttpData> chunks, long length) {
         @Override
         public void write(byte[] bytes, int offset, int count) {
             for (int from = offset; from < offset + count; ) {
-                int part = Math.min(offset + count - from, ResponseMemoryPool.CHUNK_BYTES - last.size());
-                last.write(bytes, from, part);
+                int part = Math.min(offset + count - from, ResponseMemoryPool.CHUNK_BYTES - used);
+                if (used + part > last.length) {
+                    // Most bodies are small, so only the first chunk grows gradually.
+                    int capacity = chunks.isEmpty() ? Math.max(used + part, 2 * used) : Integer.MAX_VALUE;
+                    last = Arrays.copyOf(last, Math.min(capacity, ResponseMemoryPool.CHUNK_BYTES));
+                }
+                System.arraycopy(bytes, from, last, used, part);
+                used += part;
                 from += part;
-                if (last.size() == ResponseMemoryPool.CHUNK_BYTES) {
+                if (used == ResponseMemoryPool.CHUNK_BYTES) {
                     endChunk();
                 }
             }
         }
 
         private void endChunk() {
-            if (last.size() > 0) {
-                length += last.size();
-                chunks.add(HttpData.wrap(last.toByteArray()));
-                last.reset();
+            if (used > 0) {
+                length += used;
+                chunks.add(HttpData.wrap(used == last.length ? last : Arrays.copyOf(last, used)));
+                last = new byte[0];
+                used = 0;
                 reservation.growTo(length);
                 reservation.pool().requireSize(length);
             }
