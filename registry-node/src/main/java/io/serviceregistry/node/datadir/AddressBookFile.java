@@ -46,7 +46,7 @@ public final class AddressBookFile implements AddressBookStore {
         }
         return Stream.concat(
                         config.cluster().members().stream().map(ClusterMember::peer),
-                        stored.stream().map(entry -> entry.addresses().peer()))
+                        stored.stream().map(entry -> new ClusterMember(entry.nodeId(), entry.addresses()).peer()))
                 .distinct()
                 .toList();
     }
