@@ -64,13 +64,16 @@ record IdentityStartupCheck(NodeConfig config, IdentityMonitor monitor, WaitingN
         }
     }
 
-    private static void awaitResponses(Collection<CompletableFuture<Boolean>> probes) {
+    private void awaitResponses(Collection<CompletableFuture<Boolean>> probes) {
         CompletableFuture<Void> all = CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new));
         for (CompletableFuture<Boolean> probe : probes) {
             var unused = probe.thenApply(
                     accepted -> accepted ? all.completeOnTimeout(null, STRAGGLER_MILLIS, TimeUnit.MILLISECONDS) : all);
         }
         all.join();
+        if (monitor.isNewRecovery()) {
+            probes.forEach(CompletableFuture::join); // the slowest response may be from the former cluster
+        }
     }
 
     private boolean mayStart(Set<String> voters) {

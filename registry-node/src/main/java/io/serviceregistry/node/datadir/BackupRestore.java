@@ -47,7 +47,7 @@ public final class BackupRestore {
                             + " --recover keeps the configuration)");
         }
         if (!options.besideOld()) {
-            requireOldClusterStopped(backup, config, progress);
+            requireOldClusterStopped(backup, peersOf(backup), config, progress);
         }
         return write(config, clusterId, backup, options, DataDirectory::startRestore, progress);
     }
@@ -78,11 +78,12 @@ public final class BackupRestore {
         }
     }
 
-    static void requireOldClusterStopped(BackupContents backup, NodeConfig config, Consumer<String> progress)
+    static void requireOldClusterStopped(
+            BackupContents backup, Set<HostPort> peers, NodeConfig config, Consumer<String> progress)
             throws StartException {
         progress.accept("looking for members of cluster " + backup.clusterId());
         Optional<String> evidence = OldClusterDetector.findEvidence(
-                backup.clusterId(), peersOf(backup), config, new NodeTls(config, new SystemClock()));
+                backup.clusterId(), peers, config, new NodeTls(config, new SystemClock()));
         if (evidence.isPresent()) {
             throw new StartException(
                     ExitCode.OLD_CLUSTER_RUNS,

@@ -37,6 +37,7 @@ public final class ClusterRecovery {
             .thenComparingLong(StateImage::logIndex);
 
     private @Nullable Path aside;
+    private String warning = "";
 
     private ClusterRecovery() {}
 
@@ -72,20 +73,25 @@ public final class ClusterRecovery {
         }
         DataDirectory.requireNoOtherOwner(dataDir, cluster.id(), config.node().id());
         requireNoEarlierHistory(backup, cluster, dataDir);
-        checkLaterWrites(backup, cluster, dataDir, progress);
+
         Set<HostPort> predecessors = new HashSet<>(BackupRestore.peersOf(backup));
         predecessors.addAll(AddressBookFile.knownPeers(config));
-        if (!options.besideOld()) {
-            BackupRestore.requireOldClusterStopped(backup, config, progress);
+        predecessors.addAll(new PredecessorsFile(dataDir).readIfIntact());
+        if (options.besideOld()) {
+            BackupRestore.requireMembersStopped(backup, predecessors, config);
+        } else {
+            BackupRestore.requireOldClusterStopped(backup, predecessors, config, progress);
         }
-        BackupRestore.requireMembersStopped(backup, predecessors, config);
         ClusterRecovery recovery = new ClusterRecovery();
         DataDirectory.Preparation prepare = root -> {
-            recovery.moveAside(root);
+            recovery.checkLaterWrites(backup, cluster, root);
             new PredecessorsFile(root).write(predecessors);
+            recovery.moveAside(root);
         };
         String summary = BackupRestore.write(config, newId, backup, options, prepare, progress);
-        return recovery.aside == null ? summary : "moved the former data to " + recovery.aside + "; " + summary;
+        return recovery.aside == null
+                ? summary
+                : "moved the former data to " + recovery.aside + recovery.warning + "; " + summary;
     }
 
     /**
@@ -121,9 +127,7 @@ public final class ClusterRecovery {
      * Checks whether the directory has writes that the backup lacks. A saved backup may be a deliberate step back, and only causes a
      * warning. A salvaged one is meant to keep all writes, and is rejected.
      */
-    private static void checkLaterWrites(
-            BackupContents backup, ClusterConfig cluster, Path dataDir, Consumer<String> progress)
-            throws StartException {
+    private void checkLaterWrites(BackupContents backup, ClusterConfig cluster, Path dataDir) throws StartException {
         StateImage stored;
         try {
             stored = LogSalvage.of(dataDir.resolve("raft"), cluster.id()).image();
@@ -147,8 +151,7 @@ public final class ClusterRecovery {
                             + " to discard them, move the directory aside)");
         }
         if (sameHistory || stored.revision() > saved.revision()) {
-            progress.accept(
-                    "WARNING: " + dataDir + " has later writes than the backup, which the recovered cluster will lack");
+            warning = " (WARNING: it has later writes, which the recovered cluster lacks)";
         }
     }
 

@@ -35,7 +35,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final String FORMAT = "1";
 
     private static final Pattern MANAGED_FILE = Pattern.compile(
-            "log\\.created|raft(\\..*)?|damaged|mirrors|(node|membership|addresses|voters|predecessors)\\.properties(\\..*)?");
+            "log\\.created|raft(\\..*)?|damaged|mirrors|(node|membership|addresses|voters)\\.properties(\\..*)?");
 
     /** A marker file that exists for the whole duration of a restore. */
     private static final String RESTORE_MARKER = "restore.unfinished";

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.Properties;
 import java.util.Set;
 
-/** Stores the peer addresses of the cluster that a recovery has replaced, in {@code predecessors.properties} in the data directory. */
+/**
+ * Stores the peer addresses of the cluster that a recovery has replaced, in {@code predecessors.properties} in the data
+ * directory. A later recovery extends the file instead of moving it aside.
+ */
 final class PredecessorsFile {
 
     private static final String NAME = "predecessors.properties";
@@ -24,6 +27,15 @@ final class PredecessorsFile {
     Set<HostPort> read() throws IOException {
         String peers = file.read().orElseGet(Properties::new).getProperty(PEERS, "");
         return KnownVotersFile.split(peers, address -> HostPort.parse(NAME, address));
+    }
+
+    /** Like {@link #read}, but ignores damage, which must not prevent the next recovery. */
+    Set<HostPort> readIfIntact() {
+        try {
+            return read();
+        } catch (IOException e) {
+            return Set.of();
+        }
     }
 
     void write(Set<HostPort> addresses) throws IOException {

@@ -153,6 +153,16 @@ public final class IdentityMonitor implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns true if this directory was recovered, and no member of its cluster is known to have been ready. */
+    public boolean isNewRecovery() {
+        return !predecessors.isEmpty()
+                && identity.firstReadyMillis() == 0
+                && observations.values().stream()
+                        .filter(seen -> seen.conflict() == null)
+                        .flatMap(seen -> Stream.ofNullable(seen.response().header()))
+                        .allMatch(header -> header.firstReadyMillis() == 0);
+    }
+
     /** Records that this node starts Raft. From now on, another process on a copy of its directory is the clone. */
     public void onRunning() {
         running = true;
@@ -164,7 +174,7 @@ public final class IdentityMonitor implements AutoCloseable {
             return Optional.of(permanentRefusal);
         }
         List<String> rivals = nodesThat(this::runsOtherHistory);
-        if (!rivals.isEmpty() && !predecessors.isEmpty() && identity.firstReadyMillis() == 0) {
+        if (!rivals.isEmpty() && isNewRecovery()) {
             return Optional.of(IdentityConflict.RECOVERED_BESIDE_CLUSTER.explain(identity.nodeId(), rivals));
         }
         List<String> recovered = nodesThat(this::isLaterRecovery);

@@ -15,6 +15,7 @@ import io.serviceregistry.proto.v1.OpenSessionRequest;
 import io.serviceregistry.proto.v1.Remote;
 import io.serviceregistry.proto.v1.ResumeLocksRequest;
 import io.serviceregistry.proto.v1.SetRemoteRequest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +42,7 @@ class RecoveredLocksClusterTest {
             long earlierToken = tryLock(east, "default");
             Path newer = salvage(east, "newer");
 
+            Files.move(east.config("n1").node().dataDir(), directory.resolve("lost"));
             ClusterRecovery.run(east.config("n1"), older, RestoreOptions.DEFAULT, step -> {});
             east.start("n1");
 

@@ -37,14 +37,14 @@ class LookupJsonCachePropertyTest {
             Map<Integer, Instance> service = new TreeMap<>();
             for (int step = 0; step < 30; step++) {
                 check(service.values(), random.nextBoolean(), random);
-check(service.values(), false, new SplittableRandom(seed));
+                check(service.values(), false, new SplittableRandom(seed));
                 int id = random.nextInt(4);
                 Instance.Builder changed =
                         fill(Instance.newBuilder(), random).clearRenewals().clearLeaseRemainingMillis();
                 changed.getSpecBuilder().getKeyBuilder().clear().setInstanceId("i" + id);
                 service.put(id, changed.build());
-// Only the instances differ from the previous response.
-check(service.values(), false, new SplittableRandom(seed));
+                // Only the instances differ from the last response.
+                check(service.values(), false, new SplittableRandom(seed));
             }
         });
     }
