@@ -128,7 +128,7 @@ node_flags() {
     default -XX:+UseG1GC -XX:MaxGCPauseMillis=50 -XX:GCTimeRatio=3
     # Under load G1 would fill 60 % of the heap with short-lived objects, and all of that memory would stay resident.
     user_sets "$SETS_YOUNG_SIZE" || flags+=("-XX:MaxNewSize=$((processors < 2 ? 32 : processors > 8 ? 128 : 16 * processors))m")
-    # It would also double the heap whenever collections are frequent, as during the start. Only the free ratios below size it.
+    # It would also double the heap whenever collections are frequent, as during the start. The free ratios below size it instead.
     internal_default Experimental -XX:G1ExpandByPercentOfAvailable=0
     # Return unused heap to the system after each marking cycle, and run one after five minutes without a collection.
     # Fixed ratios would grow the heap in every cycle under sustained writes, so the node's HeapSizer adjusts them.

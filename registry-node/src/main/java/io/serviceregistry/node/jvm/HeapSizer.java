@@ -20,11 +20,20 @@ public final class HeapSizer {
     /** The launcher's largest young generation. Without its flag, {@code MaxNewSize} is most of the maximum heap. */
     private static final long MAX_YOUNG_BYTES = 128 << 20;
 
+    /** The launcher's {@code InitiatingHeapOccupancyPercent}. */
+    private static final double MARKING_OCCUPANCY = 0.7;
+
+    /** More young collections than one marking cycle takes. */
+    private static final int MAX_MARKING_COLLECTIONS = 40;
+
     private final HotSpotDiagnosticMXBean flags = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     private final long youngBytes = Math.min(
             MAX_YOUNG_BYTES, Long.parseLong(flags.getVMOption("MaxNewSize").getValue()));
     private final MemoryPoolMXBean oldGeneration;
     private HeapFreeRatios current = HeapFreeRatios.INITIAL;
+    private long lastCollected;
+    private long retained;
+    private int markingCollections;
 
     private HeapSizer(MemoryPoolMXBean oldGeneration) {
         this.oldGeneration = oldGeneration;
@@ -54,9 +63,16 @@ public final class HeapSizer {
 
     private void onCollection() {
         // Java 17 updates the first value only in mixed and full collections, although marking frees empty regions too.
-        long retained = Math.min(
-                oldGeneration.getCollectionUsage().getUsed(),
-                oldGeneration.getUsage().getUsed());
+        long collected = oldGeneration.getCollectionUsage().getUsed();
+        long used = oldGeneration.getUsage().getUsed();
+        boolean marking = used > MARKING_OCCUPANCY * Runtime.getRuntime().totalMemory();
+        markingCollections = marking && collected == lastCollected ? markingCollections + 1 : 0;
+        if (collected != lastCollected) {
+            lastCollected = collected;
+            retained = collected;
+        }
+        // If the data only grows, no mixed collection follows the marking.
+        retained = markingCollections > MAX_MARKING_COLLECTIONS ? used : Math.min(retained, used);
         if (retained > 0) {
             HeapFreeRatios next =
                     HeapFreeRatios.towardsTarget(Runtime.getRuntime().totalMemory(), retained, youngBytes);
