@@ -76,7 +76,7 @@ record IdentityStartupCheck(NodeConfig config, IdentityMonitor monitor, WaitingN
         }
     }
 
-    private boolean mayStart(Set<String> voters) {
+    private boolean mayStart(Set<String> voters) throws IOException {
         Optional<String> refusal = monitor.findRefusal(voters);
         if (refusal.isPresent() && waiting.setReason(refusal.get())) {
             LOG.error(

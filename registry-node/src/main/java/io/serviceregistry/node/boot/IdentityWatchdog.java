@@ -30,9 +30,9 @@ record IdentityWatchdog(NodeComponents node) implements Runnable {
                 .filter(member -> !member.id().equals(node.config.node().id()))
                 .map(ClusterMember::peer)
                 .collect(Collectors.toSet());
-        Optional<String> refusal =
-                monitor.findRefusal(members.stream().map(ClusterMember::id).collect(Collectors.toSet()));
         try {
+            Optional<String> refusal =
+                    monitor.findRefusal(members.stream().map(ClusterMember::id).collect(Collectors.toSet()));
             if (refusal.isPresent()) {
                 monitor.rememberReporters(addresses);
                 node.faults.onFault(FaultKind.WRONG_DIRECTORY, refusal.get(), null);

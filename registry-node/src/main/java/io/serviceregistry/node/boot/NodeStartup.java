@@ -109,7 +109,8 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
         return new IdentityMonitor(
                 identity,
                 new IdentityProbeGrpcClient(config.cluster(), origin, tls, new SystemClock()),
-                directory.predecessors());
+                directory.predecessors(),
+                directory.refusal());
     }
 
     private LocalMembership membership(DataDirectory directory) throws StartException, IOException {

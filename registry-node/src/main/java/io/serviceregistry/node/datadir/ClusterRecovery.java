@@ -150,8 +150,8 @@ public final class ClusterRecovery {
                             + " (to keep them, use --salvage here, and recover every member from its result;"
                             + " to discard them, move the directory aside)");
         }
-        if (sameHistory || stored.revision() > saved.revision()) {
-            warning = " (WARNING: it has later writes, which the recovered cluster lacks)";
+        if (DataDirectory.hasStarted(dataDir)) {
+            warning = " (WARNING: it may have writes that the recovered cluster lacks)";
         }
     }
 

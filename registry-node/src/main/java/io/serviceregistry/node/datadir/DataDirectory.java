@@ -4,6 +4,7 @@ import io.serviceregistry.node.config.cluster.NodeIdentityFile;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.identity.RefusalStore;
 import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.storage.file.ChecksummedProperties;
 import io.serviceregistry.node.storage.file.DurableFiles;
@@ -35,7 +36,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final String FORMAT = "1";
 
     private static final Pattern MANAGED_FILE = Pattern.compile(
-            "log\\.created|raft(\\..*)?|damaged|mirrors|(node|membership|addresses|voters)\\.properties(\\..*)?");
+            "log\\.created|raft(\\..*)?|damaged|mirrors|start\\.refused|(node|membership|addresses|voters)\\.properties(\\..*)?");
 
     /** A marker file that exists for the whole duration of a restore. */
     private static final String RESTORE_MARKER = "restore.unfinished";
@@ -302,6 +303,10 @@ public final class DataDirectory implements AutoCloseable {
         } catch (IOException e) {
             throw unusable(root, e);
         }
+    }
+
+    public RefusalStore refusal() {
+        return new RefusalFile(root.resolve("start.refused"));
     }
 
     /** Returns the record of repairs to the files outside {@link #raft}. */

@@ -33,13 +33,12 @@ public enum IdentityConflict {
                 "Check node.data-dir and the volume of every node, and restart those that run on a wrong directory. If the other nodes have the right data, "
                         + replace;
             case BEFORE_RECOVERY ->
-                "If the recovery was a mistake, stop the recovered nodes. Otherwise stop this process, and run "
-                        + nodeId + " on its recovered directory. If it has none, " + replace;
+                "Stop this process, and run " + nodeId + " on its recovered directory. If it has none, " + replace;
             case SUPERSEDED, OUTDATED_COPY, FORKED ->
                 "Stop this process, and run " + nodeId + " on its current directory. If that is lost, " + replace;
             case RECOVERED_BESIDE_CLUSTER ->
-                "If that cluster has a quorum, it may have writes that the backup lacks: " + replace
-                        + ". Otherwise stop its nodes";
+                "That cluster may have writes that the backup lacks. To join it, " + replace
+                        + " (members add, if it is no member there)";
             case CLONE -> "Stop this process. To move a node, stop it before you copy its directory";
         };
         return describe(nodeId) + " (reported by " + String.join(", ", reporters) + "). " + remedy;

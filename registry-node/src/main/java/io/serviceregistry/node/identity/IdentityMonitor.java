@@ -43,6 +43,7 @@ public final class IdentityMonitor implements AutoCloseable {
     private final MemberIdentity identity;
     private final IdentityProbeClient client;
     private final Set<HostPort> predecessors;
+    private final RefusalStore refusals;
     private final Map<HostPort, Observation> observations = new ConcurrentHashMap<>();
     private final Map<HostPort, CompletableFuture<Boolean>> probes = new HashMap<>();
     private long polls;
@@ -52,7 +53,9 @@ public final class IdentityMonitor implements AutoCloseable {
     private volatile @Nullable String permanentRefusal;
 
     /** @param predecessors the peer addresses of the cluster that this directory's recovery has replaced; empty without a recovery */
-    public IdentityMonitor(MemberIdentity identity, IdentityProbeClient client, Set<HostPort> predecessors) {
+    public IdentityMonitor(
+            MemberIdentity identity, IdentityProbeClient client, Set<HostPort> predecessors, RefusalStore refusals) {
+        this.refusals = refusals;
         this.predecessors = Set.copyOf(predecessors);
         this.identity = identity;
         this.client = client;
@@ -168,18 +171,14 @@ public final class IdentityMonitor implements AutoCloseable {
         running = true;
     }
 
-    /** Returns why this node must not serve and what its operator can do, or empty if it may serve. */
-    public Optional<String> findRefusal(Set<String> voters) {
+    /** Returns why this node must not serve and what its operator can do, or empty if it may serve. Blocks on disk I/O. */
+    public Optional<String> findRefusal(Set<String> voters) throws IOException {
         if (permanentRefusal != null) {
             return Optional.of(permanentRefusal);
         }
-        List<String> rivals = nodesThat(this::runsOtherHistory);
-        if (!rivals.isEmpty() && isNewRecovery()) {
-            return Optional.of(IdentityConflict.RECOVERED_BESIDE_CLUSTER.explain(identity.nodeId(), rivals));
-        }
-        List<String> recovered = nodesThat(this::isLaterRecovery);
-        if (!recovered.isEmpty() && !identity.hasBeenReady()) {
-            return Optional.of(IdentityConflict.BEFORE_RECOVERY.explain(identity.nodeId(), recovered));
+        Optional<String> ofRecovery = identity.hasBeenReady() ? Optional.empty() : findRecoveryRefusal();
+        if (ofRecovery.isPresent()) {
+            return ofRecovery;
         }
         Set<String> foreignVoters = new TreeSet<>();
         Set<String> unknownNodes = new TreeSet<>();
@@ -201,6 +200,22 @@ public final class IdentityMonitor implements AutoCloseable {
         return reporters.isEmpty()
                 ? Optional.empty()
                 : Optional.of(IdentityConflict.FOREIGN.explain(identity.nodeId(), reporters));
+    }
+
+    /** The refusal is stored, because the nodes of the other history do not respond while they restart. */
+    private Optional<String> findRecoveryRefusal() throws IOException {
+        Optional<String> stored = refusals.find();
+        if (stored.isPresent()) {
+            return stored;
+        }
+        List<String> rivals = isNewRecovery() ? nodesThat(this::runsOtherHistory) : List.of();
+        List<String> later = nodesThat(this::isLaterRecovery);
+        if (!rivals.isEmpty()) {
+            refusals.write(IdentityConflict.RECOVERED_BESIDE_CLUSTER.explain(identity.nodeId(), rivals));
+        } else if (!later.isEmpty()) {
+            refusals.write(IdentityConflict.BEFORE_RECOVERY.explain(identity.nodeId(), later));
+        }
+        return refusals.find();
     }
 
     /** Makes the next start query the responding nodes that are not among the given addresses. Blocks on disk I/O if there are any. */

@@ -55,6 +55,12 @@ class ReturningMajorityClusterTest {
                             .allSatisfy(
                                     id -> assertThat(nodes.log(id)).contains("is from before the latest recovery")));
             nodes.ids().forEach(nodes::kill);
+            // The refusal also holds after a restart, while no recovered member responds.
+            int logged = nodes.log("n1").length();
+            nodes.start("n1");
+            await().atMost(TIMEOUT)
+                    .until(() -> nodes.log("n1").substring(logged).contains("start.refused"));
+            nodes.kill("n1");
             assertThat(nodes.recover("n3", salvage(nodes, "n1"))).isEqualTo(ExitCode.BACKUP_REFUSED.number());
 
             swap(nodes, "old-", "recovered-");

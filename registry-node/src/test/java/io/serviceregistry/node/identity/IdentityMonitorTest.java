@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,10 @@ class IdentityMonitorTest {
         assertThat(earlier.refusal(Set.of("n1"))).isEmpty();
 
         earlier.stop();
+        assertThat(recovered.refusal(Set.of("n2")))
+                .as("the other history may only be restarting")
+                .isNotEmpty();
+        recovered.refused = Optional.empty();
         assertThat(recovered.refusal(Set.of("n2"))).isEmpty();
         recovered.ready(Set.of("n2"));
         assertThat(earlier.startCopy().refusal(Set.of("n1"))).contains("before the latest recovery");
@@ -78,7 +83,7 @@ class IdentityMonitorTest {
     }
 
     @Test
-    void anOutnumberedNodeProceedsWhenASecondOneIsBackOnItsDirectory() {
+    void anOutnumberedNodeProceedsWhenASecondOneIsBackOnItsDirectory() throws IOException {
         SimNode n1 = founder("n1", "real");
         SimNode wrong = founder("n2", "other");
         founder("n3", "other");
@@ -221,7 +226,7 @@ class IdentityMonitorTest {
     }
 
     /** One process, at an address of its own. */
-    private final class SimNode implements IdentityProbeClient {
+    private final class SimNode implements IdentityProbeClient, RefusalStore {
         private final HostPort address = new HostPort("host", ++processes);
         private final VoterId voter;
         private final String bootstrap;
@@ -229,6 +234,7 @@ class IdentityMonitorTest {
         private final IdentityMonitor monitor;
         private KnownVoters disk;
         private boolean waiting = true;
+        private Optional<String> refused = Optional.empty();
 
         SimNode(VoterId voter, String bootstrap, KnownVoters stored) {
             this.voter = voter;
@@ -236,7 +242,7 @@ class IdentityMonitorTest {
             this.disk = stored;
             this.identity = new MemberIdentity(voter, bootstrap, processes, address, stored, next -> disk = next);
             this.monitor = new IdentityMonitor(
-                    identity, this, bootstrap.contains("recovery") ? Set.copyOf(network.keySet()) : Set.of());
+                    identity, this, bootstrap.contains("recovery") ? Set.copyOf(network.keySet()) : Set.of(), this);
             network.put(address, this);
         }
 
@@ -261,7 +267,17 @@ class IdentityMonitorTest {
                     .isEmpty();
         }
 
-        String refusal(Set<String> voters) {
+        @Override
+        public Optional<String> find() {
+            return refused;
+        }
+
+        @Override
+        public void write(String reason) {
+            refused = Optional.of(reason);
+        }
+
+        String refusal(Set<String> voters) throws IOException {
             monitor.poll(network.keySet());
             return monitor.findRefusal(voters).orElse("");
         }
