@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api.validation;
 
+import io.serviceregistry.internal.GrantSyntax;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.auth.TokenFormat;
 import io.serviceregistry.node.core.access.SetGrant;
@@ -9,29 +10,20 @@ import io.serviceregistry.node.core.permission.CallerIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Validates the fields of a permission grant. Each method returns the normalized value or throws {@link FieldValidationException}. */
 public final class GrantValidator {
-    static final int MAX_RULES = 64;
-    static final int MAX_NOTE_BYTES = 255;
     static final long MAX_MILLIS = Duration.ofDays(3_653).toMillis();
-
-    /** Matches the subject of a grant. A wildcard must follow a separator, so that a grant for {@code ci/*} cannot match {@code cinema}. */
-    private static final Pattern SUBJECT = Pattern.compile(
-            "anonymous|token:[A-Za-z0-9._-]{1,64}|(spiffe://[A-Za-z0-9._/-]*|jwt:[^\\p{C}*]*)((?<=[/:])\\*|(?<![/:]))");
-
-    private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9._-]{1,255}|[A-Za-z0-9._-]{0,254}\\*");
 
     private GrantValidator() {}
 
     public static SetGrant grant(SetGrant requested) {
         String who = who(requested.principal());
-        FieldValidator.count("rules", requested.rules().size(), MAX_RULES);
+        FieldValidator.count("rules", requested.rules().size(), GrantSyntax.MAX_RULES);
         List<AccessRule> rules = new ArrayList<>();
         requested.rules().forEach(rule -> rules.add(rule("rules[" + rules.size() + ']', rule)));
         if (requested.note() != null) {
-            FieldValidator.text("note", withoutSecret("note", requested.note()), MAX_NOTE_BYTES);
+            FieldValidator.text("note", withoutSecret("note", requested.note()), GrantSyntax.MAX_NOTE_BYTES);
         }
         if (requested.expiresAfterMillis() != null) {
             FieldValidator.number("expires_after_millis", requested.expiresAfterMillis(), 0, MAX_MILLIS);
@@ -41,7 +33,8 @@ public final class GrantValidator {
     }
 
     public static String who(String who) {
-        if (!SUBJECT.matcher(FieldValidator.text("who", withoutSecret("who", who), CallerIdentity.MAX_NAME_BYTES))
+        if (!GrantSyntax.SUBJECT
+                .matcher(FieldValidator.text("who", withoutSecret("who", who), CallerIdentity.MAX_NAME_BYTES))
                 .matches()) {
             throw new FieldValidationException(
                     "who",
@@ -80,7 +73,7 @@ public final class GrantValidator {
     }
 
     private static String names(String field, String pattern) {
-        if (!NAMES.matcher(pattern).matches()) {
+        if (!GrantSyntax.NAMES.matcher(pattern).matches()) {
             throw new FieldValidationException(
                     field, pattern, "1..255 bytes of [A-Za-z0-9._-], of which the last may be *");
         }

@@ -1,12 +1,11 @@
 package io.serviceregistry.node.api.validation;
 
 import io.serviceregistry.checks.ProbeSchedule;
+import io.serviceregistry.internal.ProbeSyntax;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -21,38 +20,9 @@ import java.util.TreeSet;
  * second request or another host is rejected. Errors never include header values.
  */
 final class ProbeValidator {
-    /** Maximum total size of all probes of an instance. Equals the metadata limit, and is enough for a long token. */
-    static final int MAX_BYTES = 8_192;
-
-    static final int MAX_PATH_BYTES = 1_024;
-    static final int MAX_HEADERS = 16;
-    static final int MAX_STATUSES = 32;
-    static final int MAX_BODY_TEXT_BYTES = 255;
-    static final int MAX_THRESHOLD = 100;
-    static final long MIN_INTERVAL_MILLIS = 1_000;
-    static final long MAX_INTERVAL_MILLIS = 86_400_000;
-    static final long MIN_TIMEOUT_MILLIS = 10;
-    static final long MAX_TIMEOUT_MILLIS = 60_000;
-
     private static final long DEFAULT_INTERVAL_MILLIS = 10_000;
     private static final int DEFAULT_SUCCESSES = 1;
     private static final int DEFAULT_FAILURES = 3;
-
-    /** The HTTP methods allowed in health checks. Other methods modify resources or open tunnels. */
-    private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "OPTIONS");
-
-    /** Forbidden headers, which control message framing or the connection. */
-    private static final Set<String> FRAMING_HEADERS = Set.of(
-            "connection",
-            "content-length",
-            "expect",
-            "http2-settings",
-            "keep-alive",
-            "proxy-connection",
-            "te",
-            "trailer",
-            "transfer-encoding",
-            "upgrade");
 
     private ProbeValidator() {}
 
@@ -64,8 +34,8 @@ final class ProbeValidator {
                 path + ".interval_millis",
                 probe.intervalMillis(),
                 DEFAULT_INTERVAL_MILLIS,
-                MIN_INTERVAL_MILLIS,
-                MAX_INTERVAL_MILLIS);
+                ProbeSyntax.MIN_INTERVAL_MILLIS,
+                ProbeSyntax.MAX_INTERVAL_MILLIS);
         int failures = threshold(path + ".failures", probe.failures(), DEFAULT_FAILURES);
         ProbeSpec valid = new ProbeSpec(
                 probe.kind(),
@@ -75,7 +45,7 @@ final class ProbeValidator {
                 http ? method(path + ".method", probe) : "",
                 headers(path + ".headers", probe.headers()),
                 statuses(path + ".statuses", probe.statuses()),
-                FieldValidator.text(path + ".body_contains", probe.bodyContains(), MAX_BODY_TEXT_BYTES),
+                FieldValidator.text(path + ".body_contains", probe.bodyContains(), ProbeSyntax.MAX_BODY_TEXT_BYTES),
                 probe.skipVerify(),
                 intervalMillis,
                 number(
@@ -83,8 +53,8 @@ final class ProbeValidator {
                         probe.timeoutMillis(),
                         ProbeSchedule.defaultTimeout(Duration.ofMillis(intervalMillis), failures)
                                 .toMillis(),
-                        MIN_TIMEOUT_MILLIS,
-                        MAX_TIMEOUT_MILLIS),
+                        ProbeSyntax.MIN_TIMEOUT_MILLIS,
+                        ProbeSyntax.MAX_TIMEOUT_MILLIS),
                 threshold(path + ".successes", probe.successes(), DEFAULT_SUCCESSES),
                 failures);
         checkTotalSize(path, List.of(valid));
@@ -97,9 +67,9 @@ final class ProbeValidator {
         for (ProbeSpec probe : probes) {
             bytes += probe.textLength() - probe.bodyContains().length() + FieldValidator.bytes(probe.bodyContains());
         }
-        if (bytes > MAX_BYTES) {
+        if (bytes > ProbeSyntax.MAX_BYTES) {
             throw FieldValidationException.describing(
-                    path, bytes + " bytes", "probes with texts of at most " + MAX_BYTES + " bytes in all");
+                    path, bytes + " bytes", "probes with texts of at most " + ProbeSyntax.MAX_BYTES + " bytes in all");
         }
     }
 
@@ -140,28 +110,20 @@ final class ProbeValidator {
         if (text.isEmpty()) {
             return "/";
         }
-        if (!isPathAndQuery(FieldValidator.visible(field, text, MAX_PATH_BYTES))) {
+        if (!ProbeSyntax.isPathAndQuery(FieldValidator.visible(field, text, ProbeSyntax.MAX_PATH_BYTES))) {
             throw new FieldValidationException(field, text, "path and query as in a URL, such as /health?full=1");
         }
         return text;
     }
 
-    private static boolean isPathAndQuery(String text) {
-        try {
-            return text.startsWith("/") && !text.startsWith("//") && new URI(text).getRawFragment() == null;
-        } catch (URISyntaxException e) {
-            return false;
-        }
-    }
-
     private static String service(String field, String name) {
-        return name.isEmpty() ? name : FieldValidator.visible(field, name, MAX_PATH_BYTES);
+        return name.isEmpty() ? name : FieldValidator.visible(field, name, ProbeSyntax.MAX_PATH_BYTES);
     }
 
     private static String method(String field, ProbeSpec probe) {
         String method = probe.method().isEmpty() ? "GET" : probe.method().toUpperCase(Locale.ROOT);
-        if (!METHODS.contains(method)) {
-            throw new FieldValidationException(field, probe.method(), "one of " + METHODS);
+        if (!ProbeSyntax.METHODS.contains(method)) {
+            throw new FieldValidationException(field, probe.method(), "one of " + ProbeSyntax.METHODS);
         }
         if (method.equals("HEAD") && !probe.bodyContains().isEmpty()) {
             throw new FieldValidationException(
@@ -171,13 +133,13 @@ final class ProbeValidator {
     }
 
     private static SortedMap<String, String> headers(String path, SortedMap<String, String> headers) {
-        FieldValidator.count(path, headers.size(), MAX_HEADERS);
+        FieldValidator.count(path, headers.size(), ProbeSyntax.MAX_HEADERS);
         SortedMap<String, String> valid = new TreeMap<>();
         Set<String> names = new HashSet<>();
         headers.forEach((name, value) -> {
             String lower = FieldValidator.name(path + ".key", name, InstanceValidator.MAX_SHORT_NAME_BYTES)
                     .toLowerCase(Locale.ROOT);
-            if (FRAMING_HEADERS.contains(lower)) {
+            if (ProbeSyntax.FRAMING_HEADERS.contains(lower)) {
                 throw new FieldValidationException(path + ".key", name, "no header that frames the request");
             }
             if (!names.add(lower)) {
@@ -193,13 +155,13 @@ final class ProbeValidator {
     }
 
     private static List<Integer> statuses(String path, List<Integer> statuses) {
-        FieldValidator.count(path, statuses.size(), MAX_STATUSES);
+        FieldValidator.count(path, statuses.size(), ProbeSyntax.MAX_STATUSES);
         statuses.forEach(status -> FieldValidator.number(path, Integer.toUnsignedLong(status), 200, 599));
         return List.copyOf(new TreeSet<>(statuses));
     }
 
     private static int threshold(String field, int threshold, int defaultValue) {
-        return (int) number(field, Integer.toUnsignedLong(threshold), defaultValue, 1, MAX_THRESHOLD);
+        return (int) number(field, Integer.toUnsignedLong(threshold), defaultValue, 1, ProbeSyntax.MAX_THRESHOLD);
     }
 
     private static long number(String field, long value, long defaultValue, long min, long max) {

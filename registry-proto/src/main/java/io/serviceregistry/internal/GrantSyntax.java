@@ -1,0 +1,21 @@
+package io.serviceregistry.internal;
+
+import java.util.regex.Pattern;
+
+/** The rules for grants. Nodes enforce them, and {@code registryctl} checks files against them. */
+public final class GrantSyntax {
+
+    public static final int MAX_RULES = 64;
+    public static final int MAX_NOTE_BYTES = 255;
+
+    /** Maximum size of the lock name or key in a rule. */
+    public static final int MAX_LOCK_OR_KEY_BYTES = 512;
+
+    /** Matches the subject of a grant. A wildcard must follow a separator, so that a grant for {@code ci/*} cannot match {@code cinema}. */
+    public static final Pattern SUBJECT = Pattern.compile(
+            "anonymous|token:[A-Za-z0-9._-]{1,64}|(spiffe://[A-Za-z0-9._/-]*|jwt:[^\\p{C}*]*)((?<=[/:])\\*|(?<![/:]))");
+
+    public static final Pattern NAMES = Pattern.compile("[A-Za-z0-9._-]{1,255}|[A-Za-z0-9._-]{0,254}\\*");
+
+    private GrantSyntax() {}
+}
