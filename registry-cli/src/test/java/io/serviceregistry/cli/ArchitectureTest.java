@@ -20,10 +20,25 @@ class ArchitectureTest {
             .doNotBelongToAnyOf(
                     StubGrpcServer.class,
                     GrpcEventLoopShutdown.class) // used only for startup and exit, and call no node
+            .and()
+            .resideOutsideOfPackage("io.serviceregistry.cli.apply.backup")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "io.serviceregistry.proto..", "io.serviceregistry.client.internal..")
             .because("what the public client cannot do, an application cannot do either");
+
+    @ArchTest
+    static final ArchRule theBackupReaderUsesOnlyTheDiskFormat = noClasses()
+            .that()
+            .resideInAPackage("io.serviceregistry.cli.apply.backup")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(
+                    "io.grpc..",
+                    "io.serviceregistry.proto.v1..",
+                    "io.serviceregistry.proto.peer..",
+                    "io.serviceregistry.client.internal..")
+            .because("it reads files offline, and calls no node");
 
     @ArchTest
     static final ArchRule nothingDependsOnTheNode =

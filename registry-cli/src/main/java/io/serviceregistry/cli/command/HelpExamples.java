@@ -20,6 +20,8 @@ final class HelpExamples {
         renew payments p1
         update payments p1 --status DRAINING
         deregister payments p1
+        apply -f shop-config --prune --dry-run
+        export shop-config --set shop --service payments --keys shop/
         agent --config services.yaml
         kubernetes --cluster prod --allow-cidr 10.20.0.0/16
         discover payments --zone eu-1
@@ -59,6 +61,7 @@ final class HelpExamples {
         backup verify registry.backup
         backup resume-locks --skip-wait
         backup inspect registry.backup
+        backup import registry.backup --keys config/ --dry-run
         backup salvage registry.backup --config node.yaml
         backup recover registry.backup --config node.yaml
         backup restore registry.backup --config node.yaml

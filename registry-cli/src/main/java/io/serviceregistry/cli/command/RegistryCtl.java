@@ -7,7 +7,10 @@ import io.serviceregistry.cli.command.access.TokenCliCommand;
 import io.serviceregistry.cli.command.access.WhoAmICommand;
 import io.serviceregistry.cli.command.agent.AgentCommand;
 import io.serviceregistry.cli.command.agent.TemplateCliCommand;
+import io.serviceregistry.cli.command.apply.ApplyCliCommand;
+import io.serviceregistry.cli.command.apply.ExportCliCommand;
 import io.serviceregistry.cli.command.backup.BackupCliCommand;
+import io.serviceregistry.cli.command.backup.ImportBackupCommand;
 import io.serviceregistry.cli.command.backup.ResumeLocksCommand;
 import io.serviceregistry.cli.command.catalog.DeregisterCliCommand;
 import io.serviceregistry.cli.command.catalog.DiscoverCliCommand;
@@ -134,6 +137,8 @@ public final class RegistryCtl extends CommandGroup {
                 new LazySubcommand(new RenewCliCommand()),
                 new LazySubcommand(new UpdateCliCommand()),
                 new LazySubcommand(new DeregisterCliCommand()),
+                new LazySubcommand(new ApplyCliCommand()),
+                new LazySubcommand(new ExportCliCommand()),
                 new LazySubcommand(new AgentCommand()),
                 new LazySubcommand(new KubernetesCliCommand()),
                 new LazySubcommand(new DiscoverCliCommand()),
@@ -182,6 +187,7 @@ public final class RegistryCtl extends CommandGroup {
                         new BackupCliCommand.Save(),
                         new BackupCliCommand.Verify(),
                         new BackupCliCommand.Inspect(),
+                        new ImportBackupCommand(),
                         new BackupCliCommand.Salvage(),
                         new BackupCliCommand.Recover(),
                         new ResumeLocksCommand(),

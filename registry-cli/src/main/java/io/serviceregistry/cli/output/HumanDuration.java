@@ -50,6 +50,11 @@ public final class HumanDuration {
         return seconds / 86_400 + "d" + unlessZero(seconds % 86_400 / 3600, "h");
     }
 
+    /** Formats a duration of whole milliseconds without rounding, in a form that {@link #parse} accepts. */
+    public static String formatExactly(Duration duration) {
+        return duration.toMillisPart() == 0 ? duration.toSeconds() + "s" : duration.toMillis() + "ms";
+    }
+
     private static String unlessZero(long amount, String unit) {
         return amount == 0 ? "" : amount + unit;
     }

@@ -176,7 +176,7 @@ final class CheckDefinitionReader {
                 .orElseThrow(() -> chosen.invalid("an endpoint that the instance has, or a URI"));
     }
 
-    private static ProbeTarget target(String text, YamlValue origin, YamlMapping check) {
+    static ProbeTarget target(String text, YamlValue origin, YamlMapping check) {
         EndpointUri uri = EndpointUri.read(text).orElseThrow(() -> origin.invalid("an address with host and port"));
         return new ProbeTarget(
                 uri.host(),

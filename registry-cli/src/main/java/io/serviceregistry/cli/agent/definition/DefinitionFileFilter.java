@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Decides by name which files of a folder are read as definitions, in which order, and which skipped files are reported. */
-final class DefinitionFileFilter {
+public final class DefinitionFileFilter {
     private static final Pattern DEFINITION = Pattern.compile("(?i)[^.].*\\.(ya?ml|json)");
 
     /** Files that are skipped without a warning: hidden files, backups, disabled files, notes, and scripts and keys of check commands. */
@@ -27,12 +27,12 @@ final class DefinitionFileFilter {
 
     private DefinitionFileFilter() {}
 
-    static boolean isDefinition(Path file) {
+    public static boolean isDefinition(Path file) {
         return DEFINITION.matcher(name(file)).matches();
     }
 
     /** Returns true if a file is not read as a definition although its author may expect it to be. */
-    static boolean isSkipped(Path file) {
+    public static boolean isSkipped(Path file) {
         String name = name(file);
         if (isDefinition(file) || SILENTLY_IGNORED.matcher(name).matches()) {
             return false;

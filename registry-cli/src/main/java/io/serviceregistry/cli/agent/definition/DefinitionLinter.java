@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * deregisters nothing. A value that is almost certainly wrong is an error and fails {@code --validate}; any other causes a warning.
  * Messages never quote a value, because it may be a secret.
  */
-final class DefinitionLinter {
+public final class DefinitionLinter {
     private static final Set<String> STANDARD_TAGS = Set.of("", "str", "int", "float", "bool", "null");
 
     /** Regular expression for the variable syntax of shells, Compose, Kubernetes, Windows and template engines. */
@@ -21,6 +21,7 @@ final class DefinitionLinter {
     private static final Pattern VARIABLE = Pattern.compile(VARIABLE_FORMS);
     private static final Pattern VARIABLE_AS_WORD = Pattern.compile("(?<!\\S)(?:" + VARIABLE_FORMS + ")(?!\\S)");
     private static final Pattern LOWER_CASE_VARIABLE = Pattern.compile("\\$[a-z]");
+    private static final String INVISIBLE = "\u00A0\u200B\u202F\uFEFF";
     private static final String NOT_EXPANDED =
             ": a variable, which is used as written (expected: the value itself; nothing is expanded)";
 
@@ -31,7 +32,15 @@ final class DefinitionLinter {
         return errors;
     }
 
-    List<String> warnings() {
+    /** Throws the first error, if there is one. */
+    public void requireNoErrors() {
+        if (!errors.isEmpty()) {
+            String[] locationAndError = errors.get(0).split(": ", 2);
+            throw new DefinitionException(locationAndError[0], locationAndError[1]);
+        }
+    }
+
+    public List<String> warnings() {
         return warnings;
     }
 
@@ -41,6 +50,16 @@ final class DefinitionLinter {
             errors.add(location + ": " + key + ": the YAML tag !" + tag
                     + " has no effect (expected: the value itself; nothing is expanded)");
         }
+    }
+
+    /** Warns about a no-break or zero-width space in free text, which usually comes from copying a web page. */
+    public void checkInvisible(YamlValue value) {
+        value.text()
+                .chars()
+                .filter(unit -> INVISIBLE.indexOf(unit) >= 0)
+                .findFirst()
+                .ifPresent(unit -> warnings.add("%s: has the invisible character U+%04X, which is stored as written"
+                        .formatted(at(value), unit)));
     }
 
     /** Lints a valid entry of {@code services}, or one of its health checks. */

@@ -40,9 +40,9 @@ public final class DefinitionReader {
     private static final int MAX_URI = 2_048;
     private static final int MAX_ENDPOINTS = 16;
     private static final int MAX_CHECKS = 16;
-    private static final int MAX_LABELS = 64; // for tags and for metadata entries
+    static final int MAX_LABELS = 64; // for tags and for metadata entries
     private static final int MAX_LABEL = 128;
-    private static final int MAX_METADATA_BYTES = 8_192;
+    static final int MAX_METADATA_BYTES = 8_192;
     private static final int MAX_WEIGHT = 1_000_000;
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]{1,64})=(.+)");
 
@@ -72,7 +72,7 @@ public final class DefinitionReader {
     /**
      * Rejects Consul service definitions, which have a top-level {@code service} or {@code services} with entries that use {@code name}.
      */
-    private static void rejectConsulFormat(YamlMapping root) {
+    public static void rejectConsulFormat(YamlMapping root) {
         Optional<YamlValue> entries = root.peek("services").or(() -> root.peek("service"));
         for (YamlValue entry : entries.map(value -> value.list(MAX_INSTANCES)).orElse(List.of())) {
             if (!entry.isText() && !entry.isList()) {

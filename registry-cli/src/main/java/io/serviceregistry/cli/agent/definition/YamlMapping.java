@@ -36,7 +36,7 @@ public final class YamlMapping {
     }
 
     /** Returns the value of a key even if it is null, or empty if the key is absent. */
-    Optional<YamlValue> findIncludingNull(String key) {
+    public Optional<YamlValue> findIncludingNull(String key) {
         knownKeys.add(key);
         return Optional.ofNullable(values.get(key));
     }

@@ -44,7 +44,7 @@ public final class YamlOrJsonParser {
     }
 
     /** Parses a definition file. A .json file needs the JSON parser, because the YAML parser rejects indentation with tabs. */
-    static YamlValue ofFile(Path file, String text, DefinitionLinter linter) {
+    public static YamlValue ofFile(Path file, String text, DefinitionLinter linter) {
         boolean json = file.toString().toLowerCase(Locale.ROOT).endsWith(".json");
         return read(json ? JSON : YAML, text, line -> file + ":" + line, linter);
     }

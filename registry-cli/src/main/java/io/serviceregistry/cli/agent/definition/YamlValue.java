@@ -77,7 +77,7 @@ public final class YamlValue {
     }
 
     /** Returns the trimmed text. Rejects a variable, which would not be expanded, without quoting the text, which may be a secret. */
-    String literal() {
+    public String literal() {
         if (text().contains("${")) {
             throw new DefinitionException(
                     location, key + ": a variable (expected: the value itself; nothing is expanded)");

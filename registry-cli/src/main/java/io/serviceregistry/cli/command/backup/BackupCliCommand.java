@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.command.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.apply.backup.BackupResourceReader;
 import io.serviceregistry.cli.command.common.AtomicOutputFile;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
@@ -88,16 +89,27 @@ public final class BackupCliCommand extends CommandGroup {
 
     @Command(
             name = "inspect",
-            description = {"Verify a backup file and show its metadata.", "Works offline."})
+            description = {"Verify a backup file and show its metadata and contents.", "Works offline."})
     public static final class Inspect extends CliCommand {
 
         @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file.")
         private Path file = Path.of("");
 
+        @Option(names = "--list", description = "Also list the name of every key, override, instance and grant.")
+        private boolean list;
+
         @Override
         protected void execute() throws IOException {
             BackupSummary summary = verified(session, file);
-            session.print(json(file, summary), table(summary));
+            ObjectNode json = json(file, summary);
+            TextTable metadata = table(summary);
+            if (!list && !BackupResourceReader.supports(summary)) {
+                session.print(json, metadata);
+                return;
+            }
+            BackupInventory inventory = new BackupInventory(list);
+            BackupResourceReader.read(file, summary, session.clock().now(), inventory::add);
+            inventory.print(session, json, metadata);
         }
 
         private static TextTable table(BackupSummary summary) {

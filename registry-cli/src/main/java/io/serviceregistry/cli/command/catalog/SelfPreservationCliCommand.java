@@ -1,12 +1,20 @@
 package io.serviceregistry.cli.command.catalog;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.common.DeletionPreview;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.output.json.WriteResultJson;
-import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.Rule;
+import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.client.Verb;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code hold} commands, which let an operator end self-preservation for a service. */
@@ -30,15 +38,34 @@ public final class SelfPreservationCliCommand extends CommandGroup {
         @Mixin
         private NamespaceOption namespace = new NamespaceOption();
 
+        @Option(names = "--dry-run", description = "List the expired instances that are retained, and change nothing.")
+        private boolean dryRun;
+
         @Override
         protected void execute() {
-            AnswerHeader header = session.client().releaseHold(namespace.value(), service);
+            ServiceQuery query =
+                    ServiceQuery.of(service).inNamespace(namespace.value()).withFilter(InstanceFilter.ALL);
+            DeletionPreview retained = DeletionPreview.read(
+                    session,
+                    dryRun,
+                    "instance",
+                    new Rule(Set.of(Verb.DISCOVER), namespace.value(), service),
+                    () -> session.client()
+                            .allInstances(query)
+                            .filter(Instance::held)
+                            .map(instance -> instance.key().instanceId()));
+            ObjectNode json =
+                    WriteResultJson.empty().put("namespace", namespace.value()).put("service", service);
+            String subject = retained + " of " + namespace.value() + '/' + service;
+            if (dryRun) {
+                DeletionPreview.printDryRun(session, json, "would release " + subject, retained);
+                return;
+            }
+            long revision =
+                    session.client().releaseHold(namespace.value(), service).revision();
             session.print(
-                    WriteResultJson.empty()
-                            .put("namespace", namespace.value())
-                            .put("service", service)
-                            .put("revision", header.revision()),
-                    "Released " + namespace.value() + '/' + service + ": revision " + header.revision());
+                    retained.addCount(json.put("revision", revision)),
+                    "Released " + subject + ": revision " + revision);
         }
     }
 }

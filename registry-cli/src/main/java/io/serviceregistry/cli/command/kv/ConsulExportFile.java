@@ -1,7 +1,5 @@
 package io.serviceregistry.cli.command.kv;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -9,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.apply.KeyResource;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.WriteResultJson;
@@ -27,14 +26,11 @@ import java.util.Map;
  * messages never quote a value, which may be confidential.
  */
 final class ConsulExportFile {
-    /** The highest possible {@code kv.max-value-size}. */
-    static final int MAX_VALUE_BYTES = 512 << 10;
 
     /** The highest possible {@code kv.max-size} and {@code kv.max-keys}, which bound the memory of an import. */
     private static final long MAX_TOTAL_BYTES = 256 << 20;
 
     private static final int MAX_KEYS = 200_000;
-    private static final int MAX_KEY_BYTES = 1_024;
 
     private ConsulExportFile() {}
 
@@ -95,13 +91,11 @@ final class ConsulExportFile {
             throw invalid(where, "expected: an object with a non-empty \"key\"");
         }
         String key = prefix + name.textValue();
-        if (key.getBytes(UTF_8).length > MAX_KEY_BYTES
-                || key.codePoints()
-                        .anyMatch(point -> Character.isISOControl(point)
-                                || point == Character.MAX_VALUE
-                                || Character.getType(point) == Character.SURROGATE)) {
+        if (!KeyResource.isValidKey(key)) {
             throw invalid(
-                    where, "the key must have at most " + MAX_KEY_BYTES + " bytes of text without control characters");
+                    where,
+                    "the key must have at most " + KeyResource.MAX_KEY_BYTES
+                            + " bytes of text without control characters");
         }
         String ofKey = where + " (" + key + ')';
         JsonNode flags = field(object, "flags");
@@ -128,7 +122,7 @@ final class ConsulExportFile {
         if (text.length() % 4 != 0) {
             throw invalid(where, "\"value\" is not Base64");
         }
-        if (bytes.length > MAX_VALUE_BYTES) {
+        if (bytes.length > KeyResource.MAX_VALUE_BYTES) {
             throw invalid(where, "the value has " + bytes.length + " bytes (expected: at most 512 KiB)");
         }
         return bytes;

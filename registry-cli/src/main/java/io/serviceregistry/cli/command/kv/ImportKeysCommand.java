@@ -1,15 +1,13 @@
 package io.serviceregistry.cli.command.kv;
 
+import io.serviceregistry.cli.apply.BulkWrites;
 import io.serviceregistry.cli.command.common.InputFile;
 import io.serviceregistry.cli.output.ProgressLine;
-import io.serviceregistry.cli.time.PollingDeadline;
-import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.kv.KeyValueTransaction;
 import io.serviceregistry.client.kv.StoredKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,13 +24,6 @@ import picocli.CommandLine.Parameters;
             "Validates the whole file first, and then writes as fast as the rate limit allows. Overwrites existing keys, and deletes none. It is safe to repeat."
         })
 public final class ImportKeysCommand extends KeyValueCliCommand.Subcommand {
-    private static final int MAX_BATCH_KEYS = 64; // the limit of a transaction
-
-    /** Maximum size of the values of a batch of several keys. A quarter of the default rate limit, so that other writers get a turn. */
-    private static final int MAX_BATCH_BYTES = 64 << 10;
-
-    /** How long one batch is retried while the registry is overloaded. */
-    private static final Duration MAX_THROTTLED = Duration.ofMinutes(10);
 
     @Parameters(index = "0", paramLabel = "FILE", description = "File to import, or - for standard input.")
     private String file = "";
@@ -84,22 +75,13 @@ public final class ImportKeysCommand extends KeyValueCliCommand.Subcommand {
         for (StoredKey entry : entries) {
             byte[] value = entry.value();
             bytes += value.length;
-            if (count == MAX_BATCH_KEYS || (count > 0 && bytes > MAX_BATCH_BYTES)) {
+            if (count == BulkWrites.MAX_BATCH_OPERATIONS || (count > 0 && bytes > BulkWrites.MAX_BATCH_BYTES)) {
                 break;
             }
             batch.put(entry.key(), value, entry.flags());
             count++;
         }
-        PollingDeadline retries = PollingDeadline.of(session.clock(), MAX_THROTTLED, Duration.ofMillis(200));
-        while (true) {
-            try {
-                batch.commit();
-                return count;
-            } catch (RegistryException e) {
-                if (e.reason() != ErrorReason.OVERLOADED || !retries.pause()) {
-                    throw e;
-                }
-            }
-        }
+        BulkWrites.throttled(session.clock(), batch::commit);
+        return count;
     }
 }

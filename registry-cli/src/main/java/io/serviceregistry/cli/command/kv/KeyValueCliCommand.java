@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.apply.KeyResource;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.common.DeletionPreview;
 import io.serviceregistry.cli.command.common.InputFile;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.outcome.CliErrorReport;
@@ -17,6 +19,8 @@ import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.Rule;
+import io.serviceregistry.client.Verb;
 import io.serviceregistry.client.kv.ConditionFailedException;
 import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.kv.KeyValueTransaction;
@@ -25,6 +29,7 @@ import io.serviceregistry.client.kv.StoredKey;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -77,7 +82,7 @@ public final class KeyValueCliCommand extends CommandGroup {
         private @Nullable String held;
 
         /** Commits a write together with the conditions, and prints the result. */
-        void commit(String verb, Consumer<KeyValueTransaction> write) {
+        void commit(String verb, ObjectNode json, Consumer<KeyValueTransaction> write) {
             KeyValueTransaction transaction = store().transaction();
             if (revision != null) {
                 transaction.ifRevision(key, revision);
@@ -97,7 +102,7 @@ public final class KeyValueCliCommand extends CommandGroup {
                 throw new ConditionFailedException(failedCondition(e) + "; nothing was changed", e.details(), e);
             }
             session.print(
-                    result().put("key", key).put("revision", written),
+                    json.put("key", key).put("revision", written),
                     verb + ' ' + TerminalEscaper.escape(key) + ": revision " + written);
         }
 
@@ -171,7 +176,7 @@ public final class KeyValueCliCommand extends CommandGroup {
                 throw new IllegalArgumentException("--flags: " + flags + " (expected: an unsigned 64-bit number)");
             }
             byte[] bytes = bytes();
-            commit("Wrote", transaction -> transaction.put(key, bytes, flags.longValue()));
+            commit("Wrote", result(), transaction -> transaction.put(key, bytes, flags.longValue()));
             // 'consul kv put' reads standard input or a file for these two forms.
             if ("-".equals(value)) {
                 warn("stored the text '-'; to store standard input, use --file -");
@@ -194,8 +199,8 @@ public final class KeyValueCliCommand extends CommandGroup {
             if (value != null || file == null) {
                 throw new IllegalArgumentException("expected either VALUE or --file");
             }
-            byte[] content = InputFile.read(file, in -> in.readNBytes(ConsulExportFile.MAX_VALUE_BYTES + 1));
-            if (content.length > ConsulExportFile.MAX_VALUE_BYTES) {
+            byte[] content = InputFile.read(file, in -> in.readNBytes(KeyResource.MAX_VALUE_BYTES + 1));
+            if (content.length > KeyResource.MAX_VALUE_BYTES) {
                 throw new IllegalArgumentException("--file: too large (expected: at most 512 KiB)");
             }
             return content;
@@ -210,6 +215,9 @@ public final class KeyValueCliCommand extends CommandGroup {
         @Option(names = "--all", description = "Allow an empty prefix, which deletes every key of the namespace.")
         private boolean all;
 
+        @Option(names = "--dry-run", description = "List the keys, and delete nothing. Conditions are not checked.")
+        private boolean dryRun;
+
         @Override
         protected void execute() {
             if (prefix && revision != null) {
@@ -219,9 +227,27 @@ public final class KeyValueCliCommand extends CommandGroup {
                 throw new IllegalArgumentException(
                         "an empty prefix deletes every key of the namespace: confirm with --all");
             }
-            commit(prefix ? "Deleted the keys with prefix" : "Deleted", transaction -> {
-                var unused = prefix ? transaction.deletePrefix(key) : transaction.delete(key);
-            });
+            if (dryRun) {
+                DeletionPreview keys = preview();
+                DeletionPreview.printDryRun(session, result().put("key", key), "would delete " + keys, keys);
+            } else if (prefix) {
+                DeletionPreview keys = preview();
+                commit(
+                        "Deleted " + keys + " with prefix",
+                        keys.addCount(result()),
+                        transaction -> transaction.deletePrefix(key));
+            } else {
+                commit("Deleted", result(), transaction -> transaction.delete(key));
+            }
+        }
+
+        private DeletionPreview preview() {
+            return DeletionPreview.read(
+                    session,
+                    dryRun,
+                    "key",
+                    new Rule(Set.of(Verb.KV_READ), namespace.value(), prefix ? key + '*' : key),
+                    () -> (prefix ? store().list(key).stream() : store().get(key).stream()).map(StoredKey::key));
         }
     }
 

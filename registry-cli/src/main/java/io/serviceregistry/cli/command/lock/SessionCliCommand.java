@@ -2,15 +2,28 @@ package io.serviceregistry.cli.command.lock;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.apply.KeyResource;
+import io.serviceregistry.cli.apply.LiveResourceReader;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.common.DeletionPreview;
 import io.serviceregistry.cli.command.option.NamespaceOption;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.client.Rule;
+import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.lock.LockClient;
+import io.serviceregistry.client.lock.LockHolder;
 import io.serviceregistry.client.lock.SessionSummary;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code session} commands, which let an operator inspect and end the sessions of any client. */
@@ -54,15 +67,47 @@ public final class SessionCliCommand extends CommandGroup {
                 description = "Numeric id of the session, as 'session list' prints it.")
         private long id;
 
+        @Option(names = "--dry-run", description = "List the session's locks and keys, and leave it open.")
+        private boolean dryRun;
+
         @Mixin
         private NamespaceOption namespace = new NamespaceOption();
 
         @Override
         protected void execute() {
-            session.client().locks(namespace.value()).closeSession(id);
-            session.print(
-                    WriteResultJson.empty().put("namespace", namespace.value()).put("session_id", id),
-                    "Closed session " + id);
+            LockClient client = session.client().locks(namespace.value());
+            DeletionPreview locks = preview(
+                    "lock",
+                    Verb.LOCK,
+                    () -> client.listHolders("").stream()
+                            .filter(holder -> holder.sessionId() == id)
+                            .map(LockHolder::name));
+            DeletionPreview keys = preview(
+                    "key",
+                    Verb.KV_READ,
+                    () -> new LiveResourceReader(session.client())
+                            .readableKeys(namespace.value()).stream()
+                                    .filter(resource -> resource instanceof KeyResource key
+                                            && key.entry().sessionId() == id)
+                                    .map(resource -> resource.id().name()));
+            ObjectNode json =
+                    WriteResultJson.empty().put("namespace", namespace.value()).put("session_id", id);
+            String subject = "session " + id + " with " + locks + " and " + keys;
+            if (!dryRun) {
+                client.closeSession(id);
+                session.print(keys.addCount(locks.addCount(json)), "Closed " + subject);
+            } else if (client.listSessions().stream().anyMatch(open -> open.id() == id)) {
+                DeletionPreview.printDryRun(session, json, "would close " + subject, locks, keys);
+            } else {
+                throw new CliException(
+                        CliExitCode.NOT_FOUND,
+                        "SESSION_NOT_FOUND",
+                        "no session " + id + " in namespace " + namespace.value());
+            }
+        }
+
+        private DeletionPreview preview(String noun, Verb verb, Supplier<Stream<String>> names) {
+            return DeletionPreview.read(session, dryRun, noun, new Rule(Set.of(verb), namespace.value(), "*"), names);
         }
     }
 }

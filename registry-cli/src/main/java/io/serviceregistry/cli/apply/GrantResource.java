@@ -1,0 +1,95 @@
+package io.serviceregistry.cli.apply;
+
+import io.serviceregistry.client.Grant;
+import io.serviceregistry.client.Rule;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A grant. Its ownership mark ends its note. The mark of a token also has the start of the token's hash, which the cluster does not reveal.
+ *
+ * @param tokenHash the hash with which a missing token is created, or empty
+ */
+public record GrantResource(Grant grant, String tokenHash) implements ManagedResource {
+
+    static final Rule ADMIN = Rule.parse("admin");
+
+    private static final Pattern MARK = Pattern.compile(" ?\\[apply-set ([\\w.-]+):([0-9a-f]{8})([0-9a-f]*)]\\z");
+    private static final int HASH_DIGITS = 8;
+
+    public GrantResource markedBy(ApplySet set) {
+        String mark = "[apply-set " + set.name() + ':' + checksum() + hashPrefix() + ']';
+        return new GrantResource(
+                new Grant(grant.who(), grant.rules(), ownNote().isEmpty() ? mark : ownNote() + ' ' + mark, 0),
+                tokenHash);
+    }
+
+    /** Returns the note without the ownership mark. */
+    public String ownNote() {
+        return MARK.matcher(grant.note()).replaceFirst("");
+    }
+
+    @Override
+    public ResourceId id() {
+        return new ResourceId(ResourceKind.GRANT, "", grant.who());
+    }
+
+    @Override
+    public Map<String, Object> fields() {
+        String rules =
+                grant.rules().stream().map(Rule::toString).distinct().sorted().collect(Collectors.joining(" "));
+        return Map.of("allow", rules.isEmpty() ? "none" : rules, "note", ownNote());
+    }
+
+    @Override
+    public Rule requiredPermissions() {
+        return ADMIN;
+    }
+
+    @Override
+    public boolean isOwned() {
+        return findMark().isPresent();
+    }
+
+    @Override
+    public boolean isOwnedBy(ApplySet set) {
+        return findMark().filter(mark -> mark.group(1).equals(set.name())).isPresent();
+    }
+
+    @Override
+    public Optional<String> findExclusion() {
+        return grant.expiresAtMillis() == 0 ? Optional.empty() : Optional.of("it has an expiry time");
+    }
+
+    @Override
+    public Optional<String> findObstacle(@Nullable ManagedResource current) {
+        if (current == null && tokenHash.isEmpty() && grant.who().startsWith("token:")) {
+            return Optional.of("the token does not exist: add the token-hash that 'token new' prints");
+        }
+        if (current instanceof GrantResource stored
+                && !tokenHash.isEmpty()
+                && stored.findMark()
+                        .filter(mark -> mark.group(3).equals(hashPrefix()))
+                        .isEmpty()) {
+            return Optional.of("the token exists with another or an unknown secret: revoke it, or remove token-hash");
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Matcher> findMark() {
+        return Optional.of(MARK.matcher(grant.note()))
+                .filter(mark -> mark.find() && mark.group(2).equals(checksum()));
+    }
+
+    private String checksum() {
+        return "%08x".formatted(ApplySet.checksum(id()));
+    }
+
+    private String hashPrefix() {
+        return tokenHash.isEmpty() ? "" : tokenHash.substring(0, HASH_DIGITS);
+    }
+}

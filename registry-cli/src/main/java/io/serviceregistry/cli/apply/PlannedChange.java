@@ -1,0 +1,42 @@
+package io.serviceregistry.cli.apply;
+
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The decision about one resource.
+ *
+ * @param resource the desired resource, or the stored one for a deletion
+ * @param current the stored resource on which the decision is based, or null if there was none
+ * @param reason an explanation for the user, or empty
+ */
+public record PlannedChange(
+        Action action, ManagedResource resource, @Nullable ManagedResource current, String reason) {
+
+    /** What happens to a resource. */
+    public enum Action {
+        CREATE,
+        UPDATE,
+        DELETE,
+        /** No difference is visible, but the resource has secrets. Writing it results in {@link #UPDATE} or {@link #UNCHANGED}. */
+        VERIFY,
+        UNCHANGED,
+        /** The resource is left as it is. */
+        SKIP,
+        /** The resource must not be written, which prevents all changes. */
+        CONFLICT;
+
+        public boolean isWrite() {
+            return this == CREATE || this == UPDATE || this == DELETE || this == VERIFY;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public ResourceId id() {
+        return resource.id();
+    }
+}

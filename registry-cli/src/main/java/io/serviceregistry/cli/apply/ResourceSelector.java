@@ -1,0 +1,24 @@
+package io.serviceregistry.cli.apply;
+
+/**
+ * Selects resources of one kind in one namespace.
+ *
+ * @param pattern a key prefix. For other kinds, a name that may end in {@code *}; the name of a service includes its instances
+ */
+public record ResourceSelector(ResourceKind kind, String namespace, String pattern) {
+
+    public boolean matches(ResourceId id) {
+        return id.kind() == kind
+                && id.namespace().equals(namespace)
+                && (kind == ResourceKind.KEY
+                        ? id.name().startsWith(pattern)
+                        : OwnPermissions.matches(pattern, id.name())
+                                || id.name().startsWith(pattern + '/'));
+    }
+
+    @Override
+    public String toString() {
+        return kind + (kind == ResourceKind.KEY ? " with the prefix '" : " that matches '") + pattern + "'"
+                + (namespace.isEmpty() ? "" : " in namespace " + namespace);
+    }
+}

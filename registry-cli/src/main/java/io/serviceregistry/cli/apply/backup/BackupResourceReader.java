@@ -1,0 +1,124 @@
+package io.serviceregistry.cli.apply.backup;
+
+import io.serviceregistry.cli.apply.GrantResource;
+import io.serviceregistry.cli.apply.KeyResource;
+import io.serviceregistry.cli.apply.OverrideResource;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.client.BackupSummary;
+import io.serviceregistry.client.EffectiveStatus;
+import io.serviceregistry.client.Grant;
+import io.serviceregistry.client.OverrideScope;
+import io.serviceregistry.client.StatusOverride;
+import io.serviceregistry.client.kv.StoredKey;
+import io.serviceregistry.proto.log.v1.KeyValueRecord;
+import io.serviceregistry.proto.log.v1.OverrideRecord;
+import io.serviceregistry.proto.log.v1.SnapshotRecord;
+import io.serviceregistry.proto.log.v1.WideOverrideRecord;
+import io.serviceregistry.proto.log.v1.WideScope;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Streams the resources of a verified backup of any release. Holds one record in memory at a time. */
+public final class BackupResourceReader {
+
+    private static final int STATE_FORMAT = 1;
+
+    /** The size of the magic number and the file format version; see backup.proto. */
+    private static final int PREFIX_BYTES = Long.BYTES + Integer.BYTES;
+
+    private BackupResourceReader() {}
+
+    public static boolean supports(BackupSummary summary) {
+        return summary.stateFormat() == STATE_FORMAT;
+    }
+
+    /** Passes each resource to {@code entries}. The time from the backup until {@code now} counts toward the lifetime of overrides. */
+    public static void read(Path file, BackupSummary summary, Instant now, Consumer<BackupEntry> entries)
+            throws IOException {
+        if (!supports(summary)) {
+            throw new CliException(
+                    CliExitCode.FAILED,
+                    "RESTORE_REFUSED",
+                    file + " has the state format " + summary.stateFormat() + ", which needs a newer registryctl");
+        }
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+            in.skipNBytes(PREFIX_BYTES);
+            in.skipNBytes(in.readInt());
+            long nowMillis = next(file, in).getHeader().getTimeMillis()
+                    + Math.max(0, Duration.between(summary.takenAt(), now).toMillis());
+            for (SnapshotRecord record = next(file, in); !record.hasEnd(); record = next(file, in)) {
+                switch (record.getRecordCase()) {
+                    case INSTANCE ->
+                        entries.accept(
+                                BackupInstanceMapper.entry(record.getInstance().getSpec()));
+                    case KEY_VALUE -> entries.accept(BackupEntry.of(key(record.getKeyValue())));
+                    case OVERRIDE ->
+                        entries.accept(BackupEntry.of(new OverrideResource(override(record.getOverride()), nowMillis)));
+                    case WIDE_OVERRIDE ->
+                        entries.accept(
+                                BackupEntry.of(new OverrideResource(override(record.getWideOverride()), nowMillis)));
+                    case GRANT -> entries.accept(grant(record.getGrant().getWho()));
+                    default -> {}
+                }
+            }
+        }
+    }
+
+    private static SnapshotRecord next(Path file, InputStream in) throws IOException {
+        SnapshotRecord record = SnapshotRecord.parseDelimitedFrom(in);
+        if (record == null) {
+            throw new CliException(CliExitCode.FAILED, "BACKUP_DAMAGED", file + " ends before its last record");
+        }
+        return record;
+    }
+
+    /** Returns a grant by name only. Importing grants would make revoked tokens valid again. */
+    private static BackupEntry grant(String who) {
+        return new BackupEntry(new GrantResource(new Grant(who, List.of(), "", 0), ""), "grants are not imported", "");
+    }
+
+    private static KeyResource key(KeyValueRecord record) {
+        return new KeyResource(
+                record.getKey().getNamespace(),
+                new StoredKey(
+                        record.getKey().getName(),
+                        record.getValue().toByteArray(),
+                        record.getFlags(),
+                        0,
+                        0,
+                        record.getSessionId()));
+    }
+
+    private static StatusOverride override(OverrideRecord record) {
+        return new StatusOverride(
+                OverrideScope.instance(BackupInstanceMapper.key(record.getKey())),
+                EffectiveStatus.valueOf(BackupInstanceMapper.name(record.getStatus())),
+                record.getReason(),
+                record.getOwner(),
+                record.getExpiresAtMillis());
+    }
+
+    private static StatusOverride override(WideOverrideRecord record) {
+        WideScope scope = record.getScope();
+        return new StatusOverride(
+                scope.hasService()
+                        ? OverrideScope.service(
+                                scope.getService().getNamespace(),
+                                scope.getService().getService())
+                        : OverrideScope.zone(
+                                scope.getZone().getNamespace(), scope.getZone().getZone()),
+                EffectiveStatus.valueOf(BackupInstanceMapper.name(record.getStatus())),
+                record.getReason(),
+                record.getOwner(),
+                record.getExpiresAtMillis());
+    }
+}

@@ -1,0 +1,171 @@
+package io.serviceregistry.cli.apply.file;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.apply.ApplySet;
+import io.serviceregistry.cli.apply.GrantResource;
+import io.serviceregistry.cli.apply.InstanceResource;
+import io.serviceregistry.cli.apply.KeyResource;
+import io.serviceregistry.cli.apply.ManagedResource;
+import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.Probe;
+import io.serviceregistry.client.Rule;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Builds configuration files from stored resources. Each entry is read back, so an export never silently changes a resource. */
+public final class ApplyFileWriter {
+
+    /** The size at which another file starts. With the largest entry, a file stays below the reader's limit of 3 MiB. */
+    private static final int MAX_FILE_BYTES = 1 << 20;
+
+    private static final YAMLMapper YAML = YAMLMapper.builder()
+            .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER, YAMLGenerator.Feature.SPLIT_LINES)
+            .enable(YAMLGenerator.Feature.INDENT_ARRAYS_WITH_INDICATOR, YAMLGenerator.Feature.LITERAL_BLOCK_STYLE)
+            .build();
+
+    private final ApplySet set;
+    private final Map<String, List<ObjectNode>> sections = new TreeMap<>();
+
+    public ApplyFileWriter(ApplySet set) {
+        this.set = set;
+    }
+
+    /** Adds an instance, key or grant. If the format cannot express it, adds nothing and returns the reason. */
+    public Optional<String> add(ManagedResource resource) throws IOException {
+        if (resource instanceof InstanceResource instance) {
+            return add("services", instance(instance), resource);
+        }
+        if (resource instanceof KeyResource key) {
+            Optional<String> text =
+                    KeyResource.findText(ByteBuffer.wrap(key.entry().value()));
+            if (text.isPresent()
+                    && add("keys", key(key).put("value", text.get()), key).isEmpty()) {
+                return Optional.empty();
+            }
+            return add(
+                    "keys",
+                    key(key).put(
+                                    "base64",
+                                    Base64.getEncoder()
+                                            .encodeToString(key.entry().value())),
+                    key);
+        }
+        return add("grants", grant((GrantResource) resource), resource);
+    }
+
+    /** Returns the text of each file by its name. */
+    public Map<String, String> files() throws IOException {
+        Map<String, String> files = new LinkedHashMap<>();
+        for (Map.Entry<String, List<ObjectNode>> section : sections.entrySet()) {
+            Iterator<ObjectNode> entries = section.getValue().iterator();
+            for (int number = 1; entries.hasNext(); number++) {
+                List<ObjectNode> part = new ArrayList<>();
+                for (int bytes = 0; bytes < MAX_FILE_BYTES && entries.hasNext(); ) {
+                    ObjectNode entry = entries.next();
+                    part.add(entry);
+                    bytes += yaml(section.getKey(), List.of(entry)).getBytes(UTF_8).length;
+                }
+                files.put(section.getKey() + (number == 1 ? "" : "-" + number) + ".yaml", yaml(section.getKey(), part));
+            }
+        }
+        files.put("set.yaml", yaml("set", set.name())); // last, so that apply rejects an interrupted export
+        return files;
+    }
+
+    private Optional<String> add(String section, ObjectNode entry, ManagedResource resource) throws IOException {
+        String text = yaml(section, List.of(entry));
+        if (text.getBytes(UTF_8).length > MAX_FILE_BYTES) {
+            return Optional.of("it is too large");
+        }
+        Map<String, Object> read;
+        try {
+            read = ApplyFileReader.parse(text, set).resources().get(0).fields();
+        } catch (DefinitionException e) {
+            return Optional.of(e.getMessage().split(": ", 2)[1]);
+        }
+        Optional<String> lost = resource.fields().entrySet().stream()
+                .filter(field -> !field.getValue().equals(read.get(field.getKey())))
+                .findFirst()
+                .map(field -> "the format cannot express its " + field.getKey() + " (" + field.getValue() + ')');
+        if (lost.isEmpty()) {
+            sections.computeIfAbsent(section, name -> new ArrayList<>()).add(entry);
+        }
+        return lost;
+    }
+
+    private static String yaml(String key, Object value) throws IOException {
+        return YAML.writeValueAsString(Map.of(key, value));
+    }
+
+    private static ObjectNode key(KeyResource key) {
+        ObjectNode entry = YAML.createObjectNode().put("key", key.entry().key());
+        putUnless(entry, "namespace", key.namespace(), InstanceKey.DEFAULT_NAMESPACE);
+        putUnless(entry, "flags", Long.toUnsignedString(key.ownFlags()), "0");
+        return entry;
+    }
+
+    private static ObjectNode grant(GrantResource resource) {
+        ObjectNode entry = YAML.createObjectNode().put("who", resource.grant().who());
+        resource.grant().rules().stream().map(Rule::toString).forEach(entry.putArray("allow")::add);
+        putUnless(entry, "note", resource.ownNote(), "");
+        return entry;
+    }
+
+    private static ObjectNode instance(InstanceResource instance) {
+        InstanceSpec spec = instance.spec();
+        ObjectNode entry = YAML.createObjectNode()
+                .put("service", spec.key().service())
+                .put("id", spec.key().instanceId());
+        putUnless(entry, "namespace", spec.key().namespace(), InstanceKey.DEFAULT_NAMESPACE);
+        putUnless(entry, "endpoints", instance.endpoints(), List.of());
+        putUnless(entry, "zone", spec.zone(), "");
+        putUnless(entry, "tags", spec.tags(), Set.of());
+        putUnless(entry, "metadata", instance.ownMetadata(), Map.of());
+        putUnless(entry, "weight", spec.weight(), InstanceSpec.DEFAULT_WEIGHT);
+        List<ObjectNode> checks = spec.checks().stream()
+                .flatMap(check -> Stream.ofNullable(check.probe()).map(probe -> check(check.name(), probe)))
+                .toList();
+        putUnless(entry, "checks", checks, List.of());
+        return entry;
+    }
+
+    private static ObjectNode check(String name, Probe probe) {
+        ObjectNode entry = YAML.createObjectNode()
+                .put("name", name)
+                .put(probe.kind().name().toLowerCase(Locale.ROOT), probe.path());
+        putUnless(entry, "endpoint", probe.endpoint(), "");
+        putUnless(entry, "method", probe.method(), probe.kind() == Probe.Kind.HTTP ? "GET" : "");
+        putUnless(entry, "headers", probe.headers(), Map.of());
+        putUnless(entry, "statuses", probe.statuses(), List.of());
+        putUnless(entry, "body-contains", probe.bodyContains(), "");
+        putUnless(entry, "skip-verify", probe.skipVerify(), false);
+        return entry.put("interval", HumanDuration.formatExactly(probe.interval()))
+                .put("timeout", HumanDuration.formatExactly(probe.timeout()))
+                .put("successes", probe.successes())
+                .put("failures", probe.failures());
+    }
+
+    private static void putUnless(ObjectNode entry, String key, Object value, Object defaultValue) {
+        if (!value.equals(defaultValue)) {
+            entry.set(key, YAML.valueToTree(value));
+        }
+    }
+}

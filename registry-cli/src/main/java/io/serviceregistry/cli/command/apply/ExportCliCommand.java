@@ -1,0 +1,175 @@
+package io.serviceregistry.cli.command.apply;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.apply.ApplySet;
+import io.serviceregistry.cli.apply.InstanceResource;
+import io.serviceregistry.cli.apply.LiveResourceReader;
+import io.serviceregistry.cli.apply.ManagedResource;
+import io.serviceregistry.cli.apply.OwnPermissions;
+import io.serviceregistry.cli.apply.ResourceId;
+import io.serviceregistry.cli.apply.ResourceKind;
+import io.serviceregistry.cli.apply.ResourceSelector;
+import io.serviceregistry.cli.apply.file.ApplyFileWriter;
+import io.serviceregistry.cli.command.common.AtomicOutputFile;
+import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.TerminalEscaper;
+import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.client.Verb;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code export} command, which writes the files that {@code apply} reads. */
+@Command(
+        name = "export",
+        description = {
+            "Write instances, grants and keys to files for 'apply'.",
+            "Without a selection, exports the instances without a TTL and the keys of one namespace, and the grants, as far as you may read them."
+        })
+public final class ExportCliCommand extends CliCommand {
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "Directory for the files, which must be new or empty.")
+    private Path directory = Path.of("");
+
+    @Option(
+            names = "--set",
+            required = true,
+            paramLabel = "NAME",
+            description = "Name of the set, which must be unique in the cluster.")
+    private String setName = "";
+
+    @Mixin
+    private ResourceSelectionOptions selection = new ResourceSelectionOptions();
+
+    @Option(
+            names = "--grants",
+            paramLabel = "WHO",
+            description = "Select grants. The name may end in the wildcard *. Repeatable.")
+    private List<String> principals = new ArrayList<>();
+
+    @Override
+    protected void execute() throws IOException {
+        ApplySet set = new ApplySet(setName);
+        requireEmptyDirectory();
+        ApplyFileWriter writer = new ApplyFileWriter(set);
+        ObjectNode json = WriteResultJson.empty().put("directory", directory.toString());
+        ArrayNode skipped = json.putArray("skipped");
+        List<String> lines = new ArrayList<>();
+        int exported = 0;
+        int excluded = 0;
+        for (ManagedResource resource : read()) {
+            if (resource.findExclusion().isPresent()) {
+                excluded++;
+                continue;
+            }
+            Optional<String> reason = findOtherOwner(resource, set);
+            if (reason.isEmpty()) {
+                reason = writer.add(resource);
+            }
+            if (reason.isPresent()) {
+                skipped.add(resource.id().toJson().put("reason", reason.get()));
+                lines.add(TerminalEscaper.escape("skip " + resource.id() + ": " + reason.get()));
+            } else {
+                exported++;
+            }
+        }
+        Files.createDirectories(directory);
+        for (Map.Entry<String, String> file : writer.files().entrySet()) {
+            AtomicOutputFile.at(directory.resolve(file.getKey()), false)
+                    .write(temporary -> Files.writeString(temporary, file.getValue(), StandardOpenOption.SYNC));
+        }
+        lines.add(exported + " exported to " + directory + ", " + skipped.size() + " skipped, " + excluded
+                + " excluded as temporary.");
+        session.print(json.put("exported", exported).put("excluded", excluded), lines);
+    }
+
+    /** The API does not reveal that Consul registered an instance, except through its id. Adopting it would remove its Consul fields. */
+    private Optional<String> findOtherOwner(ManagedResource resource, ApplySet set) {
+        if (resource.isOwned()) {
+            return resource.isOwnedBy(set) ? Optional.empty() : Optional.of("another set owns it");
+        }
+        return resource instanceof InstanceResource instance
+                        && instance.spec().key().instanceId().matches("[^/]+/[^/].*")
+                        && selection.selectors().isEmpty()
+                ? Optional.of("its id has the form NODE/ID of the Consul API; --service exports it anyway")
+                : Optional.empty();
+    }
+
+    private Collection<ManagedResource> read() {
+        LiveResourceReader live = new LiveResourceReader(session.client());
+        String namespace = selection.namespace();
+        List<ResourceSelector> selectors = selection.selectors();
+        principals.forEach(who -> selectors.add(new ResourceSelector(ResourceKind.GRANT, "", who)));
+        if (selectors.isEmpty()) {
+            return readAll(live, namespace);
+        }
+        Map<ResourceId, ManagedResource> found = new TreeMap<>();
+        for (ResourceSelector selector : selectors) {
+            List<ManagedResource> listed = switch (selector.kind()) {
+                case KEY -> live.keys(namespace, selector.pattern());
+                case GRANT -> live.grants();
+                default -> live.readableInstances(namespace);
+            };
+            listed.stream()
+                    .filter(resource -> selector.matches(resource.id()))
+                    .forEach(resource -> found.put(resource.id(), resource));
+        }
+        ResourceSelectionOptions.requireMatches(
+                selectors, found.keySet(), "the part of the registry that you may read");
+        return found.values();
+    }
+
+    private List<ManagedResource> readAll(LiveResourceReader live, String namespace) {
+        OwnPermissions permissions = live.permissions();
+        List<Verb> verbs = List.of(Verb.DISCOVER, Verb.KV_READ);
+        if (!permissions.isAdmin() && verbs.stream().noneMatch(verb -> permissions.allowsAny(verb, namespace))) {
+            throw new CliException(
+                    CliExitCode.REFUSED,
+                    "PERMISSION_DENIED",
+                    "export needs a token with discover or kv-read in namespace " + namespace + ", or with admin");
+        }
+        if (!verbs.stream().allMatch(verb -> permissions.allowsPrefix(verb, namespace, ""))) {
+            session.noticeUnlessJson("Exporting only the services and keys that you may read.");
+        }
+        List<ManagedResource> all = new ArrayList<>(live.readableInstances(namespace));
+        all.addAll(live.readableKeys(namespace));
+        if (permissions.isAdmin()) {
+            all.addAll(live.grants());
+        } else {
+            session.noticeUnlessJson("Exporting no grants, because they need the admin permission.");
+        }
+        return all;
+    }
+
+    /** Files of an earlier export could define resources that no longer exist. Hidden files, such as .git, are allowed. */
+    private void requireEmptyDirectory() throws IOException {
+        boolean usable = !Files.exists(directory);
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> files = Files.list(directory)) {
+                usable = files.allMatch(
+                        file -> String.valueOf(file.getFileName()).startsWith("."));
+            }
+        }
+        if (!usable) {
+            throw new CliException(
+                    CliExitCode.USAGE,
+                    "FILE_EXISTS",
+                    directory + " already exists (expected: a new or empty directory)");
+        }
+    }
+}

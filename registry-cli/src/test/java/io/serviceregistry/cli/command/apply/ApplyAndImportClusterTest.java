@@ -1,0 +1,345 @@
+package io.serviceregistry.cli.command.apply;
+
+import static io.serviceregistry.cli.agent.TestProcesses.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.serviceregistry.cli.apply.ChangePlanner;
+import io.serviceregistry.cli.apply.ChangeWriter;
+import io.serviceregistry.cli.apply.LiveResourceReader;
+import io.serviceregistry.cli.apply.ManagedResource;
+import io.serviceregistry.cli.apply.PlannedChange;
+import io.serviceregistry.cli.apply.file.ApplyFileReader;
+import io.serviceregistry.cli.apply.file.ApplyFiles;
+import io.serviceregistry.cli.command.RegistryCtl;
+import io.serviceregistry.cli.command.common.ProcessContext;
+import io.serviceregistry.cli.testkit.RecordingTerminal;
+import io.serviceregistry.cli.time.SystemCliClock;
+import io.serviceregistry.client.Check;
+import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.client.ClientTls;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.InstanceUpdate;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ReportedStatus;
+import io.serviceregistry.client.Token;
+import io.serviceregistry.client.kv.StoredKey;
+import io.serviceregistry.client.lock.RegistrySession;
+import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.node.boot.Node;
+import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.testkit.RecordingFaultHandler;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests {@code apply}, {@code export} and {@code backup import} against one real node with TLS and access control. */
+class ApplyAndImportClusterTest {
+
+    @TempDir
+    private static Path folder;
+
+    private static Node node;
+    private static String address = "";
+    private static RegistryClient client;
+
+    @BeforeAll
+    static void start() throws Exception {
+        List<Integer> ports = FreePorts.find(3);
+        address = "127.0.0.1:" + ports.get(0);
+        run(0, "certs init ~/certs --cluster prod n1=127.0.0.1");
+        run(0, "token new ana --out ~/ana.token --operators ~/operators");
+        String yaml = """
+                cluster:
+                  id: prod
+                  members: [{id: n1, grpc: "%s", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}]
+                node: {id: n1, data-dir: "~/data"}
+                tls: {mode: required, cert: "~/certs/n1/node.pem", key: "~/certs/n1/node.key", ca: "~/certs/ca.pem"}
+                auth: {operators: "~/operators", mode: closed}
+                kv: {enabled: true}
+                checks: {allow: loopback}
+                """.formatted(address, ports.get(1), ports.get(2));
+        node = Node.start(
+                NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler());
+        client = RegistryClient.builder()
+                .addresses(address)
+                .tls(ClientTls.trusting(folder.resolve("certs/ca.pem")))
+                .tokenFile(folder.resolve("ana.token"))
+                .build();
+        eventually().untilAsserted(() -> run(0, "kv put ready yes"));
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        assertThat(node.stop()).isEmpty();
+    }
+
+    @Test
+    void aSecondRunChangesNothingAndPruningDeletesOnlyItsOwnResources() throws IOException {
+        Token token = Token.generate("shop");
+        Files.writeString(folder.resolve("shop.token"), token.text());
+        String files = """
+                services: [{service: db, id: a, namespace: shop}, {service: db, id: b, namespace: shop}]
+                keys: [{key: shop/a, value: secret}, {key: shop/b, value: b}]
+                grants: [{who: "token:shop", token-hash: %s, allow: "discover:shop/*"}]
+                """.formatted(token.hash());
+        assertThat(apply(0, "shop", files, "--dry-run")).contains("5 to create").doesNotContain("secret");
+        assertThat(apply(0, "shop", files, "")).contains("5 created");
+        assertThat(apply(0, "shop", files, "--prune")).isEqualTo("5 unchanged.\n");
+        run(0, "discover db -n shop --token-file ~/shop.token");
+        assertThat(apply(1, "shop", files.replace(token.hash(), "a".repeat(64)), ""))
+                .contains("another or an unknown secret");
+
+        client.kv()
+                .transaction()
+                .put(
+                        "shop/copy",
+                        new byte[0],
+                        client.kv().get("shop/a").orElseThrow().flags())
+                .commit();
+        run(0, "kv put shop/b rewritten");
+        run(0, "register db --id b -n shop --ttl none");
+        apply(0, "neighbor", """
+                keys: {key: shop/c, value: c}
+                services: {service: db, id: c, namespace: shop}
+                grants: {who: "jwt:c", allow: none}
+                """, "");
+
+        assertThat(apply(2, "shop", "", "--prune")).contains("--allow-empty");
+        assertThat(apply(0, "shop", "", "--prune --allow-empty").lines())
+                .containsExactly(
+                        "delete key default/shop/a",
+                        "delete instance shop/db/a",
+                        "delete grant token:shop",
+                        "3 deleted.");
+        assertThat(client.kv().list("shop/")).map(StoredKey::key).containsExactly("shop/b", "shop/c", "shop/copy");
+        run(3, "instance db a -n shop");
+        run(7, "discover db -n shop --token-file ~/shop.token");
+    }
+
+    @Test
+    void pruningRejectsInputThatMayBeIncomplete() throws IOException {
+        Files.createDirectory(folder.resolve("part"));
+        assertThat(run(2, "apply -f ~/part --set part --prune --allow-empty")).contains("has no files");
+        Files.writeString(folder.resolve("part/more.yaml.txt"), "");
+        assertThat(apply(2, "part", "keys: {key: part, value: a}", "--prune")).contains("more.yaml.txt: is not read");
+        assertThat(run(2, "apply -f ~/part/all.yaml --prune")).contains("needs the directory");
+    }
+
+    @Test
+    void aConflictOrAMissingPermissionPreventsAllWrites() throws IOException {
+        run(0, "token create team --allow kv-read,kv-write:team/* discover:team/* --out ~/team.token");
+        String team = "--token-file ~/team.token --prune";
+        String keys = "keys: [{key: a, namespace: team, value: a}, {key: b, namespace: team, value: b}]\n";
+        String service = "services: {service: web, id: w, namespace: team}";
+        assertThat(apply(7, "team", keys + service, team)).contains("register:team/web");
+        run(0, "kv put b manual -n team");
+        assertThat(apply(1, "team", keys, team)).contains("all.yaml:2: key team/b", "--adopt");
+        run(0, "register web --id w -n team --ttl 1h");
+        assertThat(apply(1, "team", keys + service, "--adopt")).contains("it has a TTL");
+        assertThat(client.kv("team").get("a")).isEmpty();
+
+        assertThat(apply(0, "team", keys, team + " --adopt")).contains("1 created, 1 updated");
+        assertThat(apply(1, "rival", keys, "")).contains("another set owns it");
+    }
+
+    @Test
+    void checksAndTheirSecretHeadersSurviveUpdatesExportsAndImports() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(
+                    "right".equals(exchange.getRequestHeaders().getFirst("X-Key")) ? 200 : 403, -1);
+            exchange.close();
+        });
+        server.start();
+        InstanceKey key = new InstanceKey("probed", "web", "w");
+        Supplier<Instance> instance = () -> client.getInstance(key).instance();
+        try {
+            String files = """
+                    services:
+                      - service: web
+                        id: w
+                        namespace: probed
+                        endpoint: main=http://127.0.0.1:%d
+                        checks: [{http: /health, interval: 1s, timeout: 10s, headers: {X-Key: right}}, {tcp: , interval: 1s}]
+                    """.formatted(server.getAddress().getPort());
+            apply(0, "probed", files.replace("right", "wrong"), "");
+            long lease = instance.get().leaseId();
+            assertThat(apply(0, "probed", files, "")).contains("header values", "1 updated");
+            assertThat(apply(0, "probed", files, "")).isEqualTo("1 unchanged.\n");
+            assertThat(apply(0, "probed", files + "    weight: 5", "")).contains("- weight: 100", "+ weight: 5");
+            assertThat(instance.get().leaseId()).isEqualTo(lease);
+
+            run(0, "export ~/exported --set probed -n probed --service web");
+            client.update(InstanceUpdate.of(key).withWeight(9));
+            assertThat(run(0, "apply -f ~/exported")).contains("1 updated");
+            run(0, "backup save ~/probed.backup");
+            client.deregister(key);
+            assertThat(run(1, "apply -f ~/exported")).contains("replace (hidden)");
+            run(0, "backup import ~/probed.backup -n probed --service web");
+            eventually()
+                    .untilAsserted(() -> assertThat(instance.get().healthy()).isTrue());
+
+            client.update(InstanceUpdate.of(key).withStatus(ReportedStatus.DRAINING));
+            assertThat(apply(0, "probed", files + "    zone: east", "")).contains("+ zone: east");
+            assertThat(instance.get().spec().status()).isEqualTo(ReportedStatus.DRAINING);
+            client.deregister(key);
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void exportListsTheResourcesThatApplyMustNotTakeOver() {
+        run(0, "register web --id plain -n mixed --ttl none");
+        run(0, "register web --id node/web -n mixed --ttl none");
+        client.register(InstanceSpec.of(new InstanceKey("mixed", "web", "reported"))
+                .withLease(LeasePolicy.withoutTtl())
+                .withChecks(List.of(new Check("disk", CheckStatus.PASSING))));
+
+        assertThat(run(0, "export ~/mixed --set mixed -n mixed"))
+                .contains("web/node/web: its id", "web/reported: the format cannot express its check disk");
+        assertThat(folder.resolve("mixed/services.yaml"))
+                .content()
+                .contains("plain")
+                .doesNotContain("node/", "reported");
+        assertThat(run(0, "apply -f ~/mixed")).matches("[0-9]+ unchanged.\n");
+        run(2, "export ~/mixed --set mixed");
+    }
+
+    @Test
+    void importRestoresMissingResourcesAndKeepsNewerOnes() {
+        IntStream.range(0, 40).forEach(number -> client.kv("undo").put("k/" + number, "old"));
+        run(0, "register db --id static -n undo --ttl none");
+        run(0, "register db --id leased -n undo --ttl 1h");
+        run(0, "drain --service db -n undo --for 1h");
+        run(0, "backup save ~/undo.backup");
+        assertThat(run(0, "backup inspect ~/undo.backup --list"))
+                .containsPattern("undo +2 +1 +40")
+                .containsPattern("key +undo +k/7 +yes");
+        assertThat(run(0, "kv delete --prefix k/ -n undo --dry-run")).contains("key k/7", "would delete 40 keys");
+        assertThat(run(0, "kv delete --prefix k/ -n undo")).contains("Deleted 40 keys");
+        run(0, "deregister db static -n undo");
+        run(0, "deregister db leased -n undo");
+        run(0, "undrain --service db -n undo");
+        run(0, "kv put k/7 new -n undo");
+
+        String undo = "backup import ~/undo.backup -n undo --keys k/ --service db --overrides db";
+        run(3, undo + " --service typo");
+        assertThat(run(0, undo + " --dry-run --show-values")).contains("- value: new", "41 to create, 2 skipped");
+        assertThat(run(0, undo)).contains("41 created, 2 skipped");
+        assertThat(run(0, "instance db static -n undo")).contains("DRAINING");
+        assertThat(run(0, "kv get k/7 -n undo")).isEqualTo("new");
+        assertThat(run(0, undo + " --overwrite")).contains("1 updated, 41 unchanged, 1 skipped");
+        assertThat(client.kv("undo").list("")).hasSize(40).map(StoredKey::text).containsOnly("old");
+    }
+
+    @Test
+    void backupsOfAllReleasesCanBeImported() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("../registry-node/src/test/resources/released"))) {
+            assertThat(files.filter(file -> file.endsWith("registry.backup")))
+                    .isNotEmpty()
+                    .allSatisfy(backup -> {
+                        String command =
+                                "backup import " + backup + " --service payments/overridden --overrides payments";
+                        assertThat(run(0, command))
+                                .contains("create instance default/payments/overridden", "create override");
+                        assertThat(run(0, command + " --overwrite")).doesNotContain("created", "updated");
+                        run(0, "deregister payments overridden");
+                        run(0, "override clear payments overridden");
+                    });
+        }
+    }
+
+    @Test
+    void deletionsAreCountedOnlyIfTheCallerMayReadThem() {
+        try (RegistrySession session = client.locks("counted").openSession("worker", Duration.ofMinutes(5))) {
+            client.kv("counted").putEphemeral("a", new byte[0], session);
+            assertThat(run(0, "session close -n counted --dry-run " + session.id()))
+                    .contains("key a");
+            assertThat(run(0, "session close -n counted " + session.id())).contains("0 locks and 1 key");
+        }
+        run(0, "token create blind --allow kv-write:counted/* kv-read:counted/ab* --out ~/blind.token");
+        String delete = "kv delete --prefix a -n counted --token-file ~/blind.token";
+        assertThat(run(7, delete + " --dry-run")).contains("kv-read:counted/a*");
+        assertThat(run(0, delete + " -o json")).contains("\"key_count\":null");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            keys: {key: NAME, value: VALUE} | kv put NAME theirs
+            services: {service: NAME, id: a, zone: VALUE} | register NAME --id a --ttl none --zone theirs
+            grants: {who: "jwt:NAME", allow: none, note: VALUE} | grant set jwt:NAME --allow none --note theirs
+            """)
+    void aWriteBetweenThePlanAndItsExecutionIsKept(String template, String otherWriter) throws IOException {
+        for (String action : List.of("create", "update", "delete")) {
+            String name = action + '-' + otherWriter.split(" ", 2)[0];
+            String yaml = template.replace("NAME", name);
+            apply(0, name, yaml, action.equals("create") ? "--dry-run" : "");
+            ApplyFiles files = ApplyFileReader.read(write(name, yaml.replace("VALUE", "changed")), null);
+            LiveResourceReader live = new LiveResourceReader(client);
+            ChangePlanner planner = new ChangePlanner(live.current(files.resources()));
+            List<PlannedChange> plan = action.equals("delete")
+                    ? planner.prune(files.set(), Set.of())
+                    : List.of(planner.apply(files.resources().get(0), files.set(), false));
+            assertThat(plan.get(0).action()).hasToString(action);
+
+            run(0, otherWriter.replace("NAME", name));
+            List<ManagedResource> theirs = live.current(files.resources());
+
+            assertThatThrownBy(() -> new ChangeWriter(client, live, new SystemCliClock()).write(plan, done -> {}))
+                    .hasMessageContaining("another writer");
+            assertThat(live.current(files.resources())).isEqualTo(theirs);
+        }
+    }
+
+    private static Path write(String set, String yaml) throws IOException {
+        return Files.writeString(
+                Files.createDirectories(folder.resolve(set)).resolve("all.yaml"), "set: " + set + '\n' + yaml);
+    }
+
+    private static String apply(int exitCode, String set, String yaml, String options) throws IOException {
+        write(set, yaml);
+        return run(exitCode, "apply -f ~/" + set + ' ' + options);
+    }
+
+    /** Runs a command as an operator, unless it names a token. Returns its output, or its error if it is expected to fail. */
+    private static String run(int exitCode, String line) {
+        RecordingTerminal printed = new RecordingTerminal();
+        Map<String, String> environment = Map.of(
+                "REGISTRY_ADDRESSES",
+                address,
+                "REGISTRY_CA",
+                folder + "/certs/ca.pem",
+                "REGISTRY_TOKEN_FILE",
+                folder + "/ana.token");
+        String[] arguments = Stream.of(line.split(" "))
+                .map(word -> word.replace("~", folder.toString()))
+                .toArray(String[]::new);
+        ProcessContext context =
+                new ProcessContext(environment, null, "registryctl", folder, printed.terminal(), new SystemCliClock());
+        assertThat(RegistryCtl.commandLine(context, arguments).execute(arguments))
+                .as(() -> line + '\n' + printed.out() + printed.err())
+                .isEqualTo(exitCode);
+        return exitCode == 0 ? printed.out() : printed.err();
+    }
+}
