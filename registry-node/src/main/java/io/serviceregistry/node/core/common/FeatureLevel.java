@@ -54,6 +54,9 @@ public final class FeatureLevel {
     /** The feature level from which one command adds a limited number of records to the change history. */
     public static final int BOUNDED_HISTORY_WRITES = 10;
 
+    /** The feature level from which the change history quotes the output of failing checks. */
+    public static final int CHECK_OUTPUT_IN_HISTORY = 10;
+
     /** The feature level from which a restored cluster suspends locks, and takes its revision from its bootstrap id. */
     public static final int REPEATABLE_RECOVERY = 10;
 

@@ -89,7 +89,12 @@ public final class CatalogDomain implements Domain {
                 List<InstanceChange> recorded = context.featureLevel() >= FeatureLevel.BOUNDED_HISTORY_WRITES
                         ? ChangeHistoryTable.sample(collected)
                         : collected;
-                history.append(recorded, context.stamp().revision(), command.effectiveCaller(), context.wallMillis());
+                history.append(
+                        recorded,
+                        context.stamp().revision(),
+                        command.effectiveCaller(),
+                        context.wallMillis(),
+                        context.featureLevel());
             }
         }
     }

@@ -1,11 +1,13 @@
 package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -15,29 +17,44 @@ import org.jspecify.annotations.Nullable;
  * level.
  */
 final class ChangeDescriptionBuilder {
+    /** The length of a probe's output. Clients may report more. */
+    static final int MAX_OUTPUT_CHARS = 256;
+
+    /** Keeps a service with many failing checks from using all characters of the history. */
+    static final int MAX_DESCRIPTION_CHARS = 640;
+
     private ChangeDescriptionBuilder() {}
 
-    static String of(InstanceChange change) {
+    static String of(InstanceChange change, int featureLevel) {
+        boolean withOutput = featureLevel >= FeatureLevel.CHECK_OUTPUT_IN_HISTORY;
+        String description = describe(change, withOutput);
+        return withOutput ? abbreviate(description, MAX_DESCRIPTION_CHARS) : description;
+    }
+
+    private static String describe(InstanceChange change, boolean withOutput) {
         InstanceView before = change.before();
         InstanceView after = change.after();
         if (before != null && change.reason() == ChangeReason.EXPIRED) {
             return before.instance().spec().checks().stream()
                     .filter(HealthCheck::isPendingRemoval)
-                    .map(check -> "check " + check.name() + " was CRITICAL")
+                    .map(check -> "check " + check.name() + " was CRITICAL" + (withOutput ? failureOutput(check) : ""))
                     .collect(Collectors.joining(", "));
+        }
+        if (after != null && (before == null || change.reason() == ChangeReason.REPLACED)) {
+            return ofChecks(null, after.instance().spec(), withOutput);
         }
         if (before == null || after == null) {
             return "";
         }
         return switch (change.reason()) {
-            case UPDATED -> ofUpdate(before.instance().spec(), after.instance().spec());
+            case UPDATED -> ofUpdate(before.instance().spec(), after.instance().spec(), withOutput);
             case OVERRIDDEN -> ofOverride(after.override());
             case HELD -> after.preserved() ? "hold began" : "hold ended";
             case REGISTERED, REPLACED, LAPSED, RECOVERED, DEREGISTERED, EXPIRED -> "";
         };
     }
 
-    private static String ofUpdate(InstanceSpec before, InstanceSpec after) {
+    private static String ofUpdate(InstanceSpec before, InstanceSpec after, boolean withOutput) {
         StringJoiner changed = new StringJoiner(", ");
         if (before.status() != after.status()) {
             changed.add("status " + before.status() + " to " + after.status());
@@ -49,7 +66,8 @@ final class ChangeDescriptionBuilder {
             changed.add("metadata");
         }
         if (!before.checks().equals(after.checks())) {
-            changed.add(ofChecks(before, after));
+            String checks = ofChecks(before, after, withOutput);
+            changed.add(checks.isEmpty() ? "checks" : checks);
         }
         if (!before.origin().equals(after.origin())) {
             changed.add("origin");
@@ -57,17 +75,48 @@ final class ChangeDescriptionBuilder {
         return changed.toString();
     }
 
-    /** Lists the status transitions of checks that have a timestamp. Below their feature level, the text is just "checks". */
-    private static String ofChecks(InstanceSpec before, InstanceSpec after) {
-        StringJoiner transitions = new StringJoiner(", ").setEmptyValue("checks");
-        for (HealthCheck check : after.checks()) {
-            before.findCheck(check.name())
-                    .filter(previous ->
-                            previous.status() != check.status() && check.sinceMillis() != HealthCheck.NO_TIMESTAMP)
-                    .ifPresent(previous -> transitions.add(
-                            "check " + check.name() + ' ' + previous.status() + " to " + check.status()));
+    /** Lists the status transitions of checks that have a timestamp, and new failure outputs. {@code before} is null for a registration. */
+    private static String ofChecks(@Nullable InstanceSpec before, InstanceSpec after, boolean withOutput) {
+        if (after.checks().isEmpty()) {
+            return "";
         }
-        return transitions.toString();
+        StringJoiner changed = new StringJoiner(", ");
+        for (HealthCheck check : after.checks()) {
+            HealthCheck previous =
+                    before == null ? null : before.findCheck(check.name()).orElse(null);
+            String output = withOutput ? failureOutput(check) : "";
+            if (previous != null
+                    && previous.status() != check.status()
+                    && check.sinceMillis() != HealthCheck.NO_TIMESTAMP) {
+                changed.add("check " + check.name() + ' ' + previous.status() + " to " + check.status() + output);
+            } else if (!output.isEmpty()
+                    && (previous == null || !previous.output().equals(check.output()))) {
+                changed.add("check " + check.name() + " is " + check.status() + output);
+            }
+        }
+        return changed.toString();
+    }
+
+    /** Returns a colon and the output on one line, or an empty string if the check passes or has no output. */
+    private static String failureOutput(HealthCheck check) {
+        if (check.status() == CheckStatus.PASSING) {
+            return "";
+        }
+        // Unlike strip, trim does not depend on the JDK's version of Unicode.
+        String line = check.output()
+                .replace("\r", "")
+                .replace('\n', ' ')
+                .replace('\t', ' ')
+                .trim();
+        return line.isEmpty() ? "" : ": " + abbreviate(line, MAX_OUTPUT_CHARS);
+    }
+
+    /** Never splits a surrogate pair, because half of one would change in a snapshot, and with it the digest. */
+    private static String abbreviate(String text, int maxChars) {
+        if (text.length() <= maxChars) {
+            return text;
+        }
+        return text.substring(0, Character.isLowSurrogate(text.charAt(maxChars)) ? maxChars - 1 : maxChars) + "...";
     }
 
     private static String ofOverride(@Nullable StatusOverride override) {

@@ -69,7 +69,12 @@ final class ChangeHistoryTable {
     }
 
     /** Appends the changes of one command to the history. {@code caller} is null if a node issued the command. */
-    void append(List<InstanceChange> changes, long revision, @Nullable CallerIdentity caller, long wallMillis) {
+    void append(
+            List<InstanceChange> changes,
+            long revision,
+            @Nullable CallerIdentity caller,
+            long wallMillis,
+            int featureLevel) {
         String callerName = caller == null ? "" : caller.toString();
         String address = caller == null ? "" : caller.address();
         records.batch(changes.size(), () -> {
@@ -82,7 +87,7 @@ final class ChangeHistoryTable {
                         change.reason(),
                         callerName,
                         address,
-                        ChangeDescriptionBuilder.of(change)));
+                        ChangeDescriptionBuilder.of(change, featureLevel)));
             }
         });
     }

@@ -115,6 +115,11 @@ class ChangeHistoryTableTest {
     }
 
     private static void appendChange(ChangeHistoryTable history, String path) {
-        history.append(List.of(new InstanceChange(Fixtures.key(path), null, null, ChangeReason.EXPIRED)), 1, null, 0);
+        history.append(
+                List.of(new InstanceChange(Fixtures.key(path), null, null, ChangeReason.EXPIRED)),
+                1,
+                null,
+                0,
+                FeatureLevel.NEWEST);
     }
 }
