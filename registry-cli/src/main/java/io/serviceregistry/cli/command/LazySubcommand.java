@@ -40,6 +40,7 @@ record LazySubcommand(Object command, List<Object> children) {
         CommandLine line = new CommandLine(command);
         children.forEach(line::addSubcommand);
         root.addSubcommand(line);
+        line.setHelpFactory(SubcommandHelp::new);
     }
 
     private String name() {

@@ -58,6 +58,19 @@ class RegistryCtlTest {
     }
 
     @Test
+    void onlyTheMainHelpListsGlobalOptionsAndExitCodes() {
+        assertThat(program().getUsageMessage()).contains("--verbose", "Exit codes:");
+        for (CommandSpec command : allSubcommands(program())) {
+            String help = command.commandLine().getUsageMessage().replace("[no-]", "");
+            assertThat(help).contains("registryctl --help").doesNotContain("--verbose", "Exit codes:");
+            assertThat(command.options())
+                    .filteredOn(option ->
+                            !option.inherited() && !option.hidden() && !option.versionHelp() && !option.usageHelp())
+                    .allSatisfy(option -> assertThat(help).contains(option.longestName()));
+        }
+    }
+
+    @Test
     void optionsAfterTheProgramOfLockBelongToTheProgram() {
         for (String line : List.of("lock job --try head -n 5 -h -- x", "lock --try job -- head -n 5 -h -- x")) {
             CommandLine.ParseResult lock = program().parseArgs(line.split(" ")).subcommand();

@@ -97,7 +97,7 @@ public final class InstanceFormatter {
     /** Describes a lease policy, for example {@code expires after 5m without a renewal, is removed 1m later}. */
     public static String ttl(LeasePolicy lease) {
         if (lease.ttl() == null) {
-            return "none: stays until it is deregistered";
+            return "never expires, stays until it is deregistered";
         }
         String lapses = "expires after " + HumanDuration.format(lease.ttl()) + " without a renewal";
         return lapses

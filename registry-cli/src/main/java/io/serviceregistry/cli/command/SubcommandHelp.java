@@ -1,0 +1,43 @@
+package io.serviceregistry.cli.command;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The help of a subcommand. Refers to the main help for the global options and the exit codes, instead of repeating them. */
+final class SubcommandHelp extends Help {
+    SubcommandHelp(CommandSpec command, Help.ColorScheme colors) {
+        super(command, colors);
+    }
+
+    @Override
+    protected Help.Ansi.Text createDetailedSynopsisOptionsText(
+            Collection<ArgSpec> done, List<OptionSpec> options, Comparator<OptionSpec> order, boolean clusterBooleans) {
+        return super.createDetailedSynopsisOptionsText(done, withoutGlobal(options), order, clusterBooleans);
+    }
+
+    @Override
+    public String optionList() {
+        return optionListExcludingGroups(withoutGlobal(commandSpec().options())) + optionListGroupSections();
+    }
+
+    @Override
+    public String exitCodeListHeading(Object... params) {
+        return System.lineSeparator();
+    }
+
+    @Override
+    public String exitCodeList() {
+        return "See 'registryctl --help' for global options (--address, -o) and exit codes." + System.lineSeparator();
+    }
+
+    private static List<OptionSpec> withoutGlobal(List<OptionSpec> options) {
+        return options.stream()
+                .filter(option -> !option.inherited() && !option.usageHelp() && !option.versionHelp())
+                .toList();
+    }
+}
