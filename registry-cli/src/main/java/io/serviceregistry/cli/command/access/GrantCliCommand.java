@@ -44,6 +44,7 @@ public final class GrantCliCommand extends CommandGroup {
             session.print(
                     AccessControlJson.granted(request, session.client().setGrant(request)),
                     AccessControlFormatter.granted(request));
+            GrantWarnings.of(request.rules()).forEach(session::noticeUnlessJson);
         }
     }
 

@@ -76,6 +76,7 @@ public final class TokenCliCommand extends CommandGroup {
             RegistryClient client = session.client(); // fail before a file is written
             output.deliver(session, token, () -> AccessControlJson.granted(request, client.setGrant(request)));
             session.noticeUnlessJson(AccessControlFormatter.granted(request));
+            GrantWarnings.of(request.rules()).forEach(session::noticeUnlessJson);
         }
     }
 
