@@ -233,7 +233,8 @@ final class NodeComponents {
                                 replica.writes()::submitForwarded,
                                 replica.readIndexes()::readIndex,
                                 state.digests()::at,
-                                self::status),
+                                self::status,
+                                eventLog::onStopping),
                         new HealthCheckGrpcService(roster, checks),
                         new DiskReplacementGrpcService(
                                 roster.id(),

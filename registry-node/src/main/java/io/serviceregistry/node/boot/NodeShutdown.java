@@ -26,6 +26,9 @@ record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<Protoco
     /** Timeout for closing a server whose requests have already been drained. */
     private static final Duration SERVER_CLOSE_TIMEOUT = Duration.ofMillis(500);
 
+    /** The longest time by which an unreachable member delays the shutdown. */
+    private static final Duration ANNOUNCE_TIMEOUT = Duration.ofMillis(500);
+
     /**
      * Runs the shutdown steps.
      *
@@ -54,10 +57,14 @@ record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<Protoco
         servers.forEach(
                 ProtocolServer::prepareToStop); // first, so that health watchers are notified before requests fail
         node.admission.stop();
+        List<CompletableFuture<Void>> announcements = node.peerIds().stream()
+                .map(peer -> node.peers.announceStop(peer, ANNOUNCE_TIMEOUT))
+                .toList();
         for (ProtocolServer server : servers) {
             server.drain(timeout);
         }
         snapshot.join();
+        announcements.forEach(CompletableFuture::join);
     }
 
     private void transferLeadership() {

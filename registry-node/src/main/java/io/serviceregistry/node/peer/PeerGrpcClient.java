@@ -103,6 +103,16 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
         return statusOf(nodeId, timeout).thenApply(NodeStatusReport::supportedFeatureLevel);
     }
 
+    /** Notifies a member that this node is shutting down. The future does not fail, because only the member's event log depends on it. */
+    public CompletableFuture<Void> announceStop(String nodeId, Duration timeout) {
+        PeerStatusRequest request = PeerStatusRequest.newBuilder()
+                .setOrigin(origin.to(nodeId))
+                .setStopping(true)
+                .build();
+        return call(nodeId, PeerServiceGrpc.getPeerStatusMethod(), request, timeout)
+                .handle((response, failure) -> null);
+    }
+
     @Override
     public void close() {
         links.values().forEach(link -> link.channel().close());

@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -60,6 +61,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     private final ReadIndexProvider readIndexes;
     private final LongFunction<OptionalLong> digests;
     private final Supplier<NodeStatusReport> ownStatus;
+    private final Consumer<String> onPeerStopping;
     private final ResponseHeaderMapper headers;
 
     public PeerGrpcService(
@@ -68,13 +70,15 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
             ForwardedWriteHandler writes,
             ReadIndexProvider readIndexes,
             LongFunction<OptionalLong> digests,
-            Supplier<NodeStatusReport> ownStatus) {
+            Supplier<NodeStatusReport> ownStatus,
+            Consumer<String> onPeerStopping) {
         this.cluster = cluster;
         this.consensus = consensus;
         this.writes = writes;
         this.readIndexes = readIndexes;
         this.digests = digests;
         this.ownStatus = ownStatus;
+        this.onPeerStopping = onPeerStopping;
         this.headers = new ResponseHeaderMapper(cluster, consensus, () -> 0); // Peers do not read the bootstrap id.
     }
 
@@ -117,6 +121,9 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     @Override
     public void peerStatus(PeerStatusRequest request, StreamObserver<PeerStatusResponse> observer) {
         if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
+            if (request.getStopping()) {
+                onPeerStopping.accept(request.getOrigin().getNodeId());
+            }
             var status = NodeStatusMapper.toSchema(ownStatus.get(), headers);
             PeerResponses.send(
                     observer, PeerStatusResponse.newBuilder().setStatus(status).build());

@@ -174,6 +174,9 @@ class AccessControlClusterTest {
     @Order(4)
     void aSnapshotCarriesGrantsAndHistoryAndTheReceivingNodeAudits() throws Exception {
         nodes.stop("n3");
+        eventually(
+                () -> assertThat(root.ok("GET", "n1", "/v1/cluster-events", "").findValuesAsText("kind"))
+                        .contains("CLUSTER_EVENT_KIND_NODE_STOPPED"));
         eventually(() -> root.grant("n1", grant("late", rule(AccessVerb.REGISTER, "payments"))));
         root.withToken(token("late")).ok("POST", "n1", "/register", PAYMENTS);
         long missed =

@@ -192,7 +192,8 @@ class CallMultiplexerTest {
                         index -> OptionalLong.empty(),
                         () -> {
                             throw new UnsupportedOperationException();
-                        })
+                        },
+                        stopping -> {})
                 .bindService();
     }
 

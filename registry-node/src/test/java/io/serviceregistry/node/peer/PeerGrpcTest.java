@@ -249,7 +249,8 @@ class PeerGrpcTest {
                         command -> done(ForwardedOutcome.INDETERMINATE),
                         (caller, term) -> CompletableFuture.completedFuture(readIndex),
                         index -> OptionalLong.empty(),
-                        server::status)));
+                        server::status,
+                        stopping -> {})));
         try {
             restarted.start();
             awaitAdvancingClock(

@@ -12,6 +12,7 @@ public record ClusterEvent(
     /** The type of a cluster event. {@code HOLD_BEGAN} and {@code HOLD_ENDED} refer to self-preservation. */
     public enum Kind {
         NODE_STARTED,
+        NODE_STOPPED,
         NODE_LOST,
         NODE_BACK,
         LEADER_ELECTED,

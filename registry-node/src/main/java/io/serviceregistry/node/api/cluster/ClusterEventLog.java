@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -37,6 +38,8 @@ public final class ClusterEventLog {
         private boolean polling;
         private boolean lost;
         private boolean known;
+        private boolean stopped;
+        private long stoppedAtNanos;
         private int failedPolls;
         private int ticksUntilPoll;
         private long uptimeMillis;
@@ -90,6 +93,16 @@ public final class ClusterEventLog {
             peers.keySet().retainAll(members);
         }
         members.forEach(this::poll);
+    }
+
+    /** Records that another member has announced its shutdown. It is not reported as lost until it has started again. */
+    public synchronized void onStopping(String nodeId) {
+        PeerState peer = peers.get(nodeId);
+        if (peer != null) {
+            peer.stopped = true;
+            peer.stoppedAtNanos = clock.monotonicNanos();
+            addEvent(Kind.NODE_STOPPED, nodeId, 0, "", self.get());
+        }
     }
 
     /** Returns the recorded events, newest first. */
@@ -162,8 +175,11 @@ public final class ClusterEventLog {
 
     private synchronized void onResponse(String nodeId, PeerState peer, NodeStatusReport status) {
         peer.polling = false;
-        boolean restarted = peer.known && status.uptimeMillis() < peer.uptimeMillis;
+        boolean restarted = peer.stopped
+                ? status.uptimeMillis() < TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - peer.stoppedAtNanos)
+                : peer.known && status.uptimeMillis() < peer.uptimeMillis;
         if (restarted) {
+            peer.stopped = false;
             addEvent(Kind.NODE_STARTED, nodeId, 0, "", self.get());
         } else if (peer.lost) {
             addEvent(Kind.NODE_BACK, nodeId, 0, "", self.get());
@@ -182,7 +198,8 @@ public final class ClusterEventLog {
             peer.firstFailureMillis = polledAtMillis;
             peer.firstFailureRegistryMillis = registryTimeMillis;
         }
-        if (peer.failedPolls == MAX_FAILED_POLLS && peer.known) { // a node that never responded is not reported as lost
+        // A node that never responded is not reported as lost.
+        if (peer.failedPolls == MAX_FAILED_POLLS && peer.known && !peer.stopped) {
             peer.lost = true;
             append(new ClusterEvent(
                     Kind.NODE_LOST, nodeId, 0, "", peer.firstFailureMillis, peer.firstFailureRegistryMillis));

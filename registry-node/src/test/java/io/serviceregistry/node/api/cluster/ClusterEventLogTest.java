@@ -47,6 +47,23 @@ class ClusterEventLogTest {
     }
 
     @Test
+    void anAnnouncedStopIsNoLossButALaterCrashIs() {
+        eventLog.onStopping("n3");
+        advanceSeconds(2);
+        uptimes.remove("n3");
+        advanceSeconds(100);
+        uptimes.put("n3", 70_000L);
+        advanceSeconds(1);
+        assertThat(eventTexts())
+                .containsOnlyOnce("NODE_STOPPED n3", "NODE_STARTED n3")
+                .hasSize(4);
+
+        uptimes.remove("n3");
+        advanceSeconds(ClusterEventLog.MAX_FAILED_POLLS);
+        assertThat(eventTexts()).contains("NODE_LOST n3");
+    }
+
+    @Test
     void toleratesMissedPollsBelowTheLimit() {
         uptimes.remove("n3");
         advanceSeconds(ClusterEventLog.MAX_FAILED_POLLS - 1);

@@ -260,7 +260,8 @@ public final class GrpcApiFixture implements AutoCloseable {
                         forwarded,
                         readIndexes,
                         index -> index == 0 ? OptionalLong.empty() : OptionalLong.of(index + 1),
-                        this::status)));
+                        this::status,
+                        stopping -> {})));
         peers.start();
         server.start();
         channel = NettyChannelBuilder.forAddress(loopback("", server.port()).address())
