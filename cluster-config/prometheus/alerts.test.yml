@@ -950,6 +950,56 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
+  - name: a service fails, is removed and returns, while maintenance and a stale node raise no alert
+    interval: 15s
+    input_series:
+      - series: 'registry_node_ready{job="registry", instance="n1"}'
+        values: '1+0x40'
+      - series: 'registry_node_ready{job="registry", instance="n2"}'
+        values: '0+0x40'
+      - series: 'registry_service_unavailable{job="registry", instance="n1", cause="unhealthy", service_namespace="shop", service_name="cart"}'
+        values: '1+0x3 stale'
+      - series: 'registry_service_unavailable{job="registry", instance="n1", cause="removed", service_namespace="shop", service_name="cart"}'
+        values: '_x4 1+0x15 stale'
+      - series: 'registry_service_unavailable{job="registry", instance="n1", cause="maintenance", service_namespace="shop", service_name="mail"}'
+        values: '1+0x40'
+      - series: 'registry_service_unavailable{job="registry", instance="n2", cause="unhealthy", service_namespace="shop", service_name="orders"}'
+        values: '1+0x40'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryServiceUnavailable"})
+        eval_time: 90s
+        exp_samples:
+          - { labels: '{alertstate="pending"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryServiceUnavailable"})
+        eval_time: 6m
+        exp_samples: []
+    alert_rule_test:
+      - alertname: RegistryServiceUnavailable
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: registry, service_namespace: shop, service_name: cart }
+            exp_annotations:
+              summary: shop/cart has no healthy instance
+              description: "To see why, run: registryctl history cart --ns shop"
+
+  - name: a service is unavailable, and Prometheus gets the permission to see its name later
+    interval: 15s
+    input_series:
+      - series: 'registry_node_ready{job="registry", instance="n1"}'
+        values: '1+0x40'
+      - series: 'registry_services_unavailable{job="registry", instance="n1", cause="unhealthy"}'
+        values: '1+0x40'
+      - series: 'registry_service_unavailable{job="registry", instance="n1", cause="unhealthy", service_namespace="shop", service_name="cart"}'
+        values: '_x20 1+0x20'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryUnnamedServicesUnavailable"})
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryUnnamedServicesUnavailable"})
+        eval_time: 6m
+        exp_samples: []
+
   - name: the annotations of an alert name the node and the cause
     interval: 15s
     input_series:

@@ -143,6 +143,29 @@ groups:
           summary: The latest snapshot of {{ $labels.instance }} is {{ $value | humanizeDuration }} old
           description: A snapshot is expected at least every ten minutes. Without one the log grows and restarts take longer.
 
+      - alert: RegistryServiceUnavailable
+        # Drops the cause, so that the alert continues when the last instance is removed. A node that is not ready may be stale.
+        expr: >-
+          max by (job, service_namespace, service_name) (
+            registry_service_unavailable{cause!="maintenance"} and on (job, instance) registry_node_ready == 1)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.service_namespace }}/{{ $labels.service_name }} has no healthy instance"
+          description: "To see why, run: registryctl history {{ $labels.service_name }} --ns {{ $labels.service_namespace }}"
+
+      - alert: RegistryUnnamedServicesUnavailable
+        expr: >-
+          max by (job) (
+            (sum by (job, instance) (registry_services_unavailable{cause!="maintenance"})
+              - sum by (job, instance) (registry_service_unavailable{cause!="maintenance"} or 0 * registry_node_ready))
+            and on (job, instance) registry_node_ready == 1) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $value }} services that the metrics do not name have no healthy instance"
+          description: Prometheus lacks the discover permission on them, or more than 100 services are unavailable.
+
       - alert: RegistryStormHold
         expr: max by (job) (registry_services_held) > 0
         labels: { severity: warning }

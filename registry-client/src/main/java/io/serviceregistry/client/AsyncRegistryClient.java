@@ -259,6 +259,13 @@ public final class AsyncRegistryClient {
         return calls().listMissingRights(address).thenApply(ClientAccessMapper::missingRights);
     }
 
+    /** Returns the diagnostic reports of the node at "host:port". Needs no quorum, and requires {@link Verb#OPERATE} on everything. */
+    public CompletableFuture<NodeDiagnostics> diagnostics(String address) {
+        return calls().diagnostics(address)
+                .thenApply(response -> new NodeDiagnostics(
+                        ClientResponseMapper.header(response.getHeader()), response.getReportsMap()));
+    }
+
     /** Returns one page of the change history of a service: who changed its instances, and why. */
     public CompletableFuture<HistoryPage> listHistory(HistoryQuery query) {
         return router().call(query.namespace(), calls -> calls.listHistory(ClientAccessMapper.listHistory(query)))

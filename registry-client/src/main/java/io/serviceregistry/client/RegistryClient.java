@@ -447,6 +447,11 @@ public final class RegistryClient implements AutoCloseable {
         return join(async.listMissingRights(address), false);
     }
 
+    /** Returns the diagnostic reports of the node at "host:port". Needs no quorum, and requires {@link Verb#OPERATE} on everything. */
+    public NodeDiagnostics diagnostics(String address) {
+        return join(async.diagnostics(address), false);
+    }
+
     /** Returns one page of the change history of a service: who changed its instances, and why. */
     public HistoryPage listHistory(HistoryQuery query) {
         return join(async.listHistory(query), false);

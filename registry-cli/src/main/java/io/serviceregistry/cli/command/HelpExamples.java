@@ -81,6 +81,7 @@ final class HelpExamples {
         access open
         whoami --token-file pay.token
         history payments p1
+        debug incident.zip
         transfer-leadership n2
         chaos --faults 8 --kinds kill,pause
         completion

@@ -31,6 +31,7 @@ import io.serviceregistry.cli.command.cluster.ClusterCommand;
 import io.serviceregistry.cli.command.cluster.ClusterDownCommand;
 import io.serviceregistry.cli.command.cluster.ClusterStatusCommand;
 import io.serviceregistry.cli.command.cluster.ClusterUpCommand;
+import io.serviceregistry.cli.command.cluster.DebugCommand;
 import io.serviceregistry.cli.command.cluster.LocalNodeControlCommand;
 import io.serviceregistry.cli.command.cluster.MembersCliCommand;
 import io.serviceregistry.cli.command.cluster.NodeStatusCommand;
@@ -216,6 +217,7 @@ public final class RegistryCtl extends CommandGroup {
                         new AccessControlCliCommand.Open()),
                 new LazySubcommand(new WhoAmICommand()),
                 new LazySubcommand(new HistoryCliCommand()),
+                new LazySubcommand(new DebugCommand()),
                 new LazySubcommand(new TransferLeadershipCommand()),
                 new LazySubcommand(new ChaosCommand()),
                 new LazySubcommand(new ShellCompletionCommand()),

@@ -8,6 +8,7 @@ import io.serviceregistry.cli.agent.AgentProcess;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.time.SystemCliClock;
+import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.Token;
 import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.boot.Node;
@@ -17,6 +18,10 @@ import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import io.serviceregistry.node.testkit.Shared;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +29,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -42,6 +50,7 @@ class AccessCommandsClusterTest {
     private static Path folder;
 
     private static Node node;
+    private static URI metrics;
     private static String address = "";
 
     @BeforeAll
@@ -50,17 +59,18 @@ class AccessCommandsClusterTest {
         Files.writeString(
                 folder.resolve("operators"), "\uFEFF# of Notepad, without an end of line", StandardCharsets.UTF_16LE);
         run(0, "token new ana --out ~/ana.token --operators ~/operators");
-        List<Integer> ports = FreePorts.find(4);
+        List<Integer> ports = FreePorts.find(5);
+        metrics = URI.create("https://127.0.0.1:" + ports.get(4) + "/metrics");
         address = "127.0.0.1:" + ports.get(0);
         String yaml = """
                 cluster:
                   id: prod
-                  members: [{id: n1, grpc: "%s", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}]
+                  members: [{id: n1, grpc: "%s", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d", http: "127.0.0.1:%d"}]
                 node: {id: n1, data-dir: "~/data"}
                 tls: {mode: required, cert: "~/certs/n1/node.pem", key: "~/certs/n1/node.key", ca: "~/certs/ca.pem"}
                 auth: {operators: "~/operators"}
                 consul: {enabled: true, port: %d}
-                """.formatted(address, ports.get(1), ports.get(2), ports.get(3));
+                """.formatted(address, ports.get(1), ports.get(2), ports.get(4), ports.get(3));
         node = Node.start(
                 NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler());
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> run(0, "access close" + ANA));
@@ -88,6 +98,68 @@ class AccessCommandsClusterTest {
 
         run(0, "token revoke pay" + ANA);
         assertThat(run(7, "cluster status" + pay)).contains("--token-file");
+    }
+
+    @Test
+    void onlyItsOwnTeamSeesTheMetricAndTheHistoryOfARemovedService() throws Exception {
+        run(0, "token create cart --allow register,discover:cart --out ~/cart.token" + ANA);
+        run(0, "token create other --allow register:cart discover:mail --out ~/other.token" + ANA);
+        run(0, "register cart --id c1 --ttl 1s --remove-after 0s --token-file cart.token");
+
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(scrape("cart.token")).contains("cause=\"removed\",service_name=\"cart\""));
+        assertThat(scrape("other.token"))
+                .contains("registry_services_unavailable")
+                .doesNotContain("cart");
+        assertThat(run(0, "history cart --token-file cart.token")).containsPattern("c1 +EXPIRED");
+        assertThat(run(7, "history cart --token-file other.token")).contains("or REGISTER and DISCOVER");
+        run(7, "history mail --token-file other.token");
+        run(7, "history mail --token-file cart.token");
+    }
+
+    private static String scrape(String tokenFile) throws IOException, InterruptedException {
+        String token = Files.readString(folder.resolve(tokenFile)).strip();
+        HttpRequest request = HttpRequest.newBuilder(metrics)
+                .header("authorization", "Bearer " + token)
+                .build();
+        return HttpClient.newBuilder()
+                .sslContext(ClientTls.trusting(folder.resolve("certs/ca.pem")).loadSslContext())
+                .build()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    @Test
+    void debugNeedsOperateOnEverythingAndSavesNoSecret() throws IOException {
+        run(0, "token create team --allow operate:* --out ~/team.token" + ANA);
+        run(0, "token create sre --allow operate:*/* --out ~/sre.token" + ANA);
+        run(0, "register vault --id v1 --meta password=hunter2 --check db=critical:hunter2" + ANA);
+        run(7, "debug ~/debug.zip --token-file team.token");
+        run(0, "debug ~/debug.zip --token-file sre.token");
+        run(2, "debug ~/debug.zip --token-file sre.token");
+
+        Map<String, String> reports = new TreeMap<>();
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(folder.resolve("debug.zip")))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                reports.put(entry.getName(), new String(zip.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        assertThat(reports.get("n1/status.json")).contains("\"ready\": true");
+        assertThat(reports.get("n1/settings.txt")).contains("tls.mode: required");
+        assertThat(reports.get("n1/metrics.txt")).contains("registry_raft_term");
+        assertThat(reports.get("n1/events.txt")).contains("NODE_STARTED n1");
+        assertThat(reports.get("n1/changes.txt")).contains("default/vault/v1 REGISTERED");
+        assertThat(reports.get("n1/threads.txt")).contains("n1-propose");
+        assertThat(reports.toString()).doesNotContain("hunter2", "PRIVATE KEY").doesNotContainPattern("[0-9a-f]{64}");
+    }
+
+    @Test
+    void grantsWarnOfRulesThatDifferFromConsul() {
+        String grant = "grant set jwt:shop --allow ";
+        assertThat(run(0, grant + "kv-write:shop/*" + ANA)).contains("'kv-write:default/shop/*'");
+        assertThat(run(0, grant + "lock,kv-write:default/shop/*" + ANA)).contains("'lock:default/consul/NODE'");
+        assertThat(run(0, grant + "lock,kv-write:shop/* register:shop/*" + ANA)).doesNotContain("Warning", "Note");
     }
 
     @Test

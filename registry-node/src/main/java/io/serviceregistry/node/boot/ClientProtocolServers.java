@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
@@ -35,6 +36,7 @@ import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.NodeHealthRoutes;
 import io.serviceregistry.node.protocol.prometheus.MetricHistoryRoutes;
 import io.serviceregistry.node.protocol.prometheus.MetricsRoutes;
+import io.serviceregistry.node.protocol.prometheus.MetricsScraper;
 import io.serviceregistry.node.protocol.prometheus.ScrapeTargetRoutes;
 import io.serviceregistry.node.protocol.rest.RestRoutes;
 import io.serviceregistry.node.protocol.simple.SimpleApiRoutes;
@@ -79,8 +81,12 @@ record ClientProtocolServers(
     /** Builds and starts the enabled servers. The gRPC port is listening before any class of the HTTP server is loaded. */
     void startAll(ServerStarter starter) throws IOException, PortInUseException {
         RequestMetrics calls = new RequestMetrics(metrics);
-        List<BindableService> api =
-                PublicGrpcServices.of(operations, admission, cluster, consensus, threads.backups(), threads.rpc());
+        MetricsScraper scraper = new MetricsScraper(metrics, admission::view, clock);
+        DiagnosticOperations diagnostics = new DiagnosticOperations(
+                admission,
+                new DiagnosticReports(config, cluster, admission::view, scraper, threads.scrapes())::collect);
+        List<BindableService> api = PublicGrpcServices.of(
+                operations, diagnostics, admission, cluster, consensus, threads.backups(), threads.rpc());
         List<BindableService> services = new ArrayList<>(api);
         if (config.xds().enabled()) {
             services.add(XdsWiring.start(
@@ -105,7 +111,7 @@ record ClientProtocolServers(
                         threads.rpcRenewals(), threads.rpc(), operations.registrations()::pendingWrites)));
         List<ProtocolServer> servers = new ArrayList<>();
         HttpServersBuilder http = new HttpServersBuilder(config, tls, quotas);
-        http.add(() -> routes(api));
+        http.add(() -> routes(api, new MetricsRoutes(diagnostics, scraper, threads.scrapes())));
         http.add(config.consul().protocol(), () -> {
             ConsulApiServer consul = consul();
             servers.add(consul);
@@ -147,10 +153,10 @@ record ClientProtocolServers(
                 threads.scrapes());
     }
 
-    private List<HttpRoutes> routes(List<BindableService> api) {
+    private List<HttpRoutes> routes(List<BindableService> api, MetricsRoutes metricsRoutes) {
         return List.of(
                 new NodeHealthRoutes(operations.administration()::self),
-                new MetricsRoutes(operations.administration(), metrics::scrape, threads.scrapes()),
+                metricsRoutes,
                 new ScrapeTargetRoutes(operations.discovery(), threads.scrapes()),
                 new RestRoutes(
                         new InProcessGrpcInvoker(api, maxRestResponseBytes()),

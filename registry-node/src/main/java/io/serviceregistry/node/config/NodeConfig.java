@@ -38,6 +38,7 @@ import java.util.List;
 /**
  * The complete configuration of one node.
  *
+ * @param effectiveSettings one line for each key, without secrets, for display
  * @param inputWarnings one-line warnings about ambiguous or suspicious values, for the log
  */
 public record NodeConfig(
@@ -68,6 +69,7 @@ public record NodeConfig(
         XdsConfig xds,
         ShutdownConfig stop,
         LoggingConfig log,
+        List<String> effectiveSettings,
         List<String> inputWarnings) {
     public NodeConfig {
         inputWarnings = List.copyOf(inputWarnings);

@@ -151,6 +151,7 @@ public final class NodeConfigLoader {
                 new LoggingConfig(
                         values.choice("log.format", LoggingConfig.Format.class, "text or json"),
                         values.choice("log.level", LoggingConfig.Level.class, "trace, debug, info, warn or error")),
+                EffectiveSettings.of(values, members),
                 Stream.of(scalarWarnings, values.warnings(), ConfigLinter.warnings(sources))
                         .flatMap(List::stream)
                         .map(MessageEscaper::escapeMessage)

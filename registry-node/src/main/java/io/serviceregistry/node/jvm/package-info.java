@@ -1,4 +1,4 @@
-/** Tunes the JVM of a node that has a process of its own. An embedded node does not use this package. */
+/** Describes the JVM of a node, and tunes it if the node has a process of its own. */
 @NullMarked
 package io.serviceregistry.node.jvm;
 

@@ -31,6 +31,8 @@ public enum MetricDefinition {
             "registry.long.poll.wakeups", Kind.COUNTER, "Requests for a lock, session or key that a change has woken"),
     SERVICES("registry.services", Kind.GAUGE, "Services with at least one instance"),
     SERVICES_HELD("registry.services.held", Kind.GAUGE, "Services in self-preservation"),
+    SERVICES_UNAVAILABLE("registry.services.unavailable", Kind.GAUGE, "Services without a healthy instance"),
+    SERVICE_UNAVAILABLE("registry.service.unavailable", Kind.GAUGE, "1 for a service without a healthy instance"),
 
     AGREED_INDEX(
             "registry.agreement.agreed.index",

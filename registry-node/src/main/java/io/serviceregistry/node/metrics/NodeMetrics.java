@@ -18,6 +18,7 @@ import io.serviceregistry.node.metrics.ScrapeResponse.Format;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ import java.util.stream.LongStream;
  * The metric registry of a node, including JVM and process metrics. Thread-safe.
  *
  * <p>Gauges and counters cost nothing until a scrape, which reads them on its own thread. Tags must
- * have few values: never use an id or a name from the catalog.
+ * have few values: never use an id or a name from the catalog. Pass such series to {@link #scrape} instead.
  */
 public final class NodeMetrics implements AutoCloseable {
     /** Latency histogram buckets, from a local read up to the longest time that a request may wait. */
@@ -118,10 +119,13 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /** Returns all current metrics in the format that the Accept header prefers. Takes milliseconds: do not call it on an event loop. */
-    public ScrapeResponse scrape(String accept) {
+    public ScrapeResponse scrape(String accept, GaugeSeries... extra) {
         Format format = Format.preferred(accept);
         beforeScrapes.forEach(Runnable::run);
         ByteArrayOutputStream body = new ByteArrayOutputStream();
+        for (GaugeSeries gauge : extra) {
+            body.writeBytes(gauge.text().getBytes(StandardCharsets.UTF_8));
+        }
         try {
             registry.scrape(body, format.contentType());
         } catch (IOException e) {

@@ -98,7 +98,8 @@ class RoutePermissionsClusterTest {
             DELETE SERVICE/override                   OPERATE   OVERRULE
             DELETE /v1/namespaces/_/zones/_/override  OPERATE   OVERRULE
             DELETE SERVICE/hold                       OPERATE   OVERRULE
-            GET    SERVICE/history                    OPERATE   READ
+            GET    SERVICE/history                    HISTORY   READ
+            GET    /v1/diagnostics                    OPERATE   LOOK
             POST   /v1/namespaces/_/sessions          LOCK      LOCK     {'name': 'a'}
             GET    /v1/namespaces/_/sessions          LOCK      READ
             DELETE /v1/namespaces/_/sessions/_        LOCK      LOCK

@@ -141,8 +141,10 @@ class NodeConfigLoaderTest {
 
     @Test
     void anIpv6BindHostMayBeInBrackets() {
-        assertThat(NodeConfigLoader.parse(MINIMAL, Map.of("REGISTRY_NODE_BIND_HOST", "[::1]")))
-                .isEqualTo(NodeConfigLoader.parse(MINIMAL, Map.of("REGISTRY_NODE_BIND_HOST", "::1")));
+        assertThat(NodeConfigLoader.parse(MINIMAL, Map.of("REGISTRY_NODE_BIND_HOST", "[::1]"))
+                        .node())
+                .isEqualTo(NodeConfigLoader.parse(MINIMAL, Map.of("REGISTRY_NODE_BIND_HOST", "::1"))
+                        .node());
     }
 
     @Test

@@ -29,6 +29,7 @@ class SchemaFilesTest {
                 "registry/v1/registration.proto",
                 "registry/v1/discovery.proto",
                 "registry/v1/access.proto",
+                "registry/v1/diagnostics.proto",
                 "registry/v1/federation.proto",
                 "registry/v1/admin.proto"));
         Set<String> read = new HashSet<>();

@@ -24,6 +24,8 @@ public enum RequiredPermission {
     LOCK,
     KV_READ,
     KV_WRITE,
+    /** OPERATE, or both REGISTER and DISCOVER. */
+    HISTORY,
     /** REGISTER or LOCK, because a lease may belong to an instance or a session. */
     RENEW;
 
@@ -61,9 +63,11 @@ public enum RequiredPermission {
     }
 
     private boolean is(AccessVerb verb) {
-        return this == RENEW
-                ? verb == AccessVerb.REGISTER || verb == AccessVerb.LOCK
-                : verb.name().equals(name());
+        return switch (this) {
+            case RENEW -> verb == AccessVerb.REGISTER || verb == AccessVerb.LOCK;
+            case HISTORY -> verb == AccessVerb.REGISTER || verb == AccessVerb.OPERATE;
+            default -> verb.name().equals(name());
+        };
     }
 
     private static AccessRule[] rules(Predicate<AccessVerb> wanted) {

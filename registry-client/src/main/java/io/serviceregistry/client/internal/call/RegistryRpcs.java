@@ -42,8 +42,11 @@ import io.serviceregistry.proto.v1.ClearOverrideResponse;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DeregisterResponse;
+import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
+import io.serviceregistry.proto.v1.GetDiagnosticsRequest;
+import io.serviceregistry.proto.v1.GetDiagnosticsResponse;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
 import io.serviceregistry.proto.v1.ListGrantsRequest;
@@ -300,6 +303,15 @@ public final class RegistryRpcs implements RegistrationRpcs {
                 ListMissingRightsRequest.getDefaultInstance(),
                 CallRetrySafety.READ,
                 ListMissingRightsResponse::getHeader);
+        return caller.call(call.upToDateIf(response -> false).pinnedTo(address), limits());
+    }
+
+    public CompletableFuture<GetDiagnosticsResponse> diagnostics(String address) {
+        var call = new UnaryCallSpec<>(
+                DiagnosticsServiceGrpc.getGetDiagnosticsMethod(),
+                GetDiagnosticsRequest.getDefaultInstance(),
+                CallRetrySafety.READ,
+                GetDiagnosticsResponse::getHeader);
         return caller.call(call.upToDateIf(response -> false).pinnedTo(address), limits());
     }
 

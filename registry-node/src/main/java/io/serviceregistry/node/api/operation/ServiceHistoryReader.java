@@ -10,7 +10,6 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.List;
@@ -51,27 +50,23 @@ public final class ServiceHistoryReader {
         PageTokenCodec tokens =
                 PageTokenCodec.ofHistory(clusterId, reads.admission().foundingId(), key, instanceId);
         long before = pageToken.isEmpty() ? Long.MAX_VALUE : tokens.number(tokens.decode(pageToken));
-        return reads.view(caller, RequiredPermission.of(AccessVerb.OPERATE, key), read)
-                .thenApply(from -> {
-                    StateImage image = from.view().image();
-                    if (image.featureLevel() < FeatureLevel.ACCESS_CONTROL) {
-                        throw new FeatureLevelRequiredException(FeatureLevel.ACCESS_CONTROL, image.featureLevel());
-                    }
-                    List<ChangeHistoryRecord> found =
-                            image.history().headMap(before, false).descendingMap().values().stream()
-                                    .filter(entry -> entry.key().service().equals(key)
-                                            && (instanceId.isEmpty()
-                                                    || entry.key().instanceId().equals(instanceId)))
-                                    .limit(size + 1L)
-                                    .toList();
-                    from.requireKnown(() -> !found.isEmpty());
-                    return found.size() > size
-                            ? new Page(
-                                    from,
-                                    found.subList(0, size),
-                                    tokens.after(
-                                            Long.toString(found.get(size - 1).number())))
-                            : new Page(from, found, "");
-                });
+        return reads.view(caller, RequiredPermission.toReadHistory(key), read).thenApply(from -> {
+            StateImage image = from.view().image();
+            if (image.featureLevel() < FeatureLevel.ACCESS_CONTROL) {
+                throw new FeatureLevelRequiredException(FeatureLevel.ACCESS_CONTROL, image.featureLevel());
+            }
+            List<ChangeHistoryRecord> found = image.history().headMap(before, false).descendingMap().values().stream()
+                    .filter(entry -> entry.key().service().equals(key)
+                            && (instanceId.isEmpty() || entry.key().instanceId().equals(instanceId)))
+                    .limit(size + 1L)
+                    .toList();
+            from.requireKnown(() -> !found.isEmpty());
+            return found.size() > size
+                    ? new Page(
+                            from,
+                            found.subList(0, size),
+                            tokens.after(Long.toString(found.get(size - 1).number())))
+                    : new Page(from, found, "");
+        });
     }
 }

@@ -66,7 +66,7 @@ public record NodeThreads(
         ScheduledThreadPoolExecutor mirrorFiles,
         ScheduledThreadPoolExecutor watchdog) {
     /** Maximum number of queued scrapes. Exceeds the scrapers of any cluster, and keeps a scrape from waiting until the next one is due. */
-    private static final int MAX_WAITING_SCRAPES = 16;
+    public static final int MAX_WAITING_SCRAPES = 16;
 
     /** Maximum number of queued Ratis calls. The node itself needs about five; the rest is for repeated operator requests. */
     private static final int MAX_WAITING_REQUESTS = 64;

@@ -34,7 +34,9 @@ public record Permissions(boolean unenforced, List<Grant> grants) {
                 }
             }
         }
-        return false;
+        return !required.alternative().isEmpty()
+                && required.alternative().stream()
+                        .allMatch(other -> allows(RequiredPermission.of(other, required.scope())));
     }
 
     public boolean allowsAll(List<RequiredPermission> required) {

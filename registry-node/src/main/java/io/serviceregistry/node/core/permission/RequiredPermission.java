@@ -2,6 +2,8 @@ package io.serviceregistry.node.core.permission;
 
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
+import java.util.List;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,9 +11,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param verb the required verb, or null if any grant is sufficient
  * @param alwaysEnforced true if the permission is required even when access control is not enforced
+ * @param alternative verbs that together can replace {@code verb}; empty if none can
  */
-public record RequiredPermission(@Nullable AccessVerb verb, AccessScope scope, boolean alwaysEnforced) {
-    public static final RequiredPermission ANY_GRANT = new RequiredPermission(null, AccessScope.ANY_SERVICE, false);
+public record RequiredPermission(
+        @Nullable AccessVerb verb, AccessScope scope, boolean alwaysEnforced, List<AccessVerb> alternative) {
+    public static final RequiredPermission ANY_GRANT =
+            new RequiredPermission(null, AccessScope.ANY_SERVICE, false, List.of());
 
     /** The permission to call the renewal API. The verb LOCK satisfies it too, because a session is a lease. */
     public static final RequiredPermission RENEW_ANY = of(AccessVerb.REGISTER, AccessScope.ANY_SERVICE);
@@ -21,14 +26,20 @@ public record RequiredPermission(@Nullable AccessVerb verb, AccessScope scope, b
      * all other callers.
      */
     public static final RequiredPermission MANAGE_GRANTS =
-            new RequiredPermission(AccessVerb.ADMIN, AccessScope.EVERYTHING, true);
+            new RequiredPermission(AccessVerb.ADMIN, AccessScope.EVERYTHING, true, List.of());
 
     public static RequiredPermission of(AccessVerb verb, AccessScope scope) {
-        return new RequiredPermission(verb, scope, false);
+        return new RequiredPermission(verb, scope, false, List.of());
     }
 
     public static RequiredPermission of(AccessVerb verb, ServiceKey service) {
         return of(verb, AccessScope.of(service));
+    }
+
+    /** Returns the permission to read the history of a service, which its operators have, and the team that runs it. */
+    public static RequiredPermission toReadHistory(ServiceKey service) {
+        return new RequiredPermission(
+                AccessVerb.OPERATE, AccessScope.of(service), false, List.of(AccessVerb.REGISTER, AccessVerb.DISCOVER));
     }
 
     public static RequiredPermission onName(AccessVerb verb, QualifiedName name) {
@@ -41,6 +52,8 @@ public record RequiredPermission(@Nullable AccessVerb verb, AccessScope scope, b
             return verb + " on "
                     + (scope.service().equals(AccessScope.ANY_PERMITTED) ? "any name in " + scope.namespace() : scope);
         }
-        return verb == null ? "a grant" : verb + " on " + scope;
+        StringJoiner otherVerbs = new StringJoiner(" and ", " (or ", ")").setEmptyValue("");
+        alternative.forEach(other -> otherVerbs.add(other.name()));
+        return verb == null ? "a grant" : verb + " on " + scope + otherVerbs;
     }
 }

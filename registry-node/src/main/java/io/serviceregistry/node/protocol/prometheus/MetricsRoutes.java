@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServerBuilder;
-import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.metrics.ScrapeResponse;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
@@ -14,22 +14,17 @@ import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 /** Serves this node's metrics at {@code /metrics}, in the Prometheus text format or as OpenMetrics, depending on {@code Accept}. */
 public final class MetricsRoutes implements HttpRoutes {
-    private final AdminOperations administration;
-    private final Function<String, ScrapeResponse> scrape;
+    private final DiagnosticOperations diagnostics;
+    private final MetricsScraper scraper;
     private final ScrapeExecutor thread;
 
-    /**
-     * @param administration authorizes the request: a caller that may read the node's status may read its metrics
-     * @param scrape renders the metrics for an {@code Accept} header
-     * @param executor renders responses; may reject tasks
-     */
-    public MetricsRoutes(AdminOperations administration, Function<String, ScrapeResponse> scrape, Executor executor) {
-        this.administration = administration;
-        this.scrape = scrape;
+    /** Creates the route. {@code executor} renders the responses, and may reject tasks. */
+    public MetricsRoutes(DiagnosticOperations diagnostics, MetricsScraper scraper, Executor executor) {
+        this.diagnostics = diagnostics;
+        this.scraper = scraper;
         this.thread = new ScrapeExecutor(executor);
     }
 
@@ -38,8 +33,8 @@ public final class MetricsRoutes implements HttpRoutes {
         server.route().get("/metrics").build((ctx, request) -> {
             String accept = request.headers().get(HttpHeaderNames.ACCEPT, "");
             return HttpResponse.of(CompletableFuture.completedFuture(HttpCallerResolver.of(ctx))
-                    .thenCompose(administration::status)
-                    .thenApply(allowed -> thread.respond(() -> page(scrape.apply(accept))))
+                    .thenCompose(diagnostics::authorizeScrape)
+                    .thenApply(visible -> thread.respond(() -> page(scraper.scrape(accept, visible))))
                     .exceptionally(failure -> ProblemMapper.httpResponse(failure, ApiErrors.CallKind.READ)));
         });
     }

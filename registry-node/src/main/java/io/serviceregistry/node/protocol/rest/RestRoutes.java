@@ -12,6 +12,7 @@ import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
 import io.serviceregistry.proto.v1.Access;
 import io.serviceregistry.proto.v1.Admin;
+import io.serviceregistry.proto.v1.Diagnostics;
 import io.serviceregistry.proto.v1.Discovery;
 import io.serviceregistry.proto.v1.Federation;
 import io.serviceregistry.proto.v1.Kv;
@@ -30,6 +31,7 @@ public final class RestRoutes implements HttpRoutes {
                     Registration.getDescriptor(),
                     Discovery.getDescriptor(),
                     Admin.getDescriptor(),
+                    Diagnostics.getDescriptor(),
                     Access.getDescriptor(),
                     Locks.getDescriptor(),
                     Kv.getDescriptor(),

@@ -20,6 +20,7 @@ import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
 import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.BlockingReader;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
+import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.GrantOperations;
 import io.serviceregistry.node.api.operation.KeyValueOperations;
@@ -84,6 +85,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -239,7 +241,9 @@ public final class GrpcApiFixture implements AutoCloseable {
                         hub,
                         mirrors,
                         clock));
-        services = PublicGrpcServices.of(useCases, admission, CLUSTER, consensus, backupThreads, Runnable::run);
+        var diagnostics = new DiagnosticOperations(admission, () -> CompletableFuture.completedFuture(Map.of()));
+        services = PublicGrpcServices.of(
+                useCases, diagnostics, admission, CLUSTER, consensus, backupThreads, Runnable::run);
         xds = XdsServer.start(
                 XDS, useCases, admission, mirrors, CLUSTER.id(), XDS_HEAP_BYTES, new SystemClock(), timer);
         allServices = Stream.concat(services.stream(), Stream.of(new BidiStreamGrpcService(xds)))

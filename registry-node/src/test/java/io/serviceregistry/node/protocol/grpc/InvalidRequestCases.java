@@ -100,6 +100,7 @@ final class InvalidRequestCases {
             Map.entry("DeleteKeyRequest", "request_id { client_id: 'c' sequence: 1 } key: 'a'"),
             Map.entry("TransactRequest", "request_id { client_id: 'c' sequence: 1 } writes { key: 'a' }"),
             Map.entry("ListMissingRightsRequest", ""),
+            Map.entry("GetDiagnosticsRequest", ""),
             Map.entry("ListRemotesRequest", ""),
             Map.entry(
                     "SetRemoteRequest",

@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.grpc.service;
 import io.grpc.BindableService;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
 import io.serviceregistry.node.replication.ConsensusView;
@@ -21,6 +22,7 @@ public final class PublicGrpcServices {
      */
     public static List<BindableService> of(
             ApiOperations operations,
+            DiagnosticOperations diagnostics,
             AdmissionControl admission,
             ClusterTopology cluster,
             ConsensusView consensus,
@@ -48,6 +50,7 @@ public final class PublicGrpcServices {
                         cluster,
                         consensus,
                         headers),
+                new DiagnosticsGrpcService(diagnostics, operations.administration(), headers),
                 new AccessGrpcService(operations.granting(), operations.history(), headers),
                 new LockGrpcService(operations.locks(), headers),
                 new KeyValueGrpcService(operations.keys(), headers),

@@ -1,0 +1,82 @@
+package io.serviceregistry.node.api.search;
+
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A service for which a lookup finds no healthy instance. Derived from the replicated state, so all nodes report the same services, also
+ * after a restart.
+ */
+public record UnavailableService(ServiceKey key, Cause cause) {
+    /** How long a service is reported after the removal of its last instance. Without a limit, a retired service would alert forever. */
+    static final Duration MAX_REMOVED_AGE = Duration.ofDays(1);
+
+    /** The reason why a service is unavailable, most urgent first. */
+    public enum Cause {
+        /** At least one instance has failed, has expired or is still starting. */
+        UNHEALTHY,
+        /** The registry removed the last instance, because of an expired lease or a critical check. */
+        REMOVED,
+        /** Every instance is draining, out of service, or has a status override. */
+        MAINTENANCE
+    }
+
+    /**
+     * Returns the unavailable services of this cluster's own namespaces, sorted by cause and name. Reads the whole change history, and each
+     * service up to its first healthy instance, so it must not run on an event loop.
+     */
+    public static List<UnavailableService> listIn(CatalogView view, long wallMillis) {
+        List<UnavailableService> found = new ArrayList<>();
+        for (Service service : view.image().services().values()) {
+            findCause(view.iterate(service))
+                    .ifPresent(cause -> found.add(new UnavailableService(service.key(), cause)));
+        }
+        Map<ServiceKey, ChangeHistoryRecord> lastChanges = new HashMap<>();
+        view.image()
+                .history()
+                .values()
+                .forEach(change -> lastChanges.put(change.key().service(), change));
+        lastChanges.forEach((service, last) -> {
+            if (last.reason() == ChangeReason.EXPIRED
+                    && view.sizeOf(service) == 0
+                    && wallMillis - last.wallMillis() < MAX_REMOVED_AGE.toMillis()) {
+                found.add(new UnavailableService(service, Cause.REMOVED));
+            }
+        });
+        return found.stream()
+                .filter(service ->
+                        view.federation().homeOf(service.key().namespace()).isEmpty())
+                .sorted(Comparator.comparing(UnavailableService::cause).thenComparing(UnavailableService::key))
+                .toList();
+    }
+
+    private static Optional<Cause> findCause(Iterator<InstanceView> instances) {
+        Cause cause = Cause.MAINTENANCE;
+        while (instances.hasNext()) {
+            InstanceView instance = instances.next();
+            if (instance.countsAsHealthy()) {
+                return Optional.empty();
+            }
+            EffectiveStatus status = instance.status();
+            if (instance.override() == null
+                    && status != EffectiveStatus.DRAINING
+                    && status != EffectiveStatus.OUT_OF_SERVICE) {
+                cause = Cause.UNHEALTHY;
+            }
+        }
+        return Optional.of(cause);
+    }
+}

@@ -1,0 +1,53 @@
+package io.serviceregistry.node.protocol.prometheus;
+
+import io.serviceregistry.node.api.search.UnavailableService;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.metrics.GaugeSeries;
+import io.serviceregistry.node.metrics.MetricDefinition;
+import io.serviceregistry.node.metrics.NodeMetrics;
+import io.serviceregistry.node.metrics.ScrapeResponse;
+import io.serviceregistry.node.protocol.common.ConsulOriginFields;
+import io.serviceregistry.node.time.Clock;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Renders a node's metrics for one caller, with the names of the unavailable services that it may see. Thread-safe. */
+public record MetricsScraper(NodeMetrics metrics, Supplier<CatalogView> views, Clock clock) {
+    /** Limits the series that an outage of many services creates in Prometheus. The totals count all services. */
+    static final int MAX_NAMED_SERVICES = 100;
+
+    private static final String CONSUL_NODE_NAMESPACE_PREFIX = ConsulOriginFields.nodeNamespace("");
+
+    /** Returns the metrics in the format that an {@code Accept} header prefers. Must not run on an event loop. */
+    public ScrapeResponse scrape(String accept, Predicate<ServiceKey> visible) {
+        List<UnavailableService> services = UnavailableService.listIn(views.get(), clock.wallMillis()).stream()
+                .filter(service -> !service.key().namespace().startsWith(CONSUL_NODE_NAMESPACE_PREFIX))
+                .toList();
+        GaugeSeries totals = new GaugeSeries(MetricDefinition.SERVICES_UNAVAILABLE);
+        for (UnavailableService.Cause cause : UnavailableService.Cause.values()) {
+            long count = services.stream().filter(each -> each.cause() == cause).count();
+            totals.add(count, "cause", label(cause));
+        }
+        // On Kubernetes, the labels "namespace" and "service" already describe the scraped pod.
+        GaugeSeries named = new GaugeSeries(MetricDefinition.SERVICE_UNAVAILABLE);
+        services.stream()
+                .filter(each -> visible.test(each.key()))
+                .limit(MAX_NAMED_SERVICES)
+                .forEach(each -> named.add(
+                        1,
+                        "cause",
+                        label(each.cause()),
+                        "service_name",
+                        each.key().service(),
+                        "service_namespace",
+                        each.key().namespace()));
+        return metrics.scrape(accept, totals, named);
+    }
+
+    private static String label(UnavailableService.Cause cause) {
+        return cause.name().toLowerCase(Locale.ROOT);
+    }
+}
