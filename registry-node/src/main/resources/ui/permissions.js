@@ -46,6 +46,12 @@ export function missingPermission(verb, service) {
       : `${callerName()} lacks ${verb} on ${service === undefined ? `the ${SUBJECTS[verb] ?? 'services'} of namespace ${namespace}` : `${namespace}/${service}`}`;
 }
 
+/** Returns true if the user may read the stored history of a service. */
+export function mayReadHistory(service) {
+  const has = verb => !missingPermission(verb, service);
+  return has('OPERATE') || (has('REGISTER') && has('DISCOVER'));
+}
+
 function covers(pattern, name) {
   return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 }

@@ -1,9 +1,9 @@
 // Polls the data that the watch does not deliver. A page polls only what it shows, and a hidden tab polls nothing.
 import {get, instancePath, mirrorPath, namespacePath, servicePath} from './api.js';
 import {loadHistory} from './history.js';
-import {isAdmin, mayDiscover, missingPermission} from './permissions.js';
+import {isAdmin, mayDiscover, mayReadHistory, missingPermission} from './permissions.js';
 import {recordAge, votersMissing} from './quorum.js';
-import {PAGE_ROWS, changed, resource, state, syncClock} from './state.js';
+import {PAGE_ROWS, changed, homeOf, resource, state, syncClock} from './state.js';
 import {decodeValue} from './values.js';
 import {readableOrigins} from './watch.js';
 
@@ -17,6 +17,7 @@ const TICK_MILLIS = 250;
 /** A slow request is repeated only after this multiple of its duration, which limits the load on a large registry. */
 const SLOWDOWN = 10;
 const MAX_INTERVAL_MILLIS = 30_000;
+const HISTORY_ROWS = 50;
 
 const sleepers = new Set();
 let refreshes = 0;
@@ -31,6 +32,7 @@ export function startPolling() {
   poll('unhealthy', 2_000, ({page}) => page === 'cluster' && catalogQuery('unhealthy', {}));
   poll('hosts', 3_000, ({page}) => page === 'hosts' && catalogQuery('hosts', {q: state.filter.text.trim(), unhealthy: state.filter.unhealthy}));
   poll('search', 3_000, searchPath);
+  poll('changeHistory', 3_000, changeHistoryPath);
   poll('overrides', 2_000, ({page, namespace}) => page === 'overrides' && !missingPermission('OPERATE')
       && `/v1/overrides?${new URLSearchParams({namespace, page_size: 1000, 'read.consistency': 'local'})}`);
   poll('locks', 2_000, ({page}) => page === 'locks' && !missingPermission('LOCK') && lockListPath(page));
@@ -59,6 +61,12 @@ export function lockListPath(list) {
   const {namespace, params: {after = ''}} = state.route;
   const prefix = list === 'sessions' ? {} : {prefix: state.filter.text};
   return `${namespacePath(namespace)}/${list}?${new URLSearchParams({...prefix, page_size: PAGE_ROWS, page_token: after, 'read.consistency': 'local'})}`;
+}
+
+/** Returns the request path for the stored history of the current service or instance, or false if the page shows none. */
+export function changeHistoryPath({namespace, service, instanceId = ''}) {
+  const query = {instance_id: instanceId, page_size: HISTORY_ROWS, page_token: state.filter.historyPages.at(-1) ?? '', 'read.consistency': 'local'};
+  return service !== undefined && !homeOf(namespace) && mayReadHistory(service) && `${servicePath(namespace, service)}/history?${new URLSearchParams(query)}`;
 }
 
 function mirrorListPath() {

@@ -3,7 +3,7 @@
 /** Number of rows that a table shows at first, and that "Show more" adds. */
 export const PAGE_ROWS = 200;
 
-const EMPTY_FILTER = {text: '', unhealthy: false, expanded: false, status: '', service: '', instance: '', reason: '', within: ''};
+const EMPTY_FILTER = {text: '', unhealthy: false, expanded: false, status: '', service: '', instance: '', reason: '', within: '', historyPages: []};
 
 export const state = {
   route: {page: 'cluster', namespace: 'default', params: {}},

@@ -13,6 +13,7 @@ const TIME_RANGES = [['', 'all retained'], [900_000, 'last 15 minutes'], [3_600_
 /** The [text, tone, icon] of each kind of cluster event. */
 const KINDS = {
   NODE_STARTED: ['started', 'info', '◔'],
+  NODE_STOPPED: ['was shut down', 'info', '■'],
   NODE_LOST: ['became unreachable', 'bad', '✕'],
   NODE_BACK: ['is reachable again', 'good', '●'],
   LEADER_ELECTED: ['was elected leader', 'accent', '★'],
@@ -114,7 +115,7 @@ function more() {
 function sourceNote({node, oldest, nodes}) {
   const sources = nodes.map(each => `${each.node} since ${dateTime(new Date(each.since))}`).join(', ');
   return [
-    node ? `Instance changes come from the memory of ${node}, starting at revision ${number(oldest)}. ` : '',
+    node ? `Instance changes come from the memory of ${node}, starting at revision ${number(oldest)}. The page of a service has its stored history. ` : '',
     sources ? `Cluster events come from the memory of each node: ${sources}.` : '',
   ];
 }

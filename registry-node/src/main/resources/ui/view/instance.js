@@ -4,6 +4,7 @@ import {duration, enumName, number, status} from '../format.js';
 import {to, toWith} from '../route.js';
 import {registryNow, state} from '../state.js';
 import {deniedNotice} from './access.js';
+import {historySection, removalSentence} from './change-history.js';
 import {ago, badge, chip, empty, endpointText, lastChange, leaseRemaining, selfPreservationBadge, statusChip, table} from './components.js';
 import {overrideButtons} from './service.js';
 
@@ -19,7 +20,8 @@ export function instancePage() {
               el.a({class: 'button', href: toWith({service, instance: instanceId}, 'events', namespace)}, 'View events'), overrideButtons(instance)) : null),
       instance ? details(instance) : deniedNotice('DISCOVER', service) ?? empty(state.catalog === null
           ? 'Loading the instance…'
-          : ['This instance is not registered. ', el.a({href: toWith({service, instance: instanceId}, 'events', namespace)}, 'View events')]));
+          : `This instance is not registered.${removalSentence('It')}`),
+      historySection());
 }
 
 function details(instance) {

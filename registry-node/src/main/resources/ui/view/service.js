@@ -6,6 +6,7 @@ import {MAX_LEASES} from '../polling.js';
 import {to, toWith} from '../route.js';
 import {state} from '../state.js';
 import {deniedNotice} from './access.js';
+import {historySection, removalSentence} from './change-history.js';
 import {badge, checkBadges, dash, empty, endpointText, filterField, instanceLink, lastChange, leaseRemaining, matches, moreButton, selfPreservationBadge,
   sorted, statusChip, statusFilter, table, visibleRows} from './components.js';
 import {openClearOverride, openOverride, openRelease} from './dialog.js';
@@ -32,7 +33,10 @@ export function servicePage() {
               el.button({type: 'button', onClick: () => openOverride({service: {namespace, service: name}})}, 'Override service…'))),
       service
           ? instances(namespace, service)
-          : deniedNotice('DISCOVER', name) ?? empty(state.catalog === null ? 'Loading instances…' : 'This service has no registered instances.'));
+          : deniedNotice('DISCOVER', name) ?? empty(state.catalog === null
+              ? 'Loading instances…'
+              : `This service has no registered instances.${removalSentence('The last one')}`),
+      historySection());
 }
 
 function instances(namespace, service) {

@@ -43,6 +43,7 @@ public final class UiRoutes implements HttpRoutes {
             "values.js",
             "watch.js",
             "view/access.js",
+            "view/change-history.js",
             "view/charts.js",
             "view/cluster.js",
             "view/components.js",
