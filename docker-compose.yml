@@ -23,6 +23,7 @@ x-build: &build
     JRE_IMAGE: ${JRE_IMAGE:-eclipse-temurin:25-jre}
     BUILD_IMAGE: ${BUILD_IMAGE:-maven:3.9-eclipse-temurin-25}
     PREBUILT: ${PREBUILT:-}
+    SOURCE_COMMIT: ${SOURCE_COMMIT:-}
 
 # Least-privilege settings for containers.
 x-confined: &confined

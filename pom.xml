@@ -453,6 +453,31 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.1.0</version>
+          <executions>
+            <!-- Writes the resource that BuildVersion reads. A program enables this by setting the phase. The resource is
+                 replaced only if it differs, because a newer file would rebuild the jar. -->
+            <execution>
+              <id>build-version</id>
+              <phase>none</phase>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <target>
+                  <exec executable="sh" osfamily="unix" outputproperty="source.commit" logError="true" failonerror="true">
+                    <arg file="${maven.multiModuleProjectDirectory}/.mvn/commit"/>
+                  </exec>
+                  <property name="source.commit" value="unknown"/>
+                  <echo file="${project.build.directory}/${project.artifactId}.version" message="${project.version}+${source.commit}"/>
+                  <copy todir="${project.build.outputDirectory}/META-INF" overwrite="true">
+                    <fileset file="${project.build.directory}/${project.artifactId}.version">
+                      <different targetdir="${project.build.outputDirectory}/META-INF"/>
+                    </fileset>
+                  </copy>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>

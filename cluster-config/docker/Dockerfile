@@ -16,6 +16,8 @@ ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-25
 
 FROM ${BUILD_IMAGE} AS build
 ARG PREBUILT=
+# Needed only if the context is neither a clone nor a source archive, such as a linked Git worktree.
+ARG SOURCE_COMMIT=
 WORKDIR /src
 COPY . .
 RUN [ -n "$PREBUILT" ] \

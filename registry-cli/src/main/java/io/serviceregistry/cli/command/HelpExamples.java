@@ -84,6 +84,7 @@ final class HelpExamples {
         debug incident.zip
         transfer-leadership n2
         chaos --faults 8 --kinds kill,pause
+        version
         completion
         help cluster up
         """.lines().toList();

@@ -220,6 +220,7 @@ public final class RegistryCtl extends CommandGroup {
                 new LazySubcommand(new DebugCommand()),
                 new LazySubcommand(new TransferLeadershipCommand()),
                 new LazySubcommand(new ChaosCommand()),
+                new LazySubcommand(new VersionCliCommand()),
                 new LazySubcommand(new ShellCompletionCommand()),
                 new LazySubcommand(new HelpCommand()));
     }
@@ -248,12 +249,11 @@ public final class RegistryCtl extends CommandGroup {
         return (' ' + joined + ' ').matches(".* (-o ?=?|--output[ =])json .*");
     }
 
-    /** Provides the version from the jar's manifest. */
+    /** Provides the output of {@code --version}. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
-            String version = RegistryCtl.class.getPackage().getImplementationVersion();
-            return new String[] {"registryctl " + (version == null ? "(not packaged)" : version)};
+            return new String[] {VersionCliCommand.line()};
         }
     }
 }

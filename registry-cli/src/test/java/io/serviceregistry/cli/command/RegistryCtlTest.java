@@ -313,6 +313,12 @@ class RegistryCtlTest {
     }
 
     @Test
+    void versionNamesTheCommit() {
+        assertThat(run("version")).isZero();
+        assertThat(terminal.out()).matches("registryctl \\d\\S+\\+([0-9a-f]{7,8}(\\.dirty)?|unknown)\n");
+    }
+
+    @Test
     void helpAndVersionExitWithZero() {
         assertThat(run("register", "--help")).isZero();
         assertThat(run("help", "register")).isZero();

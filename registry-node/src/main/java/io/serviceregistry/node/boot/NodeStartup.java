@@ -35,6 +35,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
 
     /** See {@link Node#start}, and {@link ClusterJoiner#await} for {@code listenTime}. */
     Node run(Duration listenTime) throws StartException {
+        LOG.info("Starting node {}, version {}", config.node().id(), NodeVersion.CURRENT);
         config.warnings().forEach(LOG::warn);
         NodeTls tls = new NodeTls(config, new SystemClock());
         if (tls.status().plaintextBeyondLoopback()) {

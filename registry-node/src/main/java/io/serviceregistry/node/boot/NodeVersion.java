@@ -1,12 +1,10 @@
 package io.serviceregistry.node.boot;
 
-import java.util.Objects;
+import io.serviceregistry.internal.BuildVersion;
 
-/** The version of this build. */
+/** The version and the commit of this build. */
 final class NodeVersion {
-    /** The version in the jar's manifest, or "development" if the classes are not loaded from a jar. */
-    static final String CURRENT =
-            Objects.requireNonNullElse(NodeVersion.class.getPackage().getImplementationVersion(), "development");
+    static final String CURRENT = BuildVersion.of(NodeVersion.class, "registry-node");
 
     private NodeVersion() {}
 }
