@@ -37,7 +37,9 @@ record IdentityWatchdog(NodeComponents node) implements Runnable {
                 monitor.rememberReporters(addresses);
                 node.faults.onFault(FaultKind.WRONG_DIRECTORY, refusal.get(), null);
             } else {
-                monitor.identity().save(votersIfReady(), node.clock.wallMillis());
+                NodeStatusReport status = node.self.status();
+                boolean countsGenerations = status.featureLevel() >= FeatureLevel.VOTER_IDENTITY;
+                monitor.identity().save(votersIfReady(status), countsGenerations, node.clock.wallMillis());
                 var unused = monitor.poll(addresses);
             }
         } catch (IOException e) {
@@ -45,9 +47,8 @@ record IdentityWatchdog(NodeComponents node) implements Runnable {
         }
     }
 
-    private Set<String> votersIfReady() {
-        NodeStatusReport status = node.self.status();
-        return status.ready() && status.featureLevel() >= FeatureLevel.VOTER_IDENTITY && node.raft.isInConfiguration()
+    private Set<String> votersIfReady(NodeStatusReport status) {
+        return status.ready() && node.raft.isInConfiguration()
                 ? node.raft.consensus().committedVoters().orElse(Collections.emptySortedSet())
                 : Set.of();
     }

@@ -9,7 +9,7 @@ import java.util.Set;
  * The stored knowledge of a node about the data directories of its cluster.
  *
  * @param directories the latest known version of each node that has been a voter, including this node
- * @param members the node ids of the voters when this node was last ready; empty if it never was at feature level 10
+ * @param members the node ids of the voters when this node was last ready; empty if it never was
  * @param reporters the peer addresses of nodes that made this node stop, and that it would otherwise not query at its next start
  * @param firstReadyMillis the wall time at which this directory first was a ready voter, or 0. Orders a cluster and its recoveries
  */

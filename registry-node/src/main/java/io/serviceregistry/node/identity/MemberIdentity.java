@@ -69,7 +69,9 @@ public final class MemberIdentity implements IdentityCheck {
                     ? Optional.empty() // a rolling upgrade may be in progress
                     : Optional.of(sender + " does not identify its data directory: it needs a newer version");
         }
-        Optional<String> rejection = checkSender(sender, header)
+        // A request to an unknown node names no recipient, and so hides that its sender is from a copy of the cluster.
+        boolean isFirstContact = known(sender) == null && (own.generation() > 0 || firstReadyMillis() == 0);
+        Optional<String> rejection = checkSender(sender, header, header.recipient() != null || isFirstContact)
                 .map(conflict -> conflict.describe(sender))
                 .or(() -> checkSelf(header).map(conflict -> conflict.describe(nodeId)));
         // A sole voter expects no calls. It may be a copy from before its cluster grew.
@@ -82,6 +84,10 @@ public final class MemberIdentity implements IdentityCheck {
 
     /** Returns why the sender may not act as a member. If it may, remembers its version. */
     Optional<IdentityConflict> checkSender(String sender, IdentityHeader header) {
+        return checkSender(sender, header, true);
+    }
+
+    private Optional<IdentityConflict> checkSender(String sender, IdentityHeader header, boolean remember) {
         if (isForeign(header.bootstrap())) {
             return Optional.of(IdentityConflict.FOREIGN);
         }
@@ -96,7 +102,7 @@ public final class MemberIdentity implements IdentityCheck {
             if (ready && stored.members().size() > 1 && !header.sender().equals(known(sender))) {
                 return Optional.of(IdentityConflict.FORKED);
             }
-        } else if (header.sender().generation() > 0) { // otherwise it may never become a voter
+        } else if (remember && header.sender().generation() > 0) { // otherwise it may never become a voter
             learn(sender, header.sender());
         }
         return header.sender().findConflict(known(sender), header.process());
@@ -126,14 +132,21 @@ public final class MemberIdentity implements IdentityCheck {
      * from a clone, so that the other members reject all earlier copies. An outdated copy cannot overtake: it gets no quorum,
      * and a sole voter, which needs none, does not count its starts.
      *
-     * @param members the committed voters if this node is one of them and is ready at feature level 10; otherwise empty
+     * @param members the committed voters if this node is one of them and is ready; otherwise empty
+     * @param countsGenerations false below feature level 10, where any member may return to a release that sends no identity
      */
-    public synchronized void save(Set<String> members, long wallMillis) throws IOException {
+    public synchronized void save(Set<String> members, boolean countsGenerations, long wallMillis) throws IOException {
         ready = !members.isEmpty();
         hasBeenReady |= ready;
         boolean mayHaveCopies = members.size() > 1 && (own.writer() != process || own.equals(cloned));
-        if (ready && (mayHaveCopies || !members.equals(stored.members()))) {
-            write(own.next(process), members, Set.of(), firstReadyMillis() == 0 ? wallMillis : firstReadyMillis());
+        if (ready) {
+            boolean isDue = own.generation() == 0 || mayHaveCopies || !members.equals(stored.members());
+            DirectoryVersion version = countsGenerations && isDue ? own.next(process) : own;
+            write(
+                    version,
+                    members,
+                    isDue ? Set.of() : stored.reporters(),
+                    firstReadyMillis() == 0 ? wallMillis : firstReadyMillis());
         } else if (!others.isEmpty()) {
             write(own, stored.members(), stored.reporters(), firstReadyMillis());
         }

@@ -60,7 +60,7 @@ class WrongDirectoryClusterTest {
         level = FeatureLevel.VOTER_IDENTITY - 1;
         start();
         replaceN2();
-        assertThat(directory.resolve("n1/voters.properties")).doesNotExist();
+        assertThat(directory.resolve("n1/voters.properties")).content().doesNotContain("directory.n2");
         level = FeatureLevel.NEWEST;
         for (String id : nodes.ids()) {
             nodes.stop(id);

@@ -36,12 +36,13 @@ class IdentityMonitorTest {
         assertThat(n1.monitor.findRejectionOf("n3")).isPresent();
     }
 
-    @Test
-    void aLaterRecoveryKeepsANodeFromStartingButStopsNoReadyOne() throws IOException {
-        SimNode running = founder("n1", "recovery-1").ready(THREE);
-        SimNode lost = founder("n2", "recovery-1").ready(THREE).stop();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLaterRecoveryKeepsANodeFromStartingButStopsNoReadyOne(boolean finalized) throws IOException {
+        SimNode running = founder("n1", "recovery-1").ready(THREE, finalized);
+        SimNode lost = founder("n2", "recovery-1").ready(THREE, finalized).stop();
         SimNode recovered = founder("n3", "recovery-2");
-        recovered.ready(THREE); // behind a partition
+        recovered.ready(THREE, finalized); // behind a partition
 
         assertThat(lost.startCopy().refusal(THREE)).contains("before the latest recovery", "reported by n3");
         assertThat(running.refusal(THREE)).isEmpty();
@@ -156,14 +157,16 @@ class IdentityMonitorTest {
         assertThat(n1.accepts(source.startCopy().ready(THREE))).isFalse();
     }
 
-    @Test
-    void aDirectoryFromADrillWithCopiesOfAllNodesStopsNoMember() throws IOException {
-        SimNode n1 = founder("n1", "real").ready(THREE);
-        SimNode n2 = founder("n2", "real").ready(THREE).stop();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDirectoryFromADrillWithCopiesOfAllNodesStopsNoMember(boolean finalized) throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE, finalized);
+        SimNode n2 = founder("n2", "real").ready(THREE, finalized).stop();
         assertThat(n1.accepts(n2)).isTrue();
         SimNode stray = n2.startCopy().ready(THREE);
         assertThat(stray.accepts(n1.startCopy().ready(THREE).stop())).isTrue();
 
+        n1.identity.findRejection("n2", stray.identity.headerFor("*")); // its probe at startup
         assertThat(n1.refusal(THREE)).isEmpty();
         assertThat(n1.accepts(stray)).isFalse();
         assertThat(n1.accepts(n2.startCopy())).isTrue();
@@ -204,21 +207,27 @@ class IdentityMonitorTest {
                 });
         String before = identity.headerFor("n2");
 
-        assertThatThrownBy(() -> identity.save(THREE, 1)).hasMessage("disk full");
+        assertThatThrownBy(() -> identity.save(THREE, true, 1)).hasMessage("disk full");
         assertThat(identity.headerFor("n2")).isEqualTo(before);
     }
 
     @Test
     void aCallWithoutAnIdentityIsAcceptedOnlyUntilTheUpgradeIsComplete() throws IOException {
         SimNode n1 = founder("n1", "real");
-        n1.identity.save(Set.of(), 1);
+        n1.ready(THREE, false);
         assertThat(n1.identity.findRejection("n2", "")).isEmpty();
-        assertThat(n1.disk).isEqualTo(KnownVoters.NONE);
+        assertThat(n1.startCopy().identity.findRejection("n2", "")).isEmpty();
 
         n1.ready(THREE);
 
         assertThat(n1.identity.findRejection("n2", "")).isPresent();
         assertThat(n1.identity.findRejection("n2", "real x y z -")).isPresent();
+    }
+
+    @Test
+    void aSoleVoterStartsToCountWhenTheUpgradeIsFinalized() throws IOException {
+        SimNode n1 = founder("n1", "real").ready(Set.of("n1"), false).ready(Set.of("n1"));
+        assertThat(n1.disk.directories().get("n1").generation()).isEqualTo(1);
     }
 
     private SimNode founder(String id, String bootstrap) {
@@ -247,9 +256,13 @@ class IdentityMonitorTest {
         }
 
         SimNode ready(Set<String> members) throws IOException {
+            return ready(members, true);
+        }
+
+        SimNode ready(Set<String> members, boolean finalized) throws IOException {
             waiting = false;
             monitor.onRunning();
-            identity.save(members, processes);
+            identity.save(members, finalized, processes);
             return this;
         }
 
