@@ -56,6 +56,8 @@ x-environment: &environment
   REGISTRY_MEMBERSHIP_AUTO_REPLACE: "true"
   # Set it to false after the first start, so that empty volumes cannot create a second cluster.
   REGISTRY_MEMBERSHIP_ALLOW_BOOTSTRAP: "${REGISTRY_ALLOW_BOOTSTRAP:-true}"
+  # Set it to false before an upgrade, so that you can roll back until `registryctl upgrade finalize`.
+  REGISTRY_UPGRADE_AUTO_FINALIZE: "${REGISTRY_UPGRADE_AUTO_FINALIZE:-true}"
   # For the profile mesh. A profile cannot change the settings of the nodes.
   REGISTRY_XDS_ENABLED: "true"
 

@@ -47,6 +47,11 @@ membership:
   # volume or a wrong path cannot create a second one. See "Bootstrap a cluster" in docs/operations/members.md.
   allow-bootstrap: true
 
+upgrade:
+  # Raises the feature level as soon as all members run a newer version. If it is false on any member, you can roll back
+  # until you run `registryctl upgrade finalize`. See docs/operations/upgrade.md.
+  auto-finalize: true
+
 raft:
   # A node without contact to a leader starts an election after a random time in this range. Shorter timeouts detect a
   # failed leader sooner, but may mistake a pause for a failure. The maximum must be at least 1.5 times the minimum.

@@ -12,6 +12,8 @@ import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.proto.v1.AddMemberRequest;
+import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
+import io.serviceregistry.proto.v1.FinalizeUpgradeResponse;
 import io.serviceregistry.proto.v1.ReleaseHoldRequest;
 import io.serviceregistry.proto.v1.RemoveMemberRequest;
 import io.serviceregistry.proto.v1.RemoveRemoteRequest;
@@ -215,6 +217,12 @@ public final class AsyncRegistryClient {
     public CompletableFuture<AnswerHeader> replaceMember(String nodeId) {
         var request = ReplaceMemberRequest.newBuilder().setNodeId(nodeId).build();
         return calls().replaceMember(request).thenApply(response -> header(response.getHeader()));
+    }
+
+    /** Finalizes an upgrade; see {@link RegistryClient#finalizeUpgrade}. */
+    public CompletableFuture<Integer> finalizeUpgrade() {
+        return calls().finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance())
+                .thenApply(FinalizeUpgradeResponse::getFeatureLevel);
     }
 
     /** Transfers Raft leadership to the given node, or to any other node if {@code nodeId} is empty. */

@@ -33,6 +33,11 @@ public final class NodeDetails<T> {
         return status.getConsulAddress();
     }
 
+    /** Returns true if the node keeps the feature level from rising until {@link RegistryClient#finalizeUpgrade} is called. */
+    public boolean holdsFeatureLevel() {
+        return status.getHoldsFeatureLevel();
+    }
+
     /** Returns why a cluster that was restored from a backup does not grant locks yet, or an empty string if it does. */
     public String locksSuspendedReason() {
         return status.getLocksSuspendedReason();

@@ -387,6 +387,15 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
+     * Raises a held feature level to the highest supported one, and returns it. Afterwards, no member can be rolled back. Idempotent.
+     *
+     * @throws MembershipRefusedException unless all members respond and support the same level
+     */
+    public int finalizeUpgrade() {
+        return join(async.finalizeUpgrade(), true);
+    }
+
+    /**
      * Transfers Raft leadership to the given node. The client does not retry after an attempt that may have succeeded.
      *
      * @throws MembershipRefusedException if a membership change is in progress

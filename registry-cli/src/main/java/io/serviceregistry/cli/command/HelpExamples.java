@@ -83,6 +83,7 @@ final class HelpExamples {
         history payments p1
         debug incident.zip
         transfer-leadership n2
+        upgrade finalize
         chaos --faults 8 --kinds kill,pause
         version
         completion

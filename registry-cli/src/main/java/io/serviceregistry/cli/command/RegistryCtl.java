@@ -37,6 +37,7 @@ import io.serviceregistry.cli.command.cluster.MembersCliCommand;
 import io.serviceregistry.cli.command.cluster.NodeStatusCommand;
 import io.serviceregistry.cli.command.cluster.RollingRestartCommand;
 import io.serviceregistry.cli.command.cluster.TransferLeadershipCommand;
+import io.serviceregistry.cli.command.cluster.UpgradeCliCommand;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.GlobalOptions;
@@ -219,6 +220,7 @@ public final class RegistryCtl extends CommandGroup {
                 new LazySubcommand(new HistoryCliCommand()),
                 new LazySubcommand(new DebugCommand()),
                 new LazySubcommand(new TransferLeadershipCommand()),
+                new LazySubcommand(new UpgradeCliCommand(), new UpgradeCliCommand.Finalize()),
                 new LazySubcommand(new ChaosCommand()),
                 new LazySubcommand(new VersionCliCommand()),
                 new LazySubcommand(new ShellCompletionCommand()),

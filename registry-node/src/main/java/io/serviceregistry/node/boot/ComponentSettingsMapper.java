@@ -7,6 +7,7 @@ import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.raft.RaftSettings;
 import io.serviceregistry.node.replica.ReplicaSettings;
+import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.write.WriteBatchConfig;
 import io.serviceregistry.node.replication.write.WriteQueueLimits;
 import io.serviceregistry.node.time.Clock;
@@ -51,7 +52,7 @@ final class ComponentSettingsMapper {
                 config.kv().maxBytesPerSecond());
         return new ReplicaSettings(
                 config.node().id(),
-                supportedLevel,
+                new FeatureLevelSupport(supportedLevel, !config.upgrade().autoFinalize()),
                 config.agreement().intervalEntries(),
                 new WatchLimits(watch.historyChanges(), watch.historyBytes(), watch.maxWatches()),
                 WriteBatchConfig.of(config.lease().tick(), lanes, config.clusterSettings()),

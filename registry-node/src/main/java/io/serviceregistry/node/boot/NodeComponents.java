@@ -35,6 +35,7 @@ import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.consistency.DigestMismatch;
 import io.serviceregistry.node.consistency.Quarantine;
+import io.serviceregistry.node.consistency.UpgradeFinalizer;
 import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.StartException;
@@ -118,6 +119,7 @@ final class NodeComponents {
     final MirrorWiring federation;
     final MirrorSet mirrors;
     private final MembershipChanger control;
+    private final UpgradeFinalizer finalizer;
     final LocalMembership membership;
     final IdentityMonitor identities;
 
@@ -201,7 +203,7 @@ final class NodeComponents {
         this.self = new NodeStatusProvider(
                 NodeVersion.CURRENT,
                 config.consul().findAddress(config.self()).map(Object::toString).orElse(""),
-                hooks.supportedLevel(),
+                settings.levels(),
                 raft.consensus(),
                 new StorageStatus(raft, diskMonitor),
                 replica,
@@ -223,6 +225,7 @@ final class NodeComponents {
         this.responses = ComponentSettingsMapper.responseBudget(threads.rpc(), clock);
         this.control =
                 new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
+        this.finalizer = new UpgradeFinalizer(hooks.supportedLevel(), raft.consensus(), peers, replica.writes(), views);
         this.peerServer = new PeerServer(
                 origin,
                 ListenerSettings.forPeers(config, tls, quotas),
@@ -279,6 +282,7 @@ final class NodeComponents {
                         this::statusOf,
                         eventLog,
                         control,
+                        finalizer::finalizeUpgrade,
                         submissions,
                         admission,
                         threads.timer()),

@@ -4,6 +4,7 @@ import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.LocalNodeConfig;
 import io.serviceregistry.node.config.cluster.MembershipConfig;
+import io.serviceregistry.node.config.cluster.UpgradeConfig;
 import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
 import io.serviceregistry.node.config.section.BackupConfig;
@@ -45,6 +46,7 @@ public record NodeConfig(
         ClusterConfig cluster,
         LocalNodeConfig node,
         MembershipConfig membership,
+        UpgradeConfig upgrade,
         RaftConfig raft,
         DiskConfig disk,
         BackupConfig backup,

@@ -4,6 +4,7 @@ import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.LocalNodeConfig;
 import io.serviceregistry.node.config.cluster.MembershipConfig;
+import io.serviceregistry.node.config.cluster.UpgradeConfig;
 import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
 import io.serviceregistry.node.config.section.BackupConfig;
@@ -88,6 +89,7 @@ public final class NodeConfigLoader {
                         values.text(LocalNodeConfig.ZONE)),
                 new MembershipConfig(
                         values.flag(MembershipConfig.AUTO_REPLACE), values.flag(MembershipConfig.ALLOW_BOOTSTRAP)),
+                new UpgradeConfig(values.flag(UpgradeConfig.AUTO_FINALIZE)),
                 new RaftConfig(
                         values.duration("raft.election-timeout-min"),
                         values.duration("raft.election-timeout-max"),

@@ -5,6 +5,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.PeerFeatureLevels;
 import io.serviceregistry.node.replication.write.LeaderTask;
 import io.serviceregistry.node.time.Clock;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Leader task that raises the cluster's feature level to the highest that every voter supports. All voters must respond in the same round,
  * because an unresponsive voter may run any version.
+ *
+ * <p>Any voter can hold the level. The hold is not in the replicated state, because the release to roll back to could not read it.
  *
  * <p>A cluster that has never granted a lease delays writes until the voters have responded, so that even its first lease ids are unique
  * across clusters (see {@link BootstrapIdProposer}).
@@ -36,7 +39,7 @@ public final class FeatureLevelRaiser implements LeaderTask {
 
     private record Round(SortedSet<String> voters, CompletableFuture<Integer> lowest) {}
 
-    private final int supported;
+    private final FeatureLevelSupport own;
     private final ConsensusView consensus;
     private final PeerFeatureLevels others;
     private final Clock clock;
@@ -47,10 +50,10 @@ public final class FeatureLevelRaiser implements LeaderTask {
     private @Nullable Round round;
 
     /**
-     * @param supported the highest feature level that this node supports
+     * @param own the feature levels that this node accepts
      */
-    public FeatureLevelRaiser(int supported, ConsensusView consensus, PeerFeatureLevels others, Clock clock) {
-        this.supported = supported;
+    public FeatureLevelRaiser(FeatureLevelSupport own, ConsensusView consensus, PeerFeatureLevels others, Clock clock) {
+        this.own = own;
         this.consensus = consensus;
         this.others = others;
         this.clock = clock;
@@ -60,7 +63,7 @@ public final class FeatureLevelRaiser implements LeaderTask {
     public void beginTerm(long newTerm, Supplier<CatalogView> current) {
         term = newTerm;
         round = null;
-        hasOlderVoter = supported < FeatureLevel.BOOTSTRAP_ID;
+        hasOlderVoter = own.highest() < FeatureLevel.BOOTSTRAP_ID;
         termStartNanos = clock.monotonicNanos();
         endedAtNanos = termStartNanos - POLL_NANOS;
     }
@@ -86,7 +89,7 @@ public final class FeatureLevelRaiser implements LeaderTask {
     @Override
     public List<Command> dueCommands(CatalogView view, long timeMillis) {
         int currentLevel = view.image().featureLevel();
-        if (currentLevel >= supported) {
+        if (currentLevel >= own.automaticLimit(currentLevel)) {
             return List.of();
         }
         // Null during a membership change, when the set of voters to query is undefined.
@@ -94,7 +97,7 @@ public final class FeatureLevelRaiser implements LeaderTask {
         Round pending = round;
         if (pending == null) {
             boolean pollDue = delaysWrites(view) || clock.monotonicNanos() - endedAtNanos >= POLL_NANOS;
-            round = voters != null && pollDue ? queryVoters(voters) : null;
+            round = voters != null && pollDue ? queryVoters(voters, currentLevel) : null;
             return List.of();
         }
         if (!pending.lowest().isDone()) {
@@ -109,11 +112,13 @@ public final class FeatureLevelRaiser implements LeaderTask {
         return level > currentLevel ? List.of(new RaiseFeatureLevel(term, level)) : List.of();
     }
 
-    private Round queryVoters(SortedSet<String> voters) {
-        CompletableFuture<Integer> lowest = CompletableFuture.completedFuture(supported);
+    private Round queryVoters(SortedSet<String> voters, int currentLevel) {
+        CompletableFuture<Integer> lowest = CompletableFuture.completedFuture(own.highest());
         for (String voter : voters) {
             if (!voter.equals(consensus.nodeId())) {
-                lowest = lowest.thenCombine(others.supportedLevel(voter, REQUEST_TIMEOUT), Math::min);
+                lowest = lowest.thenCombine(
+                        others.levelSupport(voter, REQUEST_TIMEOUT),
+                        (level, other) -> Math.min(level, other.automaticLimit(currentLevel)));
             }
         }
         return new Round(voters, lowest);

@@ -4,7 +4,10 @@ import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.cluster.UpgradeConfig;
+import io.serviceregistry.node.config.section.ConfigKeys;
 import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
@@ -61,7 +64,8 @@ public final class BackupRestore {
             DataDirectory.Preparation clear,
             Consumer<String> progress)
             throws StartException {
-        StateImage image = options.initialState(backup.image());
+        StateImage image = options.initialState(backup.image(), config.upgrade());
+        String warning = levelWarning(backup.image().featureLevel(), image.featureLevel());
         long lockWaitMillis = Math.max(0, image.locks().fence().untilMillis() - image.timeMillis());
         Path dataDir = config.node().dataDir();
         try (DataDirectory directory =
@@ -71,11 +75,21 @@ public final class BackupRestore {
             directory.finishRestore(fingerprint);
             return "restored " + image.instances() + " instances of cluster " + backup.clusterId() + " at revision "
                     + backup.image().revision() + " to " + dataDir + ": cluster " + clusterId + ", lock wait "
-                    + lockWaitMillis / 1_000 + " s, state " + fingerprint.substring(0, 12);
+                    + lockWaitMillis / 1_000 + " s" + warning + ", state " + fingerprint.substring(0, 12);
         } catch (IOException e) {
             throw new StartException(
                     ExitCode.DATA_DIRECTORY, "node.data-dir: " + dataDir + " cannot be written: " + e, e);
         }
+    }
+
+    private static String levelWarning(int saved, int restored) {
+        if (restored > saved) {
+            return " (feature level raised from " + saved + " to " + restored + ", which rules out a rollback; "
+                    + ConfigKeys.envVariable(UpgradeConfig.AUTO_FINALIZE) + "=false keeps the level)";
+        }
+        return restored < FeatureLevel.REPEATABLE_RECOVERY
+                ? " (WARNING: the held feature level " + restored + " does not suspend locks; stop all lock holders)"
+                : "";
     }
 
     static void requireOldClusterStopped(

@@ -1,7 +1,11 @@
 package io.serviceregistry.node.datadir;
 
+import io.serviceregistry.node.config.cluster.UpgradeConfig;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.fault.StartException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +18,17 @@ import org.jspecify.annotations.Nullable;
 public record RestoreOptions(boolean besideOld, @Nullable Duration lockWait) {
     public static final RestoreOptions DEFAULT = new RestoreOptions(false, null);
 
-    StateImage initialState(StateImage backup) {
+    StateImage initialState(StateImage backup, UpgradeConfig upgrade) throws StartException {
+        if (!upgrade.autoFinalize() && backup.featureLevel() < FeatureLevel.REPEATABLE_RECOVERY) {
+            if (lockWait != null && !lockWait.isZero()) {
+                throw new StartException(
+                        ExitCode.BACKUP_REFUSED,
+                        "--lock-wait needs feature level " + FeatureLevel.REPEATABLE_RECOVERY + ", but "
+                                + UpgradeConfig.AUTO_FINALIZE + ": false holds the backup's level "
+                                + backup.featureLevel());
+            }
+            return BackupRestorer.atLevelOf(backup);
+        }
         return lockWait == null ? BackupRestorer.of(backup) : BackupRestorer.of(backup, lockWait.toMillis());
     }
 }

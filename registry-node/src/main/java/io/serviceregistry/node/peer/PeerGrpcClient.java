@@ -8,6 +8,7 @@ import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.protocol.common.NodeStatusMapper;
+import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.PeerFeatureLevels;
 import io.serviceregistry.node.replication.PeerTransport;
 import io.serviceregistry.node.time.Clock;
@@ -99,8 +100,10 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
     }
 
     @Override
-    public CompletableFuture<Integer> supportedLevel(String nodeId, Duration timeout) {
-        return statusOf(nodeId, timeout).thenApply(NodeStatusReport::supportedFeatureLevel);
+    public CompletableFuture<FeatureLevelSupport> levelSupport(String nodeId, Duration timeout) {
+        return statusOf(nodeId, timeout)
+                .thenApply(
+                        status -> new FeatureLevelSupport(status.supportedFeatureLevel(), status.holdsFeatureLevel()));
     }
 
     /** Notifies a member that this node is shutting down. The future does not fail, because only the member's event log depends on it. */

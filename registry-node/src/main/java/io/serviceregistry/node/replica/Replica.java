@@ -65,7 +65,7 @@ public final class Replica {
                                         new AccessControlEnabler(settings.enforceAccess()),
                                         new KeyValueLimitsProposer(settings.keyValueLimits()),
                                         new ConsistencyChecker(state.digests(), consensus, peers, clock),
-                                        new FeatureLevelRaiser(settings.supportedLevel(), consensus, peers, clock),
+                                        new FeatureLevelRaiser(settings.levels(), consensus, peers, clock),
                                         new BootstrapIdProposer(clock)),
                                 Stream.of(otherTasks))
                         .toList(),

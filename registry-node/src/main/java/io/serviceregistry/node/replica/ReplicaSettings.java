@@ -1,6 +1,7 @@
 package io.serviceregistry.node.replica;
 
 import io.serviceregistry.node.core.kv.KeyValueLimits;
+import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.write.WriteBatchConfig;
 import io.serviceregistry.node.watch.WatchLimits;
 import java.time.Duration;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of one replica.
  *
- * @param supportedLevel the highest feature level that the replica supports
+ * @param levels the feature levels that the replica accepts
  * @param digestInterval the number of log entries between the state digests recorded for consistency checks
  * @param readIndexTimeout how long another node may take to confirm a read before the request is retried
  * @param enforceAccess true if the replica turns on the enforcement of access control when it is the leader
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplicaSettings(
         String nodeId,
-        int supportedLevel,
+        FeatureLevelSupport levels,
         int digestInterval,
         WatchLimits watches,
         WriteBatchConfig writes,

@@ -44,7 +44,8 @@ public final class ReplicaState {
         feed.subscribe(counts, Runnable::run);
         this.topicWaiters = new TopicWaiters(threads.watchFanout());
         this.dispatcher = new ApplyEventDispatcher(feed, topicWaiters, threads.completions());
-        this.applier = new LogApplier(views, dispatcher, verifier, settings.supportedLevel());
+        this.applier =
+                new LogApplier(views, dispatcher, verifier, settings.levels().highest());
     }
 
     /** Returns the applier that committed log entries must be passed to. */

@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,6 +108,19 @@ class FeatureLevelClusterTest {
         assertThat(result.exitCode()).isEqualTo(ExitCode.NEWER_LEVEL.number()).isEqualTo(76);
         assertThat(String.join(" ", result.errorLines()) + Files.readString(new NodeProcessRunner(directory).output()))
                 .contains(REJECTION);
+    }
+
+    @Test
+    void finalizingNamesTheMemberThatPreventsIt() {
+        eventually(() -> assertThatThrownBy(this::finalizeUpgrade)
+                .hasMessageContaining("n3 supports only feature level " + OLD));
+        nodes.stop("n3");
+        eventually(() -> assertThatThrownBy(this::finalizeUpgrade).hasMessageContaining("n3 does not respond"));
+        assertThat(nodes.status("n1").getFeatureLevel()).isLessThan(NEW);
+    }
+
+    private void finalizeUpgrade() {
+        nodes.admin(leader()).finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
     }
 
     private String leader() {

@@ -89,6 +89,7 @@ class RoutePermissionsClusterTest {
             POST   /v1/members                        OPERATE   MANAGE   {'node_id': 'n1', 'grpc_address': 'h:1', 'peer_address': 'h:2', 'raft_address': 'h:3'}
             DELETE /v1/members/_                      OPERATE   MANAGE
             POST   /v1/members/_/replace              OPERATE   MANAGE   {}
+            POST   /v1/upgrade:finalize               OPERATE   MANAGE   {}
             POST   /v1/leadership:transfer            OPERATE   MANAGE   {'node_id': 'n1'}
             PUT    SERVICE/instances/_/override       OPERATE   OVERRULE {'status': 'DOWN'}
             PUT    SERVICE/override                   OPERATE   OVERRULE {'status': 'DOWN'}

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import java.time.Duration;
@@ -26,10 +27,10 @@ class FeatureLevelRaiserTest {
 
     private final ManualClock clock = new ManualClock();
     private final ManualConsensus consensus = new ManualConsensus("n1", "n1", "n2", "n3");
-    private final SortedMap<String, CompletableFuture<Integer>> requests = new TreeMap<>();
+    private final SortedMap<String, CompletableFuture<FeatureLevelSupport>> requests = new TreeMap<>();
     private final RegistryState state = new RegistryState(StateImage.empty());
-    private final FeatureLevelRaiser raiser =
-            new FeatureLevelRaiser(3, consensus, (node, timeout) -> requests(node), clock);
+    private final FeatureLevelRaiser raiser = new FeatureLevelRaiser(
+            new FeatureLevelSupport(3, false), consensus, (node, timeout) -> requests(node), clock);
 
     @BeforeEach
     void lead() {
@@ -89,8 +90,7 @@ class FeatureLevelRaiserTest {
 
     @Test
     void sendsNoQueriesAtItsOwnHighestLevel() {
-        state.beginEntry(new LogEntryHeader(TERM, 1, TERM, 0));
-        state.apply(LoggedCommand.internal(new RaiseFeatureLevel(TERM, 3)));
+        reachLevel(3);
         assertThat(due()).isEmpty();
         assertThat(requests).isEmpty();
     }
@@ -117,9 +117,44 @@ class FeatureLevelRaiserTest {
         assertThat(newest.delaysWrites(view())).isFalse();
     }
 
+    @Test
+    void oneFollowerHoldsTheLevel() {
+        reachLevel(2);
+        due();
+        respond("n2", 3);
+        requests("n3").complete(new FeatureLevelSupport(3, true));
+        assertThat(due()).isEmpty();
+    }
+
+    @Test
+    void aLeaderThatHoldsTheLevelSendsNoQueries() {
+        reachLevel(2);
+        FeatureLevelRaiser holding = new FeatureLevelRaiser(
+                new FeatureLevelSupport(3, true), consensus, (node, timeout) -> requests(node), clock);
+        holding.beginTerm(TERM, this::view);
+        assertThat(holding.dueCommands(view(), 0)).isEmpty();
+        assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void aNewClusterIsNotHeld() {
+        due();
+        respond("n2", 3);
+        requests("n3").complete(new FeatureLevelSupport(3, true));
+        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, 3));
+    }
+
+    private void reachLevel(int level) {
+        state.beginEntry(new LogEntryHeader(TERM, 1, TERM, 0));
+        state.apply(LoggedCommand.internal(new RaiseFeatureLevel(TERM, level)));
+    }
+
     private FeatureLevelRaiser newest() {
-        FeatureLevelRaiser newest =
-                new FeatureLevelRaiser(FeatureLevel.NEWEST, consensus, (node, timeout) -> requests(node), clock);
+        FeatureLevelRaiser newest = new FeatureLevelRaiser(
+                new FeatureLevelSupport(FeatureLevel.NEWEST, false),
+                consensus,
+                (node, timeout) -> requests(node),
+                clock);
         newest.beginTerm(TERM, this::view);
         return newest;
     }
@@ -132,11 +167,11 @@ class FeatureLevelRaiserTest {
         return new CatalogView(state.image());
     }
 
-    private CompletableFuture<Integer> requests(String node) {
+    private CompletableFuture<FeatureLevelSupport> requests(String node) {
         return requests.computeIfAbsent(node, id -> new CompletableFuture<>());
     }
 
     private void respond(String node, int level) {
-        requests(node).complete(level);
+        requests(node).complete(new FeatureLevelSupport(level, false));
     }
 }

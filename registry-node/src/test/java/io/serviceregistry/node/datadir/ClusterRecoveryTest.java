@@ -9,10 +9,12 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.lock.LockFence;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.raft.storage.LogSalvage;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -124,6 +126,25 @@ class ClusterRecoveryTest {
                 .contains("lock wait 0 s");
     }
 
+    @Test
+    void aRecoveryThatLackedTheHoldCanBeRepeatedWithIt() throws Exception {
+        Path backup = backupOf("prod");
+        recover("n1", backup);
+        NodeConfig held = config("n1", Map.of("REGISTRY_UPGRADE_AUTO_FINALIZE", "false"));
+
+        assertThatThrownBy(() ->
+                        ClusterRecovery.run(held, backup, new RestoreOptions(true, Duration.ofMinutes(1)), step -> {}))
+                .hasMessageContaining("--lock-wait needs feature level 10");
+        String summary = ClusterRecovery.run(held, backup, new RestoreOptions(true, null), step -> {});
+
+        StateImage stored =
+                LogSalvage.of(directory.resolve("n1/raft"), held.cluster().id()).image();
+        assertThat(stored.featureLevel())
+                .isEqualTo(BackupFile.read(backup).image().featureLevel());
+        assertThat(stored.locks().fence()).isEqualTo(LockFence.NONE);
+        assertThat(summary).contains("does not suspend locks");
+    }
+
     private Path survivor() throws Exception {
         Path data = directory.resolve("n1");
         DataDirectory.open(data, "prod", "n1").close();
@@ -136,6 +157,10 @@ class ClusterRecoveryTest {
     }
 
     private NodeConfig config(String node) {
+        return config(node, Map.of());
+    }
+
+    private NodeConfig config(String node, Map<String, String> environment) {
         return NodeConfigLoader.parse("""
                 cluster:
                   id: prod
@@ -143,7 +168,7 @@ class ClusterRecoveryTest {
                     - {id: n1, grpc: "127.0.0.1:1", peer: "127.0.0.1:2", raft: "127.0.0.1:3"}
                     - {id: n2, grpc: "127.0.0.1:4", peer: "127.0.0.1:5", raft: "127.0.0.1:6"}
                 node: {id: %s, data-dir: "%s"}
-                """.formatted(node, directory.resolve(node)), Map.of());
+                """.formatted(node, directory.resolve(node)), environment);
     }
 
     private Path backupOf(String clusterId) throws IOException {

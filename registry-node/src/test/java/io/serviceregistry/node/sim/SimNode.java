@@ -15,6 +15,7 @@ import io.serviceregistry.node.replica.ReplicaSettings;
 import io.serviceregistry.node.replica.ReplicaState;
 import io.serviceregistry.node.replica.ReplicaThreads;
 import io.serviceregistry.node.replication.EventLoopLookup;
+import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.LogApplier;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
@@ -104,7 +105,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
                 new ReplicaThreads(new ManualScheduler(this), completions, loops, Runnable::run, Runnable::run);
         ReplicaSettings settings = new ReplicaSettings(
                 id,
-                FeatureLevel.NEWEST,
+                new FeatureLevelSupport(FeatureLevel.NEWEST, false),
                 COMPARE_EVERY,
                 WATCHES,
                 cluster.writeConfig(),

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.PeerFeatureLevels;
 import io.serviceregistry.node.replication.PeerTransport;
 import java.time.Duration;
@@ -48,11 +49,11 @@ class SimPeers implements PeerTransport, PeerFeatureLevels {
     }
 
     @Override
-    public CompletableFuture<Integer> supportedLevel(String nodeId, Duration timeout) {
+    public CompletableFuture<FeatureLevelSupport> levelSupport(String nodeId, Duration timeout) {
         return network.call(
                 self,
                 self.other(nodeId),
                 timeout.toNanos(),
-                node -> CompletableFuture.completedFuture(FeatureLevel.NEWEST));
+                node -> CompletableFuture.completedFuture(new FeatureLevelSupport(FeatureLevel.NEWEST, false)));
     }
 }

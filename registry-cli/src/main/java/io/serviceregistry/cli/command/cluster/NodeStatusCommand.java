@@ -54,6 +54,7 @@ public final class NodeStatusCommand extends CliCommand {
         Set<String> denied = new HashSet<>();
         Set<String> repairing = new HashSet<>();
         List<String> suspensions = new ArrayList<>();
+        List<String> holders = new ArrayList<>();
         Map<String, List<RemoteLinkStatus>> links = new LinkedHashMap<>();
         CliCredentials credentials = nodes.isEmpty()
                 ? session.credentialsResolver().forDefaultNodes()
@@ -67,6 +68,10 @@ public final class NodeStatusCommand extends CliCommand {
                     statuses.put(address, details.value());
                     if (!details.locksSuspendedReason().isEmpty()) {
                         suspensions.add(details.locksSuspendedReason());
+                    }
+                    NodeStatus status = details.value();
+                    if (details.holdsFeatureLevel() && status.featureLevel() < status.supportedFeatureLevel()) {
+                        holders.add(status.header().nodeId());
                     }
                     if (details.repairing()) {
                         repairing.add(address);
@@ -87,10 +92,16 @@ public final class NodeStatusCommand extends CliCommand {
         // Only the leader adds why a remote cannot be queried.
         Optional<String> suspension = suspensions.stream().max(Comparator.comparingInt(String::length));
         suspension.ifPresent(reason -> json.put("locks_suspended_reason", reason));
+        holders.forEach(node -> json.withArrayProperty("feature_level_held_by").add(node));
         session.print(json, () -> {
             session.terminal().print(NodeStatusFormatter.table(addresses, statuses, denied));
             FederationFormatter.summary(links.values()).ifPresent(session.terminal()::print);
             suspension.ifPresent(reason -> session.terminal().print("Locks are suspended: " + reason));
+            if (!holders.isEmpty()) {
+                session.terminal()
+                        .print("The feature level is held by " + String.join(", ", holders)
+                                + ". You can roll back until you run: " + session.suggest("upgrade finalize"));
+            }
             errors.forEach((address, error) -> session.terminal().notice(address + ": " + error));
         });
 

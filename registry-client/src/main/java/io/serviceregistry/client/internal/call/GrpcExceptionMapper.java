@@ -260,7 +260,7 @@ public final class GrpcExceptionMapper {
 
     /**
      * Returns true if the responding server is not a node's gRPC API but, for example, its HTTP or peer port. UNIMPLEMENTED indicates this
-     * too, except for the RPCs added after the first release: access control, locks, keys, federation, ReportCheck and ReplaceMember.
+     * too, except for the RPCs added after the first release.
      */
     public static boolean isNotARegistryNode(AttemptFailure failure) {
         if (errorInfo(failure).isPresent()) {
@@ -287,6 +287,9 @@ public final class GrpcExceptionMapper {
         }
         if (text.contains(RegistrationServiceGrpc.SERVICE_NAME + "/ReportCheck")) {
             return Optional.of("accepts check results only in updates");
+        }
+        if (text.contains(AdminServiceGrpc.SERVICE_NAME + "/FinalizeUpgrade")) {
+            return Optional.of("cannot finalize an upgrade: upgrade every node first");
         }
         return text.contains(AdminServiceGrpc.SERVICE_NAME + "/ReplaceMember")
                 ? Optional.of("cannot replace a member: remove the member, then add it")

@@ -9,6 +9,7 @@ import static io.serviceregistry.proto.v1.AccessServiceGrpc.getSetGrantMethod;
 import static io.serviceregistry.proto.v1.AccessServiceGrpc.getWhoAmIMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getAddMemberMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getClearOverrideMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getFinalizeUpgradeMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getListMembersMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getListOverridesMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getReleaseHoldMethod;
@@ -45,6 +46,8 @@ import io.serviceregistry.proto.v1.DeregisterResponse;
 import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
+import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
+import io.serviceregistry.proto.v1.FinalizeUpgradeResponse;
 import io.serviceregistry.proto.v1.GetDiagnosticsRequest;
 import io.serviceregistry.proto.v1.GetDiagnosticsResponse;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
@@ -243,6 +246,15 @@ public final class RegistryRpcs implements RegistrationRpcs {
     public CompletableFuture<ReplaceMemberResponse> replaceMember(ReplaceMemberRequest request) {
         return changeCluster(
                 getReplaceMemberMethod(), request, CallRetrySafety.SINGLE_WRITE, ReplaceMemberResponse::getHeader);
+    }
+
+    /** Finalizes an upgrade. Idempotent. */
+    public CompletableFuture<FinalizeUpgradeResponse> finalizeUpgrade(FinalizeUpgradeRequest request) {
+        return changeCluster(
+                getFinalizeUpgradeMethod(),
+                request,
+                CallRetrySafety.REPEATABLE_WRITE,
+                FinalizeUpgradeResponse::getHeader);
     }
 
     /** Transfers leadership. Has no request id, so it is not retried once it may have succeeded. */

@@ -69,6 +69,7 @@ class RpcCountersTest {
                         "ClearOverride",
                         "Deregister",
                         "Discover",
+                        "FinalizeUpgrade",
                         "GetInstance",
                         "ListChanges",
                         "ListClusterEvents",

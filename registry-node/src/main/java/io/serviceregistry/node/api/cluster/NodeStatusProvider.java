@@ -11,6 +11,7 @@ import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import io.serviceregistry.node.time.Clock;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
 public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
     private final String version;
     private final String consulAddress;
-    private final int supportedLevel;
+    private final FeatureLevelSupport levels;
     private final ConsensusView consensus;
     private final StorageStatus storage;
     private final LocalStateVerifier state;
@@ -57,7 +58,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
     public NodeStatusProvider(
             String version,
             String consulAddress,
-            int supportedLevel,
+            FeatureLevelSupport levels,
             ConsensusView consensus,
             StorageStatus storage,
             Replica replica,
@@ -68,7 +69,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
             Clock clock) {
         this.version = version;
         this.consulAddress = consulAddress;
-        this.supportedLevel = supportedLevel;
+        this.levels = levels;
         this.consensus = consensus;
         this.storage = storage;
         this.state = replica.state().verifier();
@@ -180,7 +181,8 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
                 storage.slowMillis().orElse(0),
                 consistencyStatus(image.comparison()),
                 image.featureLevel(),
-                supportedLevel,
+                levels.highest(),
+                levels.holds(),
                 tls.get(),
                 auth.effectiveAccess(view).enforced(),
                 storage.isRepairing(),

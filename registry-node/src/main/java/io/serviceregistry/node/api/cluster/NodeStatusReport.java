@@ -20,6 +20,7 @@ import java.util.function.Predicate;
  * @param agreement the result of the consistency check against the other nodes
  * @param featureLevel the feature level of the state
  * @param supportedFeatureLevel the highest feature level that the node supports
+ * @param holdsFeatureLevel true if the node keeps the feature level from rising automatically
  * @param closed true if the node enforces access control
  * @param repairing true while the node restores a damaged log from the leader
  * @param consulAddress {@code host:port} of the Consul API; empty if the node does not serve it
@@ -46,6 +47,7 @@ public record NodeStatusReport(
         ConsistencyCheckStatus agreement,
         int featureLevel,
         int supportedFeatureLevel,
+        boolean holdsFeatureLevel,
         NodeTlsStatus tls,
         boolean closed,
         boolean repairing,
@@ -78,6 +80,7 @@ public record NodeStatusReport(
                 ConsistencyCheckStatus.NONE,
                 FeatureLevel.FIRST,
                 FeatureLevel.NEWEST,
+                false,
                 tls,
                 false,
                 false,
@@ -112,6 +115,7 @@ public record NodeStatusReport(
                 agreement,
                 featureLevel,
                 supportedFeatureLevel,
+                holdsFeatureLevel,
                 tls,
                 closed,
                 repairing,

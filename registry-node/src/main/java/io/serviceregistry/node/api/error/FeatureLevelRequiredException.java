@@ -10,7 +10,7 @@ public final class FeatureLevelRequiredException extends RuntimeException {
     public FeatureLevelRequiredException(int required, int present) {
         super(
                 "the request needs feature level " + required + ", and the cluster is at level " + present
-                        + ": a member runs an older version, or has not reported its version yet",
+                        + ": a member runs an older version, or the upgrade is not finalized yet",
                 null,
                 false,
                 false);

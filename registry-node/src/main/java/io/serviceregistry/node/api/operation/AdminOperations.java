@@ -67,6 +67,7 @@ public final class AdminOperations {
     private final PeerStatusSource peers;
     private final ClusterEventLog eventLog;
     private final ClusterMembershipControl control;
+    private final Supplier<CompletableFuture<Void>> finalizer;
     private final ApiCommandSubmitter submissions;
     private final AdmissionControl admission;
     private final ScheduledExecutorService timer;
@@ -78,6 +79,7 @@ public final class AdminOperations {
             PeerStatusSource peers,
             ClusterEventLog eventLog,
             ClusterMembershipControl control,
+            Supplier<CompletableFuture<Void>> finalizer,
             ApiCommandSubmitter submissions,
             AdmissionControl admission,
             ScheduledExecutorService timer) {
@@ -87,6 +89,7 @@ public final class AdminOperations {
         this.peers = peers;
         this.eventLog = eventLog;
         this.control = control;
+        this.finalizer = finalizer;
         this.submissions = submissions;
         this.admission = admission;
         this.timer = timer;
@@ -187,6 +190,12 @@ public final class AdminOperations {
                 "replace member " + nodeId,
                 "the node was not replaced in time; repeat the request to resume",
                 () -> control.replace(nodeId));
+    }
+
+    /** Raises a held feature level, after which no member can be rolled back. */
+    public CompletableFuture<Void> finalizeUpgrade(ApiCaller caller) {
+        return manage(
+                caller, "finalize the upgrade", "timed out finalizing the upgrade; repeat the request", finalizer);
     }
 
     private static void checkNodeId(String nodeId) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.config.section;
 
 import io.serviceregistry.node.config.cluster.LocalNodeConfig;
 import io.serviceregistry.node.config.cluster.MembershipConfig;
+import io.serviceregistry.node.config.cluster.UpgradeConfig;
 import io.serviceregistry.node.config.value.TrustedProxies;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -36,6 +37,7 @@ public final class ConfigKeys {
         keys.put(LocalNodeConfig.ZONE, "");
         keys.put(MembershipConfig.AUTO_REPLACE, "false");
         keys.put(MembershipConfig.ALLOW_BOOTSTRAP, "true");
+        keys.put(UpgradeConfig.AUTO_FINALIZE, "true");
         keys.put("raft.election-timeout-min", "500ms");
         keys.put("raft.election-timeout-max", "1000ms");
         keys.put("raft.request-timeout", "2s");

@@ -51,10 +51,12 @@ public final class BackupRestorer {
     public static final long TIME_BUMP_MILLIS = 10_000_000_000L;
 
     private final StateImage backup;
+    private final int level;
     private final long nowMillis;
     private final long lockWaitMillis;
 
-    private BackupRestorer(StateImage backup, long lockWaitMillis) {
+    private BackupRestorer(StateImage backup, int level, long lockWaitMillis) {
+        this.level = level;
         this.lockWaitMillis = lockWaitMillis;
         this.backup = backup;
         this.nowMillis = shifted(backup.timeMillis());
@@ -68,7 +70,14 @@ public final class BackupRestorer {
 
     /** Like {@link #of(StateImage)}, with the operator's choice of the wait for earlier lock holders. */
     public static StateImage of(StateImage backup, long lockWaitMillis) {
-        return new BackupRestorer(backup, lockWaitMillis).image();
+        // Members bootstrap only with equal restored states, so all of them support this level.
+        int level = Math.max(backup.featureLevel(), FeatureLevel.REPEATABLE_RECOVERY);
+        return new BackupRestorer(backup, level, lockWaitMillis).image();
+    }
+
+    /** Restores a backup from below {@link FeatureLevel#REPEATABLE_RECOVERY} as its own release does, which suspends no locks. */
+    public static StateImage atLevelOf(StateImage backup) {
+        return new BackupRestorer(backup, backup.featureLevel(), 0).image();
     }
 
     /** Includes the open sessions, because the fence does not record those that were opened below its feature level. */
@@ -83,15 +92,14 @@ public final class BackupRestorer {
         StateImage.Scalars scalars = new StateImage.Scalars(
                 old.term(),
                 old.logIndex(),
-                bumped(old.revision()),
+                isRepeatable() ? bumped(old.revision()) : Math.addExact(old.revision(), COUNTER_BUMP),
                 nowMillis,
                 bumped(old.nextLeaseId()),
                 shifted(old.graceUntilMillis()),
                 old.startedTerm(),
                 nowMillis - 1,
                 old.settings(),
-                // Members bootstrap only with equal restored states, so all of them support this level.
-                Math.max(old.featureLevel(), FeatureLevel.REPEATABLE_RECOVERY),
+                level,
                 // The first leader logs a new bootstrap id, so two restores of one backup grant different lease ids.
                 0);
         StateImage image = new StateImage(
@@ -134,7 +142,12 @@ public final class BackupRestorer {
                         .unconfirmedRemotes()
                         .plusAll(backup.federation().byName().keySet()),
                 locks.fence().movedNamespaces());
-        return new LockImage(bumped(locks.revision()), locks.sessions(), locks.claims(), fence);
+        return new LockImage(
+                bumped(locks.revision()), locks.sessions(), locks.claims(), isRepeatable() ? fence : LockFence.NONE);
+    }
+
+    private boolean isRepeatable() {
+        return level >= FeatureLevel.REPEATABLE_RECOVERY;
     }
 
     /** Marks all earlier revisions as compacted, so that every watch reads its keys again. */
@@ -153,8 +166,8 @@ public final class BackupRestorer {
      * here could put them ahead of the clock, and so above those of a later restore.
      */
     private long bumped(long counter) {
-        boolean followsClock =
-                backup.bootstrapId() != 0 || backup.locks().fence().restoring();
+        boolean followsClock = isRepeatable()
+                && (backup.bootstrapId() != 0 || backup.locks().fence().restoring());
         return counter == 0 || followsClock ? counter : Math.addExact(counter, COUNTER_BUMP);
     }
 

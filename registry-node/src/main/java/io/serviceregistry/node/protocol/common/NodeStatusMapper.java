@@ -42,6 +42,7 @@ public final class NodeStatusMapper {
                 .setDiskSlowMillis(status.diskSlowMillis())
                 .setFeatureLevel(status.featureLevel())
                 .setSupportedFeatureLevel(status.supportedFeatureLevel())
+                .setHoldsFeatureLevel(status.holdsFeatureLevel())
                 .setTls(TlsStatusMapper.toSchema(status.tls()))
                 .setAccessMode(accessMode(status.closed()))
                 .setComparedIndex(agreement.comparedIndex())
@@ -83,6 +84,7 @@ public final class NodeStatusMapper {
                         status.hasDivergence() ? Optional.of(divergence(status.getDivergence())) : Optional.empty()),
                 levelOf(status.getFeatureLevel()),
                 levelOf(status.getSupportedFeatureLevel()),
+                status.getHoldsFeatureLevel(),
                 TlsStatusMapper.fromSchema(status.getTls()),
                 status.getAccessMode() == AccessMode.ACCESS_MODE_CLOSED,
                 status.getRepairing(),

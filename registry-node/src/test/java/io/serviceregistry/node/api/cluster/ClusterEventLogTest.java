@@ -196,6 +196,7 @@ class ClusterEventLogTest {
                 ConsistencyCheckStatus.NONE,
                 1,
                 1,
+                false,
                 NodeTlsStatus.OFF,
                 false,
                 false,

@@ -112,7 +112,7 @@ class ApiCommandSubmitterTest {
                         () -> submissions.submit(CALLER, ApiRequestKind.OVERRULE, WritePriority.LEAVE, null, command))
                 .isInstanceOf(FeatureLevelRequiredException.class)
                 .hasMessage("the request needs feature level 2, and the cluster is at level 1:"
-                        + " a member runs an older version, or has not reported its version yet");
+                        + " a member runs an older version, or the upgrade is not finalized yet");
         assertThat(log.submitted()).isEmpty();
 
         log.change(registry -> registry.apply(new RaiseFeatureLevel(registry.term(), 2)));

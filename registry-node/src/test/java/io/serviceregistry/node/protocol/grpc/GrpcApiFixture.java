@@ -198,6 +198,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 (nodeId, timeout) -> CompletableFuture.failedFuture(new IllegalStateException("away")),
                 diary,
                 control,
+                () -> CompletableFuture.completedFuture(null),
                 submissions,
                 admission,
                 timer);
@@ -367,6 +368,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 ConsistencyCheckStatus.NONE,
                 1,
                 2,
+                false,
                 NodeTlsStatus.OFF,
                 false,
                 false,

@@ -56,6 +56,7 @@ class GrpcAuthorizationTest {
             new Row("AddMember", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
             new Row("RemoveMember", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
             new Row("ReplaceMember", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
+            new Row("FinalizeUpgrade", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
             new Row("SetOverride", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
             new Row("ClearOverride", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
             new Row("ReleaseHold", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),

@@ -71,6 +71,7 @@ class GrpcRequestValidationTest {
             "AddMemberRequest",
             "RemoveMemberRequest",
             "ReplaceMemberRequest",
+            "FinalizeUpgradeRequest",
             "SetOverrideRequest",
             "ClearOverrideRequest",
             "ReleaseHoldRequest",

@@ -126,6 +126,7 @@ public final class HttpServerFixture implements AutoCloseable {
                 ConsistencyCheckStatus.NONE,
                 1,
                 2,
+                false,
                 NodeTlsStatus.OFF,
                 false,
                 false,

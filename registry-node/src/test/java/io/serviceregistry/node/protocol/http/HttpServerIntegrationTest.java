@@ -247,6 +247,7 @@ class HttpServerIntegrationTest {
                 new ConsistencyCheckStatus(0, 0, List.of(), Optional.empty()),
                 1,
                 1,
+                false,
                 NodeTlsStatus.OFF,
                 false,
                 false,

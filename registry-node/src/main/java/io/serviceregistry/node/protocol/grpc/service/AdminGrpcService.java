@@ -28,6 +28,8 @@ import io.serviceregistry.proto.v1.BackupResponse;
 import io.serviceregistry.proto.v1.ClearOverrideRequest;
 import io.serviceregistry.proto.v1.ClearOverrideResponse;
 import io.serviceregistry.proto.v1.ClusterEventKind;
+import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
+import io.serviceregistry.proto.v1.FinalizeUpgradeResponse;
 import io.serviceregistry.proto.v1.ListClusterEventsRequest;
 import io.serviceregistry.proto.v1.ListClusterEventsResponse;
 import io.serviceregistry.proto.v1.ListMembersRequest;
@@ -168,6 +170,17 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
                 caller -> administration.replaceMember(caller, request.getNodeId()),
                 done -> ReplaceMemberResponse.newBuilder()
                         .setHeader(headers.of(administration.self()))
+                        .build());
+    }
+
+    @Override
+    public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> observer) {
+        UnaryResponder.write(
+                observer,
+                administration::finalizeUpgrade,
+                done -> FinalizeUpgradeResponse.newBuilder()
+                        .setHeader(headers.of(administration.self()))
+                        .setFeatureLevel(administration.self().featureLevel())
                         .build());
     }
 
