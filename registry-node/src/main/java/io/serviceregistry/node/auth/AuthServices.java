@@ -1,12 +1,16 @@
 package io.serviceregistry.node.auth;
 
+import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
 import io.serviceregistry.node.config.section.RateLimitConfig;
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.time.Clock;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
@@ -43,6 +47,24 @@ public record AuthServices(
         MissingPermissionTracker missing = new MissingPermissionTracker(clock);
         return new AuthServices(
                 config.enforced(), operators, keys, authenticator, rateLimiter, missing, new AuditLog(audit, clock));
+    }
+
+    /** Throws if {@link #of} would find a file unusable, but creates no audit log. */
+    public static void check(NodeConfig config, Clock clock) throws StartException {
+        AuditConfig audit = config.audit();
+        var unused = of(config.auth(), config.budget(), new AuditConfig(audit.file(), false, audit.maxBytes()), clock);
+        Path file = audit.file().toAbsolutePath().normalize();
+        Path folder = file.resolveSibling("");
+        // A start creates the data directory first.
+        boolean canCreate = Files.isDirectory(folder)
+                ? Files.isWritable(folder)
+                : config.node().dataDir().toAbsolutePath().normalize().startsWith(folder);
+        boolean canWrite = Files.exists(file) ? Files.isWritable(file) && !Files.isDirectory(file) : canCreate;
+        if (audit.always() && !canWrite) {
+            throw new StartException(
+                    ExitCode.CONFIG,
+                    AuditConfig.FILE + ": " + file + " cannot be written (expected: a file in a writable directory)");
+        }
     }
 
     /** Returns the access control state of a view, with enforcement turned on if this node's configuration requires it. */

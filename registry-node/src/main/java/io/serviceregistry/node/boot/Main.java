@@ -35,6 +35,7 @@ public final class Main {
             switch (arguments.mode()) {
                 case VERSION -> System.out.println(NodeVersion.CURRENT);
                 case HELP -> System.out.println(NodeArguments.USAGE);
+                case CHECK -> new OfflineCommands(load(arguments), arguments).check();
                 case EXPORT_LOG -> new OfflineCommands(load(arguments), arguments).exportLog();
                 case SALVAGE -> new OfflineCommands(load(arguments), arguments).salvage();
                 case RESTORE, RECOVER -> {

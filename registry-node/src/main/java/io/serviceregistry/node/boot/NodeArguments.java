@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 record NodeArguments(Mode mode, String config, String file, RestoreOptions restore, boolean start) {
     static final String USAGE = "usage: registry-node --config FILE [--salvage BACKUP | --recover BACKUP [--beside-old]"
             + " [--lock-wait DURATION] [--start] | --restore BACKUP [--beside-old] [--lock-wait DURATION]"
-            + " | --export-log FILE]";
+            + " | --export-log FILE | --check]";
 
     private static final String CONFIG = "--config";
     private static final String BESIDE_OLD = "--beside-old";
@@ -39,6 +39,7 @@ record NodeArguments(Mode mode, String config, String file, RestoreOptions resto
         RUN(""),
         VERSION("--version"),
         HELP("--help"),
+        CHECK("--check"),
         SALVAGE("--salvage"),
         RECOVER("--recover"),
         RESTORE("--restore"),
@@ -97,7 +98,8 @@ record NodeArguments(Mode mode, String config, String file, RestoreOptions resto
             String name = option[0];
             String value = "";
             switch (name) {
-                case "--version", "--help", BESIDE_OLD, START -> require(option.length == 1, name + " takes no value");
+                case "--version", "--help", "--check", BESIDE_OLD, START ->
+                    require(option.length == 1, name + " takes no value");
                 case CONFIG, LOCK_WAIT, "--salvage", "--recover", "--restore", "--export-log" -> {
                     if (option.length == 2) {
                         value = option[1];

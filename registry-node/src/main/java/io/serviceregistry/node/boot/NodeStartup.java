@@ -36,14 +36,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
     /** See {@link Node#start}, and {@link ClusterJoiner#await} for {@code listenTime}. */
     Node run(Duration listenTime) throws StartException {
         LOG.info("Starting node {}, version {}", config.node().id(), NodeVersion.CURRENT);
-        config.warnings().forEach(LOG::warn);
-        NodeTls tls = new NodeTls(config, new SystemClock());
-        if (tls.status().plaintextBeyondLoopback()) {
-            LOG.warn(
-                    "tls.mode is {}: this node accepts plaintext on a non-loopback address, so anyone who can"
-                            + " reach its ports can read and modify all data",
-                    tls.mode().configValue());
-        }
+        NodeTls tls = loadTlsAndWarn(config);
         DataDirectory directory = DataDirectory.open(
                 config.node().dataDir(), config.cluster().id(), config.node().id());
         Node node = null;
@@ -93,6 +86,19 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
             abort(node, directory);
             throw StartFailureMapper.explain(config, e);
         }
+    }
+
+    /** Loads the certificates, and logs the warnings about the configuration. */
+    static NodeTls loadTlsAndWarn(NodeConfig config) throws StartException {
+        config.warnings().forEach(LOG::warn);
+        NodeTls tls = new NodeTls(config, new SystemClock());
+        if (tls.status().plaintextBeyondLoopback()) {
+            LOG.warn(
+                    "tls.mode is {}: this node accepts plaintext on a non-loopback address, so anyone who can"
+                            + " reach its ports can read and modify all data",
+                    tls.mode().configValue());
+        }
+        return tls;
     }
 
     private IdentityMonitor identityMonitor(DataDirectory directory, LocalMembership membership, NodeTls tls)

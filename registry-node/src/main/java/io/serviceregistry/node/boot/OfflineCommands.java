@@ -1,24 +1,45 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.boot.logging.LoggingConfigurator;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.section.LoggingConfig;
 import io.serviceregistry.node.datadir.BackupRestore;
 import io.serviceregistry.node.datadir.ClusterRecovery;
+import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.datadir.DataDirectorySalvage;
 import io.serviceregistry.node.datadir.LogExporter;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.time.SystemClock;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 
-/** The commands that work on the data directory of a stopped node. Each prints its summary as the last line. */
+/** The commands that work on a node's files without starting it. Each prints its summary as the last line. */
 record OfflineCommands(NodeConfig config, NodeArguments arguments) {
     /** The file name for standard input or output, which is useful in a container that shares no directory with its host. */
     private static final String STREAM = "-";
+
+    /** Validates the files that a start would read. Writes nothing and uses no port or lock, so the node may be running. */
+    void check() throws StartException {
+        LoggingConfigurator.apply(new LoggingConfig(config.log().format(), LoggingConfig.Level.WARN));
+        NodeTls tls = NodeStartup.loadTlsAndWarn(config);
+        DataDirectory.check(
+                config.node().dataDir(), config.cluster().id(), config.node().id());
+        AuthServices.check(config, new SystemClock());
+        String certificates = tls.mode().acceptsTls()
+                ? "the certificates are valid until "
+                        + Instant.ofEpochMilli(tls.status().expiresAtMillis())
+                : "TLS is off";
+        System.out.println(arguments.config() + " is valid for node "
+                + config.node().id() + " of cluster " + config.cluster().id() + "; " + certificates);
+    }
 
     void exportLog() throws StartException {
         System.out.println(LogExporter.export(config, Path.of(arguments.file())));

@@ -72,6 +72,19 @@ public final class DataDirectory implements AutoCloseable {
         return open(root, clusterId, nodeId, DataDirectory::requireComplete);
     }
 
+    /** Throws if {@link #open} would reject the directory's permissions, owner or an unfinished restore. Neither writes nor locks. */
+    public static void check(Path root, String clusterId, String nodeId) throws StartException {
+        Path existing = root.toAbsolutePath();
+        while (existing != null && !Files.exists(existing)) {
+            existing = existing.getParent();
+        }
+        if (existing == null || !Files.isDirectory(existing) || !Files.isWritable(existing)) {
+            throw rejected(root, "cannot be written: " + existing + " is not a writable directory");
+        }
+        requireComplete(root);
+        requireNoOtherOwner(root, clusterId, nodeId);
+    }
+
     /** A step that runs after the data directory is locked, and before its identity file is checked or written. */
     interface Preparation {
         void accept(Path root) throws IOException, StartException;
