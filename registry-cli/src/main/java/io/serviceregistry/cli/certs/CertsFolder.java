@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * pay/client.pem, client.key, ca.pem  the same for the client pay
  * </pre>
  *
- * <p>An existing {@code ca.pem} is never overwritten, because it may hold two roots during a CA rotation. Methods throw
+ * <p>Only a {@link CaRotation} changes an existing {@code ca.pem}, which may hold several roots. Methods throw
  * {@link CertsException}.
  *
  * @param root the folder, which need not exist
@@ -79,6 +79,11 @@ public record CertsFolder(Path root) {
         return Files.exists(roots(), LinkOption.NOFOLLOW_LINKS) || Files.exists(caKey(), LinkOption.NOFOLLOW_LINKS);
     }
 
+    /** Returns true if the folder has no files, or does not exist. */
+    public boolean isEmpty() {
+        return !Files.exists(root) || foldersWith(root::resolve).stream().allMatch(LOCK::equals);
+    }
+
     /** Creates a CA and a certificate for each node. Fails if any of these files already exists. */
     public List<NodeCertificate> init(List<NodeSubjectAltNames> nodes, Instant now) {
         requireDistinctFolders("node id", nodes.stream().map(NodeSubjectAltNames::nodeId), this::clientCertificateOf);
@@ -101,21 +106,37 @@ public record CertsFolder(Path root) {
 
     /** Issues a new key and certificate for each given node, replacing any existing ones. */
     public List<NodeCertificate> issue(List<NodeSubjectAltNames> nodes, Instant now) {
+        return issue(this, nodes, now);
+    }
+
+    /** Like {@link #issue(List, Instant)}, with the CA of another folder, which is only read. */
+    public List<NodeCertificate> issue(CertsFolder issuer, List<NodeSubjectAltNames> nodes, Instant now) {
         requireDistinctFolders("node id", nodes.stream().map(NodeSubjectAltNames::nodeId), this::clientCertificateOf);
-        return withLock(files -> stage(files, ca(), Files.readAllBytes(roots()), nodes, now));
+        return withLock(files -> {
+            byte[] roots = Files.readAllBytes(issuer.roots());
+            if (!Files.exists(roots())) {
+                files.addPublic(roots(), roots);
+            }
+            return stage(files, issuer.ca(), roots, nodes, now);
+        });
     }
 
     /** Issues a new key and certificate for each given client, replacing any existing ones. */
     public List<ClientCertificate> issueForClients(List<WorkloadIdentity> clients, Instant now) {
+        return issueForClients(this, clients, now);
+    }
+
+    /** Like {@link #issueForClients(List, Instant)}, with the CA of another folder, which is only read. */
+    public List<ClientCertificate> issueForClients(CertsFolder issuer, List<WorkloadIdentity> clients, Instant now) {
         requireDistinctFolders("name", clients.stream().map(WorkloadIdentity::name), this::certificateOf);
         return withLock(files -> {
             List<ClientCertificate> issued = new ArrayList<>();
             for (WorkloadIdentity client : clients) {
-                CertifiedKey leaf = CertificateIssuer.client(ca(), client, now);
+                CertifiedKey leaf = CertificateIssuer.client(issuer.ca(), client, now);
                 issued.add(new ClientCertificate(
                         client, leaf.certificate().getNotAfter().toInstant()));
                 if (!Files.exists(rootsOf(client.name()))) {
-                    files.addPublic(rootsOf(client.name()), Files.readAllBytes(roots()));
+                    files.addPublic(rootsOf(client.name()), Files.readAllBytes(issuer.roots()));
                 }
                 files.addSecret(clientKeyOf(client.name()), PemCodec.of(leaf.key()));
                 files.addPublic(clientCertificateOf(client.name()), PemCodec.of(leaf.certificate()));
@@ -143,7 +164,7 @@ public record CertsFolder(Path root) {
         return foldersWith(this::certificateOf);
     }
 
-    private List<String> foldersWith(Function<String, Path> file) {
+    List<String> foldersWith(Function<String, Path> file) {
         try (Stream<Path> entries = Files.list(root)) {
             return entries.map(entry -> entry.getFileName().toString())
                     .filter(id -> Files.exists(file.apply(id)))
@@ -203,7 +224,7 @@ public record CertsFolder(Path root) {
         return issued;
     }
 
-    private CertifiedKey ca() throws IOException, GeneralSecurityException {
+    CertifiedKey ca() throws IOException, GeneralSecurityException {
         PrivateKey key = PemCodec.key(caKey());
         for (X509Certificate certificate : PemCodec.certificates(roots())) {
             CertifiedKey ca = new CertifiedKey(certificate, key);
@@ -215,7 +236,7 @@ public record CertsFolder(Path root) {
     }
 
     /** Applies a change under the folder's lock. Otherwise concurrent commands could pair the key of one with the other's certificate. */
-    private <T> T withLock(Change<T> change) {
+    <T> T withLock(Change<T> change) {
         try {
             if (!Files.isDirectory(root)) {
                 Files.createDirectories(root);
@@ -235,7 +256,7 @@ public record CertsFolder(Path root) {
 
     /** Checks that each name has its own folder. Folders are distributed whole, so a client's must never contain a node's key. */
     private static void requireDistinctFolders(String what, Stream<String> names, Function<String, Path> ofOtherKind) {
-        Set<String> taken = new HashSet<>(Set.of(ROOTS, CA_KEY, LOCK));
+        Set<String> taken = new HashSet<>(Set.of(ROOTS, CA_KEY, LOCK, CaRotation.NEXT_KEY, CaRotation.OLD_ROOT));
         for (String name : names.toList()) {
             if (!taken.add(name) || Files.exists(ofOtherKind.apply(name))) {
                 throw new IllegalArgumentException(what + ": '" + name
@@ -258,7 +279,7 @@ public record CertsFolder(Path root) {
         return new CertsException(root + ": " + e.getMessage(), e);
     }
 
-    private interface Change<T> {
+    interface Change<T> {
         T stage(StagedFiles files) throws IOException, GeneralSecurityException;
     }
 }

@@ -69,6 +69,7 @@ final class HelpExamples {
         certs add certs n4=host4,10.0.0.4
         certs client certs payments
         certs renew certs
+        certs rotate-ca certs prepare
         token new ana --out ana.token --operators operators
         token create pay --allow register:payments --out pay.token
         token list

@@ -199,7 +199,8 @@ public final class RegistryCtl extends CommandGroup {
                         new CertsCommand.Init(),
                         new CertsCommand.Add(),
                         new CertsCommand.Client(),
-                        new CertsCommand.RenewAll()),
+                        new CertsCommand.RenewAll(),
+                        new CertsCommand.RotateCa()),
                 new LazySubcommand(
                         new TokenCliCommand(),
                         new TokenCliCommand.New(),

@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.command.access;
 
+import io.serviceregistry.cli.certs.CaRotation;
 import io.serviceregistry.cli.certs.CertsFolder;
 import io.serviceregistry.cli.certs.ClientCertificate;
 import io.serviceregistry.cli.certs.NodeCertificate;
@@ -145,29 +146,120 @@ public final class CertsCommand extends CommandGroup {
         @Option(
                 names = "--cluster",
                 paramLabel = "ID",
-                description = "Issue the node certificates for this cluster.id instead, as required after a restore.")
+                description = "Issue the node certificates for this cluster.id instead. Needs --out or --force.")
         private @Nullable String clusterId;
+
+        @Option(
+                names = "--out",
+                paramLabel = "NEW_DIR",
+                description = "Write the files to this new or empty directory, and leave DIR unchanged.")
+        private @Nullable Path out;
+
+        @Option(
+                names = "--force",
+                description = "Change the cluster of the certificates in DIR, also for later renewals.")
+        private boolean force;
 
         @Override
         protected void execute() {
             CertsFolder folder = requireCa(new CertsFolder(dir));
-            List<NodeSubjectAltNames> nodes = folder.nodeIds().stream()
-                    .map(id -> folder.read(id).names())
+            CertsFolder target = out == null ? folder : new CertsFolder(out);
+            if (out != null && !target.isEmpty()) {
+                throw new IllegalArgumentException("--out: '" + out + "' (expected: a new or empty directory)");
+            }
+            List<NodeSubjectAltNames> present = nodesOf(folder);
+            List<NodeSubjectAltNames> nodes = present.stream()
                     .map(names -> clusterId == null ? names : names.inCluster(clusterId))
                     .toList();
-            // Client identities do not change, because the grants in a backup refer to them.
-            List<WorkloadIdentity> clients = folder.clients();
-            if (nodes.isEmpty() && clients.isEmpty()) {
+            if (out == null && !force && !nodes.equals(present)) {
+                throw new CliException(
+                        CliExitCode.USAGE,
+                        "USAGE",
+                        dir + " has the certificates of another cluster than " + clusterId
+                                + ": pass --out NEW_DIR for a test copy, or --force to replace them permanently");
+            }
+            if (nodes.isEmpty() && folder.clients().isEmpty()) {
                 throw new CliException(
                         CliExitCode.NOT_FOUND,
                         "NO_FILE",
                         dir + " has no node certificates: issue one with 'certs add'");
             }
-            Instant now = session.clock().now();
-            String copy =
-                    "Copy each directory to its node or client again. The new files are reloaded without a restart.";
-            printIssued(session, folder, folder.issue(nodes, now), folder.issueForClients(clients, now), List.of(copy));
+            String copy = "Copy each directory in " + target.root()
+                    + " to its node or client. The new files are reloaded without a restart.";
+            renew(session, folder, target, nodes, List.of(copy));
         }
+    }
+
+    @Command(
+            name = "rotate-ca",
+            description = {
+                "Replace the CA in DIR without downtime.",
+                "Distribute the files to all nodes and clients after each of the three steps."
+            })
+    public static final class RotateCa extends CliCommand {
+        private enum Step {
+            PREPARE,
+            SWITCH,
+            FINISH
+        }
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
+        private Path dir = Path.of("");
+
+        @Parameters(
+                index = "1",
+                paramLabel = "STEP",
+                description = {
+                    "prepare: create a CA, and trust both.",
+                    "switch: renew all certificates with the new CA.",
+                    "finish: stop trusting the old CA."
+                })
+        private Step step = Step.PREPARE;
+
+        @Override
+        protected void execute() {
+            CertsFolder folder = requireCa(new CertsFolder(dir));
+            CaRotation rotation = new CaRotation(folder);
+            String copy = "Copy each directory to its node or client, and " + folder.roots() + " to all other clients.";
+            String next = "When all have loaded the files, run: " + session.suggest("certs rotate-ca " + dir);
+            switch (step) {
+                case PREPARE -> {
+                    rotation.prepare(session.clock().now());
+                    printIssued(
+                            session, folder, List.of(), List.of(), List.of("Added a new CA.", copy, next + " switch"));
+                }
+                case SWITCH -> {
+                    List<NodeSubjectAltNames> nodes = nodesOf(folder);
+                    rotation.switchIssuer();
+                    renew(session, folder, folder, nodes, List.of(copy, next + " finish"));
+                }
+                case FINISH -> {
+                    rotation.finish();
+                    printIssued(session, folder, List.of(), List.of(), List.of("Removed the old CA.", copy));
+                }
+            }
+        }
+    }
+
+    private static List<NodeSubjectAltNames> nodesOf(CertsFolder folder) {
+        return folder.nodeIds().stream().map(id -> folder.read(id).names()).toList();
+    }
+
+    private static void renew(
+            CliInvocationContext session,
+            CertsFolder issuer,
+            CertsFolder target,
+            List<NodeSubjectAltNames> nodes,
+            List<String> nextSteps) {
+        // Client identities do not change, because the grants in a backup refer to them.
+        List<WorkloadIdentity> clients = issuer.clients();
+        Instant now = session.clock().now();
+        printIssued(
+                session,
+                target,
+                target.issue(issuer, nodes, now),
+                target.issueForClients(issuer, clients, now),
+                nextSteps);
     }
 
     private static CertsFolder requireCa(CertsFolder folder) {
