@@ -84,6 +84,16 @@ class XdsClusterTest {
     }
 
     @Test
+    void aClusterDoesNotLimitConcurrentCalls() {
+        try (TestXdsClient client = client("root").subscribe(CDS, "busy")) {
+            assertThat(client.accept(CDS)
+                            .at("/resources/0/circuit_breakers/thresholds/0/max_requests")
+                            .asInt())
+                    .isEqualTo(Integer.MAX_VALUE);
+        }
+    }
+
+    @Test
     void aHostNameAndARepeatedAddressAreOmittedAndCounted() throws Exception {
         register("default", "odd", "a", "grpc://10.0.0.1:80");
         register("default", "odd", "b", "grpc://10.0.0.1:80");
