@@ -53,7 +53,16 @@ public final class ChangePlanner {
     public PlannedChange restore(ManagedResource desired, boolean overwrite) {
         PlannedChange change = compare(desired, Action.SKIP);
         if (overwrite) {
-            return change;
+            ManagedResource current = change.current();
+            boolean adopted =
+                    current != null && current.isOwned() && !current.ownerMark().equals(desired.ownerMark());
+            return adopted && change.action() != Action.UNCHANGED
+                    ? new PlannedChange(
+                            Action.SKIP,
+                            desired,
+                            current,
+                            "a set has adopted it since the backup: change it with apply")
+                    : change;
         }
         return switch (change.action()) {
             case UPDATE ->

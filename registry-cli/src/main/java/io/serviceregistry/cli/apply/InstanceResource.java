@@ -83,6 +83,11 @@ public record InstanceResource(InstanceSpec spec, long leaseId) implements Manag
     }
 
     @Override
+    public String ownerMark() {
+        return mark();
+    }
+
+    @Override
     public boolean isOwnedBy(ApplySet set) {
         return mark().equals(set.name() + markSuffix());
     }

@@ -76,6 +76,11 @@ public record KeyResource(String namespace, StoredKey entry) implements ManagedR
     }
 
     @Override
+    public String ownerMark() {
+        return Long.toString(entry.flags());
+    }
+
+    @Override
     public boolean isOwnedBy(ApplySet set) {
         return entry.flags() == mark(set);
     }

@@ -21,6 +21,11 @@ public sealed interface ManagedResource permits KeyResource, OverrideResource, I
         return false;
     }
 
+    /** Returns a value that identifies the owner among the versions of this key or instance. */
+    default String ownerMark() {
+        return "";
+    }
+
     default boolean isOwnedBy(ApplySet set) {
         return false;
     }

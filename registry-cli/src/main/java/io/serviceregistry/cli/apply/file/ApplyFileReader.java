@@ -136,7 +136,9 @@ public final class ApplyFileReader {
             addAll(document, "keys", entries::key);
         }
         linter.requireNoErrors();
-        return new ApplyFiles(set, resources, locations, skipped, linter.warnings());
+        boolean namesSet =
+                documents.stream().anyMatch(document -> document.find("set").isPresent());
+        return new ApplyFiles(set, namesSet, resources, locations, skipped, linter.warnings());
     }
 
     private void addAll(YamlMapping document, String section, Function<YamlValue, ManagedResource> reader) {

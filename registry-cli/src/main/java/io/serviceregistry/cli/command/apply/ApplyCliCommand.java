@@ -108,6 +108,11 @@ public final class ApplyCliCommand extends CliCommand {
         if (!Files.isDirectory(path)) {
             throw new DefinitionException(path.toString(), "--prune needs the directory with all files of the set");
         }
+        if (!files.namesSet()) {
+            throw new DefinitionException(
+                    path.toString(),
+                    "--prune needs the top directory of the set, with 'set: NAME' in one of its files");
+        }
         if (!files.skipped().isEmpty()) {
             throw new DefinitionException(
                     files.skipped().get(0).toString(),

@@ -143,6 +143,19 @@ class ApplyAndImportClusterTest {
         Files.writeString(folder.resolve("part/more.yaml.txt"), "");
         assertThat(apply(2, "part", "keys: {key: part, value: a}", "--prune")).contains("more.yaml.txt: is not read");
         assertThat(run(2, "apply -f ~/part/all.yaml --prune")).contains("needs the directory");
+        Files.writeString(
+                Files.createDirectory(folder.resolve("part/db")).resolve("db.yaml"), "keys: {key: db, value: a}");
+        assertThat(run(2, "apply -f ~/part/db --set part --prune")).contains("needs the top directory");
+    }
+
+    @Test
+    void anImportDoesNotUndoAnAdoption() throws IOException {
+        apply(0, "former", "keys: {key: adopted, value: a}", "");
+        run(0, "backup save ~/adopted.backup");
+        apply(0, "adopter", "keys: {key: adopted, value: b}", "--adopt");
+        assertThat(run(0, "backup import ~/adopted.backup --keys adopted --overwrite"))
+                .contains("has adopted it");
+        assertThat(run(0, "kv get adopted")).isEqualTo("b");
     }
 
     @Test
