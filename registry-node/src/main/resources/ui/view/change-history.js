@@ -1,7 +1,7 @@
 // The stored history of a service or an instance. Unlike the events page, it is replicated and survives restarts.
 import {el} from '../dom.js';
 import {dateTime, enumName, number, reason} from '../format.js';
-import {callerName, mayReadHistory} from '../permissions.js';
+import {callerName, mayDiscover, mayReadHistory} from '../permissions.js';
 import {changeHistoryPath} from '../polling.js';
 import {changed, resource, state} from '../state.js';
 import {badge, dash, instanceLink, table} from './components.js';
@@ -13,6 +13,9 @@ const DEFAULT_DETAILS = {LAPSED: 'The lease was not renewed within its TTL.', EX
 export function historySection() {
   const {namespace, service} = state.route;
   const {value, error} = resource('changeHistory');
+  if (state.catalog === null && mayDiscover()) {
+    return null; // the instances above would move the section when they arrive
+  }
   return el.section({key: 'history'}, el.h2(null, 'History'), mayReadHistory(service) ? [
     error ? el.p({class: 'notice warn'}, `Failed to load the history: ${error}`) : null,
     value ? entryTable(value.entries) : error ? null : el.p({class: 'dim'}, 'Loading the history…'),

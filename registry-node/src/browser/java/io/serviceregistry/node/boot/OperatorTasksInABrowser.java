@@ -1,6 +1,7 @@
 package io.serviceregistry.node.boot;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.serviceregistry.node.boot.UiLocators.TBODY;
 import static io.serviceregistry.node.boot.UiLocators.exactly;
 import static io.serviceregistry.node.boot.UiLocators.follow;
 import static io.serviceregistry.node.boot.UiLocators.named;
@@ -104,7 +105,7 @@ class OperatorTasksInABrowser {
 
     private static void assertFinds(Page page, String query, String... ids) {
         page.getByRole(AriaRole.SEARCHBOX).fill(query);
-        assertThat(page.locator("tbody th")).hasText(ids);
+        assertThat(page.locator(TBODY + " th")).hasText(ids);
     }
 
     @Test
@@ -113,7 +114,7 @@ class OperatorTasksInABrowser {
         assertFinds(page, "canary", "orders");
         page.getByRole(AriaRole.SEARCHBOX).fill("mail.example");
         page.getByText("Search hosts, addresses and metadata too").click();
-        assertThat(page.locator("tbody th")).hasText(new String[] {"m1"});
+        assertThat(page.locator(TBODY + " th")).hasText(new String[] {"m1"});
     }
 
     @Test
@@ -125,7 +126,7 @@ class OperatorTasksInABrowser {
         page.getByLabel("Unhealthy only").check();
         assertFinds(page, "", "10.0.0.7", "10.0.0.70");
         follow(page, "10.0.0.7");
-        assertThat(page.locator("tbody th")).hasText(new String[] {"o1", "v1"});
+        assertThat(page.locator(TBODY + " th")).hasText(new String[] {"o1", "v1"});
     }
 
     @Test
@@ -140,7 +141,7 @@ class OperatorTasksInABrowser {
                 warning.evaluate("badge => getComputedStyle(badge).backgroundColor"));
         follow(page, "Services");
         page.getByLabel("Unhealthy only").check();
-        assertThat(page.locator("tbody th")).hasText(new String[] {"orders"});
+        assertThat(page.locator(TBODY + " th")).hasText(new String[] {"orders"});
     }
 
     @Test

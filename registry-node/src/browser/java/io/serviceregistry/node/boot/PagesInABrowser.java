@@ -1,6 +1,7 @@
 package io.serviceregistry.node.boot;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.serviceregistry.node.boot.UiLocators.TBODY;
 import static io.serviceregistry.node.boot.UiLocators.exactly;
 import static io.serviceregistry.node.boot.UiLocators.follow;
 import static io.serviceregistry.node.boot.UiLocators.named;
@@ -92,8 +93,8 @@ class PagesInABrowser {
         assertThat(row(page, "a2")).containsText("no TTL");
         follow(page, "Events");
         page.getByLabel("Service", exactly()).fill("arrivals");
-        assertThat(page.locator("tbody tr")).hasCount(3);
-        assertThat(page.locator("tbody tr").nth(1)).containsText(Pattern.compile("a1.*UP.*LAPSED.*lease expired"));
+        assertThat(page.locator(TBODY + " tr")).hasCount(3);
+        assertThat(page.locator(TBODY + " tr").nth(1)).containsText(Pattern.compile("a1.*UP.*LAPSED.*lease expired"));
         assertIsTheSameDocument(page);
     }
 
@@ -174,25 +175,25 @@ class PagesInABrowser {
                 .untilAsserted(() -> assertThat(nodes.status(other).getReady()).isTrue());
         Page page = chromium.open(nodes.http(other) + "/ui/#/events");
         try {
-            assertThat(page.locator("tbody")).containsText("Node " + former + " became unreachable");
-            assertThat(page.locator("tbody"))
+            assertThat(page.locator(TBODY)).containsText("Node " + former + " was shut down");
+            assertThat(page.locator(TBODY))
                     .containsText(Pattern.compile("Node (?!" + former + ")n[1-3] was elected leader"));
-            assertThat(page.locator("tbody")).containsText("w1");
+            assertThat(page.locator(TBODY)).containsText("w1");
         } finally {
             nodes.start(former);
             awaitReady();
         }
-        assertThat(page.locator("tbody")).containsText("Node " + former + " started");
+        assertThat(page.locator(TBODY)).containsText("Node " + former + " started");
         Chromium.saveScreenshots(page, "events-node-lost");
         page.getByLabel("Service", exactly()).fill("witn");
-        assertThat(page.locator("tbody tr")).hasCount(3);
+        assertThat(page.locator(TBODY + " tr")).hasCount(3);
         page.getByLabel("Instance", exactly()).fill("w1");
-        assertThat(page.locator("tbody tr")).hasCount(2);
+        assertThat(page.locator(TBODY + " tr")).hasCount(2);
         page.locator("select[name=reason]").selectOption("LAPSED");
-        assertThat(page.locator("tbody tr")).hasCount(1);
-        assertThat(page.locator("tbody tr")).containsText(Pattern.compile("w1.*UP.*LAPSED.*lease expired"));
+        assertThat(page.locator(TBODY + " tr")).hasCount(1);
+        assertThat(page.locator(TBODY + " tr")).containsText(Pattern.compile("w1.*UP.*LAPSED.*lease expired"));
         page.locator("select[name=within]").selectOption("900000");
-        assertThat(page.locator("tbody tr")).hasCount(1);
+        assertThat(page.locator(TBODY + " tr")).hasCount(1);
         chromium.closePages();
         assertThat(chromium.errors()).allMatch(error -> error.startsWith("Failed to load resource"));
     }
@@ -296,7 +297,7 @@ class PagesInABrowser {
         assertThat(unhealthy).hasText(new String[] {"dead", "bleeding", "limping"});
         page.getByRole(AriaRole.LINK, named("trouble")).click();
         assertThat(page.locator("h1")).hasText("Services");
-        Locator names = page.locator("tbody th");
+        Locator names = page.locator(TBODY + " th");
         assertThat(names).hasText(new String[] {"bleeding", "dead", "fine", "limping"});
         page.getByRole(AriaRole.BUTTON, named("Healthy")).click();
         assertThat(names).hasText(new String[] {"dead", "bleeding", "limping", "fine"});
@@ -365,10 +366,10 @@ class PagesInABrowser {
                         source.previousRect.y !== source.currentRect.y && !grows(source.node) && jumps.push(source.node?.textContent))))
                         .observe({type: 'layout-shift', buffered: true});""");
             page.navigate(nodes.http("n1") + "/ui/#/" + (address.contains("/") ? address : address + "/long"));
-            assertThat(page.locator("tbody tr, .empty").first()).isVisible();
+            assertThat(page.locator(TBODY + " tr, .empty").first()).isVisible();
             assertThat(page.locator(".connection")).containsText("Live from n1");
             assertThat((List<?>) page.evaluate("jumps")).as(address).isEmpty();
-            assertThat((List<?>) page.evaluate("[...document.querySelectorAll('tbody tr')]"
+            assertThat((List<?>) page.evaluate("[...document.querySelectorAll('" + TBODY + " tr')]"
                             + ".filter(row => row.offsetHeight > 42).map(row => row.innerText)"))
                     .as(address)
                     .isEmpty();
@@ -498,7 +499,7 @@ class PagesInABrowser {
         page.keyboard().press("Escape");
         follow(page, "Events");
         assertThat(send("DELETE", "n1", key + "/override", "").statusCode()).isEqualTo(200);
-        assertThat(page.locator("tbody tr").first()).containsText(id);
+        assertThat(page.locator(TBODY + " tr").first()).containsText(id);
         follow(page, "Search");
         page.getByRole(AriaRole.SEARCHBOX).fill("service:evil onerror");
         assertThat(row(page, id)).containsText(evil);
@@ -602,7 +603,7 @@ class PagesInABrowser {
         assertThat(page.locator(".notice")).containsText("kernel upgrade");
         Chromium.saveScreenshots(page, "instance");
         follow(page, "Events");
-        assertThat(page.locator("tbody")).containsText("LAPSED");
+        assertThat(page.locator(TBODY)).containsText("LAPSED");
         Chromium.saveScreenshots(page, "events");
         follow(page, "Services");
         assertThat(row(page, "search")).containsText("LAPSED");
@@ -616,11 +617,11 @@ class PagesInABrowser {
         }
         Page page = chromium.open(nodes.http("n1") + "/ui/#/services/default/many");
         assertThat(page.locator("h1 ~ .chips")).hasText(Pattern.compile("250"));
-        assertThat(page.locator("tbody tr")).hasCount(200);
+        assertThat(page.locator(TBODY + " tr")).hasCount(200);
         page.getByText("Show 50 more").click();
-        assertThat(page.locator("tbody tr")).hasCount(250);
+        assertThat(page.locator(TBODY + " tr")).hasCount(250);
         page.getByLabel("Filter", exactly()).fill("m34");
-        assertThat(page.locator("tbody tr")).hasCount(10);
+        assertThat(page.locator(TBODY + " tr")).hasCount(10);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.boot;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.serviceregistry.node.boot.UiLocators.TBODY;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -113,9 +114,9 @@ class PermissionsInABrowser {
         assertThat(page.locator(".denied")).containsText("requires the ADMIN permission");
         go(page, "search?q=i1");
         assertThat(page.locator(".count")).hasText("1 instance");
-        assertThat(page.locator("tbody")).containsText("payments");
+        assertThat(page.locator(TBODY)).containsText("payments");
         go(page, "events");
-        assertThat(page.locator("tbody")).containsText("payments");
+        assertThat(page.locator(TBODY)).containsText("payments");
         go(page, "services/default/payments");
         page.getByLabel("Override i1").click();
         page.getByText("Set override").click();
@@ -128,9 +129,9 @@ class PermissionsInABrowser {
         nodes.remove(0).stop();
         assertThat(page.locator(".connection")).containsText("Live from n3");
         register("payouts");
-        assertThat(page.locator("tbody th")).hasText(new String[] {"payments", "payouts"});
+        assertThat(page.locator(TBODY + " th")).hasText(new String[] {"payments", "payouts"});
         grant("vault", "");
-        assertThat(page.locator("tbody th")).hasText(new String[] {"vault"});
+        assertThat(page.locator(TBODY + " th")).hasText(new String[] {"vault"});
         post("/v1/grants:revoke", "{\"who\": \"token:reader\"}");
         assertThat(page.locator("h1")).hasText("Sign in");
     }
@@ -139,7 +140,7 @@ class PermissionsInABrowser {
         page.getByLabel("Or load it from a file")
                 .setInputFiles(Files.writeString(directory.resolve("token"), "\ufeff" + OPERATOR + "\r\n", UTF_16LE));
         assertThat(page.locator(".caller")).containsText("operator:root");
-        assertThat(page.locator("tbody tr")).hasCount(3);
+        assertThat(page.locator(TBODY + " tr")).hasCount(3);
         page.locator(".caller button").click();
         assertThat(page.locator("h1")).hasText("Sign in");
         assertThat(page.evaluate("sessionStorage.length + localStorage.length + document.cookie.length"))

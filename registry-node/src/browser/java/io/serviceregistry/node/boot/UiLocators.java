@@ -8,16 +8,19 @@ import com.microsoft.playwright.options.AriaRole;
 
 /** Finds elements of the web UI. */
 final class UiLocators {
+    /** Selects the table bodies of a page, except that of the history, which repeats the names of the instances. */
+    static final String TBODY = "table:not([aria-label=History]) tbody";
+
     private UiLocators() {}
 
     /** Clicks a link and waits for the page with that heading, so that later assertions cannot match the previous page. */
     static void follow(Page page, String name) {
-        page.getByRole(AriaRole.LINK, named(name)).click();
+        page.getByRole(AriaRole.LINK, named(name)).first().click();
         assertThat(page.locator("h1")).hasText(name);
     }
 
     static Locator row(Page page, String name) {
-        return page.locator("tbody tr")
+        return page.locator(TBODY + " tr")
                 .filter(new Locator.FilterOptions()
                         .setHas(page.getByText(name, new Page.GetByTextOptions().setExact(true))));
     }
