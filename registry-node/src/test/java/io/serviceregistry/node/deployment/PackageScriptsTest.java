@@ -50,7 +50,8 @@ class PackageScriptsTest {
             mkdir -p .mvn docs registry-proto/src/{main/proto,third-party} registry-{node,cli}/{bin,target/dist/lib}
             cp -r "$PACKAGES/../." cluster-config
             echo 'build_distribution() { :; }' >.mvn/distribution.sh
-            echo '<version>1</version>' >pom.xml
+            echo 'echo 0123abcd' >.mvn/commit
+                echo '<version>1</version>' >pom.xml
             touch {README,SECURITY,CONTRIBUTING}.md LICENSE NOTICE registry-{node,cli}/target/dist/lib/registry-a-1.jar
             cp bin/systemctl registry-node/bin/registry-node
             cp bin/systemctl registry-cli/bin/registryctl
