@@ -56,6 +56,18 @@ public record OwnPermissions(Identity identity) {
         }
     }
 
+    /** Skips the deletion of the caller's own admin grant, after which the caller could not undo the change. */
+    public PlannedChange preventLockout(PlannedChange change) {
+        ManagedResource grant = change.current();
+        return grant != null && change.action() == PlannedChange.Action.DELETE && dependsOn(grant)
+                ? new PlannedChange(
+                        PlannedChange.Action.SKIP,
+                        grant,
+                        grant,
+                        "it makes the caller an admin: prune it with another token")
+                : change;
+    }
+
     /** Returns true if a resource is a grant that gives the caller the admin permission. */
     boolean dependsOn(@Nullable ManagedResource resource) {
         return resource instanceof GrantResource stored

@@ -83,6 +83,7 @@ public final class ApplyCliCommand extends CliCommand {
             plan.addAll(new ChangePlanner(live.ownedBy(files.set(), namespaces(files)))
                     .prune(files.set(), files.locations().keySet()));
         }
+        plan.replaceAll(live.permissions()::preventLockout);
         runner.run(session, live, plan, files.locations());
     }
 

@@ -149,6 +149,15 @@ class ApplyAndImportClusterTest {
     }
 
     @Test
+    void pruningKeepsTheCallersOwnAdminGrant() throws IOException {
+        run(0, "token create pruner --allow admin --out ~/pruner.token");
+        apply(0, "pruner", "grants: {who: 'token:pruner', allow: [admin]}", "--adopt");
+        assertThat(apply(0, "pruner", "", "--prune --allow-empty --token-file ~/pruner.token"))
+                .contains("prune it with another token");
+        assertThat(apply(0, "pruner", "", "--prune --allow-empty")).contains("delete grant token:pruner");
+    }
+
+    @Test
     void anImportDoesNotUndoAnAdoption() throws IOException {
         apply(0, "former", "keys: {key: adopted, value: a}", "");
         run(0, "backup save ~/adopted.backup");
