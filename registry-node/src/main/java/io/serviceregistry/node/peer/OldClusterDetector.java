@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.membership.MembershipInfo;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.net.tls.NodeTls;
@@ -116,7 +117,10 @@ public final class OldClusterDetector {
             return unresponsive.isEmpty()
                     ? Optional.empty()
                     : Optional.of("may still be running: neither a response nor a refused connection within "
-                            + timeout.toSeconds() + " s from " + String.join(", ", unresponsive));
+                            + timeout.toSeconds() + " s from " + String.join(", ", unresponsive)
+                            + (tls.mode() == NodeTlsMode.OFF
+                                    ? ""
+                                    : "; a running node that rejects the new certificates has this effect too"));
         }
     }
 

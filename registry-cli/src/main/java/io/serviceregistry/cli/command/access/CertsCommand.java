@@ -184,8 +184,11 @@ public final class CertsCommand extends CommandGroup {
                         "NO_FILE",
                         dir + " has no node certificates: issue one with 'certs add'");
             }
-            String copy = "Copy each directory in " + target.root()
-                    + " to its node or client. The new files are reloaded without a restart.";
+            String copy = out != null && !nodes.equals(present)
+                    ? "The node certificates in " + out + " are only for cluster " + clusterId
+                            + ". The original nodes do not start with them."
+                    : "Copy each directory in " + target.root()
+                            + " to its node or client. The new files are reloaded without a restart.";
             renew(session, folder, target, nodes, List.of(copy));
         }
     }

@@ -34,6 +34,7 @@ import io.serviceregistry.client.kv.ConditionFailedException;
 import io.serviceregistry.client.lock.SessionNotFoundException;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
@@ -281,6 +282,9 @@ public final class GrpcExceptionMapper {
         }
         if (text.contains(LockServiceGrpc.SERVICE_NAME) || text.contains(KeyValueServiceGrpc.SERVICE_NAME)) {
             return Optional.of("supports neither locks nor keys");
+        }
+        if (text.contains(DiagnosticsServiceGrpc.SERVICE_NAME)) {
+            return Optional.of("collects no diagnostics");
         }
         if (text.contains(FederationServiceGrpc.SERVICE_NAME)) {
             return Optional.of("does not support federation");
