@@ -59,7 +59,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
                 identities = identityMonitor(directory, membership, tls);
                 if (!isNew || membership.info().record().isRestored()) {
                     new IdentityStartupCheck(config, identities, waiting)
-                            .await(directory.addresses(Runnable::run).load(), isNew ? Duration.ZERO : listenTime);
+                            .await(directory.addresses(Runnable::run).load(), listenTime);
                 }
                 identities.onRunning();
                 node = new Node(new NodeComponents(

@@ -33,11 +33,12 @@ public enum IdentityConflict {
                 "Check node.data-dir and the volume of every node, and restart those that run on a wrong directory. If the other nodes have the right data, "
                         + replace;
             case BEFORE_RECOVERY ->
-                "Stop this process, and run " + nodeId + " on its recovered directory. If it has none, " + replace;
+                "This directory may have writes that the recovered cluster lacks. If clients use that cluster, stop this process, and run "
+                        + nodeId + " on its recovered directory. If it has none, " + replace;
             case SUPERSEDED, OUTDATED_COPY, FORKED ->
                 "Stop this process, and run " + nodeId + " on its current directory. If that is lost, " + replace;
             case RECOVERED_BESIDE_CLUSTER ->
-                "That cluster may have writes that the backup lacks. To join it, " + replace
+                "That cluster may have writes that the backup lacks. If it is ready, join it: " + replace
                         + " (members add, if it is no member there)";
             case CLONE -> "Stop this process. To move a node, stop it before you copy its directory";
         };

@@ -130,7 +130,7 @@ public final class IdentityMonitor implements AutoCloseable {
     private boolean isLaterRecovery(IdentityProbeClient.Response response) {
         IdentityHeader header = response.header();
         if (header == null) {
-            return false;
+            return response.lineage() == Lineage.ONLY_OTHER_RECOVERED;
         }
         boolean readyLater = header.firstReadyMillis() > identity.firstReadyMillis();
         // A recovered directory that has never been ready may be the latest.

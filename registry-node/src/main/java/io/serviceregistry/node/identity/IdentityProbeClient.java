@@ -20,13 +20,13 @@ public interface IdentityProbeClient extends AutoCloseable {
      * The identity that a node reported.
      *
      * @param bootstrap the hash of its bootstrap, which can also be derived from the response of an earlier release
-     * @param header null if the node runs an earlier release
+     * @param header null if the node runs an earlier release, or has not joined yet
      * @param waiting true if the node does not run Raft
      */
     record Response(
             String nodeId, String bootstrap, @Nullable IdentityHeader header, boolean waiting, Lineage lineage) {}
 
-    /** Returns a future that fails if no node of this cluster or of one of its recoveries responds in time, or if that node has an empty data directory. */
+    /** Returns a future that fails if no node of this cluster or of one of its recoveries responds in time, or if that node is new and knows of no recovery. */
     CompletableFuture<Response> probe(HostPort address, Duration timeout);
 
     /** Closes the connections to all other addresses. */

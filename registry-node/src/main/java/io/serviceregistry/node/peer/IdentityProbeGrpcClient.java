@@ -36,7 +36,8 @@ public final class IdentityProbeGrpcClient implements IdentityProbeClient {
         return probe(origin, address, timeout)
                 .exceptionallyCompose(failure -> MembershipGrpcClient.findOtherClusterId(failure)
                         .filter(other -> !other.equals(cluster.id()) && cluster.isConfiguredOrRecovered(other))
-                        .map(other -> probe(OriginSource.unidentified(other, origin.nodeId()), address, timeout))
+                        .map(other ->
+                                probe(new OriginSource(other, origin.nodeId(), origin.identity()), address, timeout))
                         .orElseGet(() -> CompletableFuture.failedFuture(failure)));
     }
 
@@ -56,7 +57,11 @@ public final class IdentityProbeGrpcClient implements IdentityProbeClient {
         return channels.call(address, MembershipServiceGrpc.getIntroduceMethod(), request, timeout)
                 .thenApply(response -> {
                     MembershipInfo info = MembershipInfoMapper.fromSchema(response.getStanding());
-                    if (info.record().phase() == NodeMembershipPhase.NEW) {
+                    Lineage lineage = lineageOf(as.clusterId());
+                    // A node with an empty directory has a recovered id only if it has met the recovered cluster.
+                    boolean knowsRecovery = lineage == Lineage.ONLY_OTHER_RECOVERED
+                            && !info.record().isRestored();
+                    if (info.record().phase() == NodeMembershipPhase.NEW && !knowsRecovery) {
                         throw new IllegalStateException(info.nodeId() + " has no identity yet");
                     }
                     return new IdentityProbeClient.Response(
@@ -64,7 +69,7 @@ public final class IdentityProbeGrpcClient implements IdentityProbeClient {
                             info.record().bootstrapHash(),
                             IdentityHeader.parse(response.getIdentity()).orElse(null),
                             response.getWaiting(),
-                            lineageOf(as.clusterId()));
+                            lineage);
                 });
     }
 

@@ -66,6 +66,17 @@ class ReturningMajorityClusterTest {
             swap(nodes, "old-", "recovered-");
             nodes.startAndAwait();
             awaitVoters(nodes);
+
+            // A member that has lost its recovered directory still reports the recovery.
+            nodes.kill("n3");
+            Files.move(nodes.dataDirectory("n3"), directory.resolve("lost-n3"));
+            nodes.start("n3");
+            await().atMost(TIMEOUT).until(() -> nodes.log("n3").contains("waiting to be added"));
+            swap(nodes, "recovered-", "old-");
+            Path refusal = nodes.dataDirectory("n1").resolve("start.refused");
+            Files.delete(refusal);
+            nodes.start("n1");
+            await().atMost(TIMEOUT).until(() -> Files.exists(refusal));
         }
     }
 
