@@ -292,7 +292,7 @@ final class NodeComponents {
                 new RecentChangesReader(
                         roster.id(), reads, admission, replica.state().watches().history()),
                 new GrantOperations(roster.id(), auth, reads, submissions, admission),
-                new ServiceHistoryReader(roster.id(), reads, admission),
+                new ServiceHistoryReader(roster.id(), reads, admission, threads.rpc()),
                 new LockOperations(roster.id(), submissions, blockingReads),
                 new KeyValueOperations(roster.id(), config.kv().enabled(), submissions, blockingReads),
                 new RemoteOperations(

@@ -14,6 +14,7 @@ import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** Lists the replicated history of changes to a service's instances and their authors, with pagination. Thread-safe and non-blocking. */
 public final class ServiceHistoryReader {
@@ -23,8 +24,12 @@ public final class ServiceHistoryReader {
 
     private final String clusterId;
     private final AuthorizedCatalogReader reads;
+    private final Executor scans;
 
-    public ServiceHistoryReader(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
+    /** @param scans searches the history of all services, which takes too long for an event loop */
+    public ServiceHistoryReader(
+            String clusterId, ConsistentViewProvider consistency, AdmissionControl admission, Executor scans) {
+        this.scans = scans;
         this.clusterId = clusterId;
         this.reads = new AuthorizedCatalogReader(consistency, admission);
     }
@@ -50,23 +55,33 @@ public final class ServiceHistoryReader {
         PageTokenCodec tokens =
                 PageTokenCodec.ofHistory(clusterId, reads.admission().foundingId(), key, instanceId);
         long before = pageToken.isEmpty() ? Long.MAX_VALUE : tokens.number(tokens.decode(pageToken));
-        return reads.view(caller, RequiredPermission.toReadHistory(key), read).thenApply(from -> {
-            StateImage image = from.view().image();
-            if (image.featureLevel() < FeatureLevel.ACCESS_CONTROL) {
-                throw new FeatureLevelRequiredException(FeatureLevel.ACCESS_CONTROL, image.featureLevel());
-            }
-            List<ChangeHistoryRecord> found = image.history().headMap(before, false).descendingMap().values().stream()
-                    .filter(entry -> entry.key().service().equals(key)
-                            && (instanceId.isEmpty() || entry.key().instanceId().equals(instanceId)))
-                    .limit(size + 1L)
-                    .toList();
-            from.requireKnown(() -> !found.isEmpty());
-            return found.size() > size
-                    ? new Page(
-                            from,
-                            found.subList(0, size),
-                            tokens.after(Long.toString(found.get(size - 1).number())))
-                    : new Page(from, found, "");
-        });
+        return reads.view(caller, RequiredPermission.toReadHistory(key), read)
+                .thenApplyAsync(
+                        from -> {
+                            StateImage image = from.view().image();
+                            if (image.featureLevel() < FeatureLevel.ACCESS_CONTROL) {
+                                throw new FeatureLevelRequiredException(
+                                        FeatureLevel.ACCESS_CONTROL, image.featureLevel());
+                            }
+                            List<ChangeHistoryRecord> found =
+                                    image.history().headMap(before, false).descendingMap().values().stream()
+                                            .filter(entry ->
+                                                    entry.key().service().equals(key)
+                                                            && (instanceId.isEmpty()
+                                                                    || entry.key()
+                                                                            .instanceId()
+                                                                            .equals(instanceId)))
+                                            .limit(size + 1L)
+                                            .toList();
+                            from.requireKnown(() -> !found.isEmpty());
+                            return found.size() > size
+                                    ? new Page(
+                                            from,
+                                            found.subList(0, size),
+                                            tokens.after(Long.toString(
+                                                    found.get(size - 1).number())))
+                                    : new Page(from, found, "");
+                        },
+                        scans);
     }
 }

@@ -86,7 +86,7 @@ class PageTokenCodecFuzzTest {
     @ValueSource(strings = {"2", "-9223372036854775808"})
     void fuzzesHistoryTokens(String position) {
         ServiceKey payments = Fixtures.service("payments");
-        ServiceHistoryReader history = new ServiceHistoryReader("test", reads, admission);
+        ServiceHistoryReader history = new ServiceHistoryReader("test", reads, admission, Runnable::run);
 
         fuzz(
                 PageTokenCodec.ofHistory("test", 0, payments, ""),

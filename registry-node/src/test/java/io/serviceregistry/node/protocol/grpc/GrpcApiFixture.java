@@ -222,7 +222,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new NamespaceLister("local", reads, admission),
                 new RecentChangesReader("local", reads, admission, hub.history()),
                 new GrantOperations("local", auth, reads, submissions, admission),
-                new ServiceHistoryReader("local", reads, admission),
+                new ServiceHistoryReader("local", reads, admission, Runnable::run),
                 new LockOperations("local", submissions, blockingReads),
                 new KeyValueOperations("local", kvEnabled, submissions, blockingReads),
                 new RemoteOperations(
