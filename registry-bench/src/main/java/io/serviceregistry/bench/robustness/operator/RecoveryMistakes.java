@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Interrupted and repeated recoveries. Each method needs a stopped cluster, and leaves a healthy, recovered one. */
 final class RecoveryMistakes {
+    private static final int BACKUP_REFUSED = 14;
     private static final int OLD_CLUSTER_RUNS = 15;
     private static final int KILL_ONE_IN = 3;
 
@@ -61,19 +62,29 @@ final class RecoveryMistakes {
         older.add(backup);
     }
 
-    /** All members but one lose their disks, and all are recovered from the survivor. */
+    /** A majority loses its disks, and all members are recovered from a survivor. */
     void salvageAndRecover() {
-        List<String> lost = cluster.anyMembers(cluster.members().size() - 1);
-        String survivor = cluster.membersExcept(lost).get(0);
-        cluster.step(lost + " lose their disks, and " + survivor + " is salvaged");
+        List<String> lost = cluster.anyMembers(cluster.quorum());
+        List<String> survivors = cluster.membersExcept(lost);
+        cluster.step(lost + " lose their disks");
         volumes.unmount(lost).forEach(volumes::keepForeign);
+        Backup backup = salvage(survivors.get(0));
+        // Of at most two survivors, the second rejects the backup if it has later writes.
+        if (survivors.size() > 1 && startRecovery(survivors.get(1), backup).awaitExit() == BACKUP_REFUSED) {
+            backup = salvage(survivors.get(1));
+        }
+        recover(backup);
+    }
+
+    private Backup salvage(String survivor) {
+        cluster.step(survivor + " is salvaged");
         Backup backup = nextBackup();
         Supplier<ServerProcess> salvage = () -> machines.processes()
                 .startTool(survivor, "--salvage", backup.file().toString());
         maybeInterrupt("the salvage", salvage, machines.processes().directory());
         Unchecked.run(() -> Files.deleteIfExists(backup.file()));
         requireSuccess("the salvage of " + survivor, salvage.get());
-        recover(backup);
+        return backup;
     }
 
     /** The cluster falls back to an earlier backup, which may have been recovered before. */
