@@ -119,6 +119,8 @@ class PagesInABrowser {
                 "{\"status\": \"warning\", \"output\": \"1,204 messages behind\"}");
         assertThat(row(page, "queue"))
                 .containsText(Pattern.compile("WARNING.*[0-9]s ago.*1,204 messages behind.*the client"));
+        assertThat(page.getByLabel("History", exactly()))
+                .containsText("check queue PASSING to WARNING: 1,204 messages behind");
         assertThat(page.content()).doesNotContain("s3cret");
         Chromium.saveScreenshots(page, "checks");
     }

@@ -77,6 +77,14 @@ class ReturningMajorityClusterTest {
             Files.delete(refusal);
             nodes.start("n1");
             await().atMost(TIMEOUT).until(() -> Files.exists(refusal));
+
+            // The operator can decide for the old history.
+            List.of("n1", "n3").forEach(nodes::kill);
+            for (String id : LOST) {
+                Files.delete(nodes.dataDirectory(id).resolve("start.refused"));
+                nodes.start(id);
+            }
+            register(nodes.address("n1"));
         }
     }
 
