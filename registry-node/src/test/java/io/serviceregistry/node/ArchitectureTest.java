@@ -73,11 +73,12 @@ class ArchitectureTest {
         api:         core feed auth config consistency mirror net replica replication watch
         health:      core feed api config consistency net replica replication
         membership:  core api config identity replication
-        protocol:    core feed api auth codec config metrics mirror net replication watch
-        link:        core api config mirror net protocol.common protocol.grpc storage
-        sync:        core feed api config protocol
-        peer:        core api codec config health identity membership net protocol.common replication
+        mapper:      core api config net replication
+        peer:        core api codec config health identity mapper membership net replication
         datadir:     core codec config fault identity membership net peer raft replication storage
+        protocol:    core feed api auth codec config mapper metrics mirror net replication watch
+        federation:  core api config mapper mirror net protocol.grpc storage
+        migration:   core feed api config net.listener protocol
         """;
 
     /** Each package of the core, and all others that it may use. The kernel uses no domain, and only {@code state} assembles them. */
@@ -162,7 +163,7 @@ class ArchitectureTest {
     @ArchTest
     static void packagesAreFreeOfCycles(JavaClasses node) {
         for (String slice :
-                "(*).. core.(**) codec.(**) protocol.(*).. sync.(*).. raft.(**) api.(**) net.(**)".split(" ", -1)) {
+                "(*).. core.(**) codec.(**) protocol.(*).. migration.(*).. raft.(**) api.(**) net.(**)".split(" ", -1)) {
             slices().matching(NODE + slice).should().beFreeOfCycles().check(node);
         }
     }
@@ -253,12 +254,12 @@ class ArchitectureTest {
             .because("the gRPC and Protobuf classes shaded into Ratis must not mix with the regular ones");
 
     @ArchTest
-    static final ArchRule grpcStaysInTransports = onlyIn("protocol.grpc peer link boot net.listener", "io.grpc..")
+    static final ArchRule grpcStaysInTransports = onlyIn("protocol.grpc peer federation boot net.listener", "io.grpc..")
             .because("an API operation must be usable from every protocol");
 
     @ArchTest
     static final ArchRule nettyStaysInTransports =
-            onlyIn("net.listener net.http peer link protocol.grpc protocol.dns " + HTTP_APIS, "io.netty..");
+            onlyIn("net.listener net.http peer federation protocol.grpc protocol.dns " + HTTP_APIS, "io.netty..");
 
     @ArchTest
     static final ArchRule armeriaStaysInHttp =
@@ -266,7 +267,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule protobufStaysInCodecAndTransports = onlyIn(
-                    "codec peer link net.listener protocol.common protocol.grpc protocol.xds " + HTTP_APIS,
+                    "codec mapper peer federation net.listener protocol.common protocol.grpc protocol.xds " + HTTP_APIS,
                     "com.google.protobuf..",
                     "com.google.rpc..",
                     "io.serviceregistry.proto..")
@@ -341,7 +342,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule protocolsOnlyCallApiOperations = noClasses()
             .that()
-            .resideInAnyPackage(packages("protocol sync peer net"))
+            .resideInAnyPackage(packages("protocol migration peer net"))
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(NODE + "core..state..", NODE + "core.kernel..")

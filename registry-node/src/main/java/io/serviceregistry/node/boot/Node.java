@@ -8,7 +8,7 @@ import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.protocol.common.ProtocolServer;
+import io.serviceregistry.node.net.listener.ProtocolServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

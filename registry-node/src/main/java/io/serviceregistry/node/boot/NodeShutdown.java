@@ -2,7 +2,7 @@ package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.boot.threads.ShutdownSequence;
 import io.serviceregistry.node.config.section.ShutdownConfig;
-import io.serviceregistry.node.protocol.common.ProtocolServer;
+import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import java.io.IOException;
 import java.time.Duration;

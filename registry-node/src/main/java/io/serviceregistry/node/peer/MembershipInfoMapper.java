@@ -1,9 +1,9 @@
 package io.serviceregistry.node.peer;
 
+import io.serviceregistry.node.mapper.ProtoEnumMapper;
 import io.serviceregistry.node.membership.MembershipInfo;
 import io.serviceregistry.node.membership.MembershipRecord;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
-import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
 import io.serviceregistry.proto.peer.v1.MembershipPhase;
 import io.serviceregistry.proto.peer.v1.Standing;
 import java.util.Map;

@@ -28,7 +28,7 @@ class DisabledProtocolsClusterTest {
         assertThat(Files.readAllLines(loaded))
                 .anyMatch(line -> line.startsWith(HttpServer.class.getName()))
                 .filteredOn(line -> line.matches(
-                        "(io.serviceregistry.node.(protocol.|sync.)?(consul|eureka|dns|xds)|com.nimbusds)\\..*"))
+                        "(io.serviceregistry.node.(protocol.|migration.)?(consul|eureka|dns|xds)|com.nimbusds)\\..*"))
                 .as("Consul, Eureka, DNS, xDS and JWT are off")
                 .isEmpty();
     }

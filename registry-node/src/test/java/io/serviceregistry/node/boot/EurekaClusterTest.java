@@ -3,8 +3,8 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.node.migration.eureka.FakeEurekaServer;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
-import io.serviceregistry.node.sync.eureka.FakeEurekaServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,4 @@
-/**
- * Code that the protocol servers share: the server lifecycle, the mapping of exceptions to API errors, Protobuf mappers, and caches of
- * encoded instances.
- */
+/** Code that the client protocols share, such as the mapping of exceptions to API errors, and caches of encoded instances. */
 @NullMarked
 package io.serviceregistry.node.protocol.common;
 

@@ -8,7 +8,7 @@ import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.feed.TopicWaiters;
-import io.serviceregistry.node.protocol.common.ProtocolServer;
+import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.protocol.common.RateLimitedLog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryNotifier;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;

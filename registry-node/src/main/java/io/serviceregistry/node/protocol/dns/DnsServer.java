@@ -20,7 +20,7 @@ import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ConnectionAcceptor;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.protocol.common.ProtocolServer;
+import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.time.Duration;

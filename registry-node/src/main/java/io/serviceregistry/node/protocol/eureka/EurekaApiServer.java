@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.eureka;
 
-import io.serviceregistry.node.protocol.common.ProtocolServer;
+import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
-import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
 import io.serviceregistry.proto.v1.DiscoverRequest;

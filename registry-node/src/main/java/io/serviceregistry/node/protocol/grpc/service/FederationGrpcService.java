@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.grpc.service;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
-import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.ListRemotesRequest;

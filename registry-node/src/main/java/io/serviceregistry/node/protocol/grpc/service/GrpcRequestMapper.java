@@ -29,7 +29,7 @@ import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
+import io.serviceregistry.node.mapper.ProtoEnumMapper;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.ClearOverrideRequest;
 import io.serviceregistry.proto.v1.Consistency;

@@ -8,7 +8,7 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.feed.ChangeLogView.HistoryItem;
-import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
+import io.serviceregistry.node.mapper.ProtoEnumMapper;
 import io.serviceregistry.proto.v1.Override;
 import io.serviceregistry.proto.v1.PastChange;
 import io.serviceregistry.proto.v1.ServiceKey;

@@ -7,7 +7,7 @@ import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
-import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
+import io.serviceregistry.node.mapper.ProtoEnumMapper;
 import io.serviceregistry.proto.v1.LeasePolicy;
 import io.serviceregistry.proto.v1.ProbeKind;
 import io.serviceregistry.proto.v1.ReportedStatus;

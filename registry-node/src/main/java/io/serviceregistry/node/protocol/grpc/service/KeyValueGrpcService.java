@@ -11,7 +11,7 @@ import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.kv.ByteValue;
 import io.serviceregistry.node.core.kv.KeyOperation;
 import io.serviceregistry.node.core.kv.KeyValue;
-import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.DeleteKeyRequest;

@@ -7,7 +7,7 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.lock.LockClaim;
 import io.serviceregistry.node.core.lock.SessionSpec;
-import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.AcquireLockRequest;

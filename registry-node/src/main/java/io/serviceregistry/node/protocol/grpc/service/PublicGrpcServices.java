@@ -5,7 +5,7 @@ import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
-import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.replication.ConsensusView;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -4,7 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
-import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DeregisterResponse;

@@ -13,7 +13,7 @@ import io.serviceregistry.node.api.request.RequestIdGenerator;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
-import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.grpc.GrpcErrorDetails;
 import io.serviceregistry.node.replication.NotProposedException;

@@ -1,0 +1,92 @@
+package io.serviceregistry.node.mapper;
+
+import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.StateVersion;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogOrigin;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.proto.v1.NodeRole;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** Builds the {@code ResponseHeader}, which identifies the responding node and the state that the response reflects. Thread-safe. */
+public record ResponseHeaderMapper(ClusterTopology cluster, ConsensusView consensus, LongSupplier foundingId) {
+    private static final Map<Role, NodeRole> ROLES = ProtoEnumMapper.toSchema(Role.class, NodeRole.class, "NODE_ROLE_");
+
+    /** Returns the response header for a write that was applied at the given log position. */
+    public ResponseHeader of(CommandPosition position) {
+        return localHeader()
+                .setRevision(position.revision())
+                .setLogIndex(position.logIndex())
+                .setCommandIndex(position.commandIndex())
+                .setRegistryTimeMillis(position.timeMillis())
+                .build();
+    }
+
+    /** Returns the response header for a read, including the age of the data if it is known. For a mirror, it names the remote cluster. */
+    public ResponseHeader of(AuthorizedReadView from) {
+        return read(from).build();
+    }
+
+    /** Like {@link #of(AuthorizedReadView)}, but also names the local cluster. */
+    public ResponseHeader withCluster(AuthorizedReadView from) {
+        ResponseHeader.Builder header = read(from);
+        return (from.origin().isLocal() ? header.setCluster(cluster.id()) : header).build();
+    }
+
+    private ResponseHeader.Builder read(AuthorizedReadView from) {
+        ResponseHeader.Builder header = withState(localHeader(), from.state());
+        from.ageMillis().ifPresent(header::setAgeMillis);
+        if (from.isAgeUnknown()) {
+            header.setAgeUnknown(true);
+        }
+        CatalogOrigin origin = from.origin();
+        if (!origin.isLocal()) {
+            header.setCluster(origin.remoteName())
+                    .setClusterId(origin.clusterId())
+                    .setFoundingId(from.view().bootstrapId());
+        }
+        if (origin.stale()) {
+            header.setStale(true);
+        }
+        return header;
+    }
+
+    /** Returns the response header for the state in the given view. */
+    public ResponseHeader of(CatalogView view) {
+        return withState(localHeader(), StateVersion.of(view)).build();
+    }
+
+    /** Returns the response header for a node status, which may be that of another node. */
+    public ResponseHeader of(NodeStatusReport status) {
+        return withState(header(status.nodeId(), status.role(), status.leaderId()), status.state())
+                .build();
+    }
+
+    private ResponseHeader.Builder localHeader() {
+        return header(consensus.nodeId(), consensus.role(), consensus.leaderId().orElse(""));
+    }
+
+    private ResponseHeader.Builder header(String nodeId, Role role, String leaderId) {
+        ResponseHeader.Builder header = ResponseHeader.newBuilder()
+                .setClusterId(cluster.id())
+                .setFoundingId(foundingId.getAsLong())
+                .setNodeId(nodeId)
+                .setRole(ProtoEnumMapper.of(ROLES, role))
+                .setLeaderId(leaderId);
+        cluster.find(leaderId)
+                .ifPresent(leader -> header.setLeaderAddress(leader.grpc().toString()));
+        return header;
+    }
+
+    private static ResponseHeader.Builder withState(ResponseHeader.Builder header, StateVersion state) {
+        return header.setRevision(state.revision())
+                .setLogIndex(state.logIndex())
+                .setRegistryTimeMillis(state.timeMillis());
+    }
+}

@@ -1,5 +1,0 @@
-/** The parts that all bridges inside a node share: their thread, their logging and their access to the registry. */
-@NullMarked
-package io.serviceregistry.node.sync.bridge;
-
-import org.jspecify.annotations.NullMarked;

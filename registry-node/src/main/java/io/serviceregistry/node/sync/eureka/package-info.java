@@ -1,5 +1,0 @@
-/** Replicates the registry's instances to real Eureka servers, and imports their instances at the start of each leader term. */
-@NullMarked
-package io.serviceregistry.node.sync.eureka;
-
-import org.jspecify.annotations.NullMarked;
