@@ -29,7 +29,7 @@ updates:
       docker:
         patterns: ['*']
   - package-ecosystem: npm
-    directories: [/.ci/lint, /.ci/fleets]
+    directories: [/.ci/lint, /registry-node/src/interop]
     schedule:
       interval: weekly
     commit-message:

@@ -162,8 +162,8 @@ class ArchitectureTest {
 
     @ArchTest
     static void packagesAreFreeOfCycles(JavaClasses node) {
-        for (String slice :
-                "(*).. core.(**) codec.(**) protocol.(*).. migration.(*).. raft.(**) api.(**) net.(**)".split(" ", -1)) {
+        for (String slice : "(*).. core.(**) codec.(**) protocol.(*).. migration.(*).. raft.(**) api.(**) net.(**)"
+                .split(" ", -1)) {
             slices().matching(NODE + slice).should().beFreeOfCycles().check(node);
         }
     }

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the xDS names that read remote clusters. {@code .ci/fleets/xds.py} calls through such names with real gRPC clients. */
+/** Tests the xDS names that read remote clusters. {@code registry-node/src/interop/xds.py} calls through such names with real gRPC clients. */
 class XdsFederationClusterTest {
     private final SharedFederation clusters;
     private final TestXdsClient client;

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         name = "doors",
         description = {
             "Starts nodes and measures their CPU usage and latency under simulated Eureka or Consul" + " clients.",
-            "eureka: instances renew and clients fetch every 30 s. After '.ci/fleets/build eureka-server', one real Eureka "
+            "eureka: instances renew and clients fetch every 30 s. After 'registry-node/src/interop/build eureka-server', one real Eureka "
                     + "server gets the same load at the same time. It runs with its defaults: no persistence,"
                     + " and responses cached for up to 30 s.",
             "consul: each client watches one service of 100 instances with blocking queries.",
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class CompatBenchmarkCommand extends BenchmarkCommand {
     static final String SETTINGS = "eureka: {enabled: true}\nconsul: {enabled: true}\n";
-    private static final String EUREKA_SERVER = ".ci/fleets/target/eureka-server/arguments";
+    private static final String EUREKA_SERVER = "registry-node/src/interop/target/eureka-server/arguments";
     private static final String REGISTERED = "The instances are registered; the load starts.\n";
 
     private enum Api {
@@ -105,7 +105,7 @@ public final class CompatBenchmarkCommand extends BenchmarkCommand {
 
     private List<String> compare(EurekaFleetLoad ours, Path data, EventLoop loop) {
         if (!Files.exists(checkout.resolve(EUREKA_SERVER))) {
-            print("No Eureka server to compare with: '.ci/fleets/build eureka-server' fetches one.\n");
+            print("No Eureka server to compare with: 'registry-node/src/interop/build eureka-server' fetches one.\n");
             ours.populate();
             print(REGISTERED);
             return report(ours.measure(deltas));
@@ -136,7 +136,7 @@ public final class CompatBenchmarkCommand extends BenchmarkCommand {
         List<String> command = new ArrayList<>();
         command.add(java.javaHome().resolve("bin/java").toString());
         command.addAll(java.flags());
-        command.addAll(List.of("@" + checkout.resolve(EUREKA_SERVER), "fleets.EurekaServer"));
+        command.addAll(List.of("@" + checkout.resolve(EUREKA_SERVER), "interop.EurekaServer"));
         command.addAll(List.of("--server.port=" + port, "--logging.level.root=warn"));
         return ServerProcess.start("the Eureka server", command, data, data.resolve("eureka.log"));
     }
