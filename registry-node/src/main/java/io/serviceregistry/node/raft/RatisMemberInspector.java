@@ -13,7 +13,6 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 
 /** Reads the state of this node's Ratis member: its contacts, its progress and its configuration. Thread-safe, and changes nothing. */
 final class RatisMemberInspector {
@@ -89,16 +88,6 @@ final class RatisMemberInspector {
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .orElse(consensus.nodeId());
-    }
-
-    /** Returns whether another member is the leader, and the entry that it appends at the start of its term has not arrived yet. */
-    boolean awaitsFirstEntry() {
-        var info = division.getInfo();
-        if (!info.getLifeCycleState().isRunning() || !info.isFollower() || info.getLeaderId() == null) {
-            return false; // the log may not be open
-        }
-        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-        return last == null || last.getTerm() < info.getCurrentTerm();
     }
 
     private record KnownMembers(RaftConfiguration configuration, List<ClusterMember> list) {

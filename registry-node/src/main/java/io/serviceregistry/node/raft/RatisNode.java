@@ -15,7 +15,7 @@ import io.serviceregistry.node.raft.transport.RaftPortGuard;
 import io.serviceregistry.node.raft.transport.RaftPortLimits;
 import io.serviceregistry.node.raft.transport.RaftRecipientGuard;
 import io.serviceregistry.node.raft.transport.RaftTlsNegotiator;
-import io.serviceregistry.node.raft.workaround.CacheEvictionWaiter;
+import io.serviceregistry.node.raft.workaround.CacheEvictionStopper;
 import io.serviceregistry.node.raft.workaround.CommitIndexGuard;
 import io.serviceregistry.node.raft.workaround.DuplicateAppendGuard;
 import io.serviceregistry.node.raft.workaround.MemberIdTransport;
@@ -347,7 +347,7 @@ public final class RatisNode implements ConsensusControl {
         snapshots.stop();
         if (started) { // otherwise the log may not be open
             markUpdater.run();
-            CacheEvictionWaiter.awaitIdle(division.getMemberId(), inspector::awaitsFirstEntry);
+            CacheEvictionStopper.stop(division.getRaftLog());
         }
         server.close();
         names.close(); // Ratis does not close a transport that never started

@@ -68,8 +68,8 @@
  * <td>{@link SnapshotInstaller}</td> <td>{@code SnapshotInstallerTest}, {@code SnapshotFaultsClusterTest}</td><td>-</td></tr>
  * <tr><td>Snapshots are written on the apply thread</td> <td>{@link BackgroundSnapshots}</td>
  * <td>{@code BackgroundSnapshotsTest}</td><td>by design</td></tr>
- * <tr><td>Closing the log can deadlock with the cache eviction thread</td> <td>{@link CacheEvictionWaiter}</td>
- * <td>{@code CacheEvictionWaiterTest}</td><td>RATIS-2719</td></tr>
+ * <tr><td>Closing the log can deadlock with the cache eviction thread</td> <td>{@link CacheEvictionStopper}</td>
+ * <td>{@code CacheEvictionStopperTest}</td><td>RATIS-2719</td></tr>
  * <tr><td>Followers learn of a commit only with the next heartbeat</td> <td>{@code EagerCommitAppender}</td>
  * <td>{@code PromptCommitClusterTest}</td><td>-</td></tr>
  * <tr><td>"Async" requests block on the member's lock, which is never released if the disk is stuck</td> <td>{@link RatisAdminRequests}</td>
@@ -138,7 +138,7 @@ import io.serviceregistry.node.raft.storage.VoteBlockAfterLogLoss;
 import io.serviceregistry.node.raft.transport.MemberResolverProvider;
 import io.serviceregistry.node.raft.transport.RaftPortGuard;
 import io.serviceregistry.node.raft.transport.RaftRecipientGuard;
-import io.serviceregistry.node.raft.workaround.CacheEvictionWaiter;
+import io.serviceregistry.node.raft.workaround.CacheEvictionStopper;
 import io.serviceregistry.node.raft.workaround.CommitIndexGuard;
 import io.serviceregistry.node.raft.workaround.DuplicateAppendGuard;
 import io.serviceregistry.node.raft.workaround.MemberIdTransport;

@@ -4,6 +4,7 @@ import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.raft.storage.RaftPaths;
 import io.serviceregistry.node.raft.transport.MemberResolverProvider;
 import io.serviceregistry.node.raft.transport.RaftIdentityGuard;
+import io.serviceregistry.node.raft.workaround.CacheEvictionStopper;
 import io.serviceregistry.node.raft.workaround.PatchedRatisRpcType;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
 import io.serviceregistry.node.time.SystemClock;
@@ -73,6 +74,7 @@ public final class InvalidLogEntryWriter {
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> division.getInfo().isLeaderReady());
             RaftClientReply reply = append(division, content).get(1, TimeUnit.MINUTES);
+            CacheEvictionStopper.stop(division.getRaftLog());
             if (!reply.isSuccess()) {
                 throw new IllegalStateException("not written: " + reply);
             }

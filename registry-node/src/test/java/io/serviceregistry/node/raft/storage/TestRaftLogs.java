@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft.storage;
 
+import io.serviceregistry.node.raft.workaround.CacheEvictionStopper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,6 +51,7 @@ final class TestRaftLogs {
                 // Saved as a crash would leave them, because closing the log removes the padding.
                 written.add(Files.readAllBytes(file));
             }
+            CacheEvictionStopper.stop(log);
             log.close();
             for (Path file : files(root.resolve("current"))) {
                 Files.delete(file);
@@ -88,6 +90,7 @@ final class TestRaftLogs {
                 log.open(-1, null);
                 return log.getNextIndex() - 1;
             } finally {
+                CacheEvictionStopper.stop(log);
                 log.close();
             }
         }
@@ -102,7 +105,7 @@ final class TestRaftLogs {
         }
     }
 
-    private static LogEntryProto entry(long index, byte[] content) {
+    static LogEntryProto entry(long index, byte[] content) {
         ByteString data = ByteString.copyFrom(content);
         return LogEntryProto.newBuilder()
                 .setTerm(1)
@@ -111,7 +114,7 @@ final class TestRaftLogs {
                 .build();
     }
 
-    private static RaftStorage storage(Path root, RaftStorage.StartupOption option) throws IOException {
+    static RaftStorage storage(Path root, RaftStorage.StartupOption option) throws IOException {
         RaftStorage storage = RaftStorage.newBuilder()
                 .setDirectory(root.toFile())
                 .setOption(option)
@@ -122,7 +125,7 @@ final class TestRaftLogs {
         return storage;
     }
 
-    private static SegmentedRaftLog log(RaftStorage storage) {
+    static SegmentedRaftLog log(RaftStorage storage) {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("64"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, LARGEST_ENTRY);

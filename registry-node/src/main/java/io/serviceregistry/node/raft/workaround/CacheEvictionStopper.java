@@ -1,0 +1,27 @@
+package io.serviceregistry.node.raft.workaround;
+
+import java.lang.reflect.Field;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.util.AwaitToRun;
+
+/**
+ * Stops Ratis' log cache eviction thread, to avoid a deadlock when the log is closed.
+ *
+ * <p>Ratis 3.3.0 joins that thread while holding a lock that the thread may be about to acquire, so closing never finishes (RATIS-2719).
+ * The thread wakes up when a log segment is closed, which the first entry of a new leader causes.
+ */
+public final class CacheEvictionStopper {
+    private CacheEvictionStopper() {}
+
+    /** Stops and joins the thread. Must be called before the log is closed, and without its lock. */
+    public static void stop(RaftLog log) {
+        try {
+            Field eviction = SegmentedRaftLog.class.getDeclaredField("cacheEviction");
+            eviction.setAccessible(true);
+            ((AwaitToRun) eviction.get(log)).close();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this version of Ratis has no SegmentedRaftLog.cacheEviction", e);
+        }
+    }
+}
