@@ -100,7 +100,7 @@
     <!-- C1 only: C2 would occupy a processor for code that runs for seconds. For Maven's own JVM, see
          .mvn/jvm.config. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
-    <test.jvm.args>${test.jvm.heap} ${test.jvm.compiler} ${test.jvm.access} -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false</test.jvm.args>
+    <test.jvm.args>${test.jvm.heap} ${test.jvm.compiler} ${test.jvm.access} -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -581,7 +581,9 @@
           <configuration>
             <!-- Simulations are single-threaded and allocate heavily; the serial collector saves a third of their
                  time. -->
-            <argLine>${test.jvm.args} -XX:+UseSerialGC -Xms1g</argLine>
+            <argLine>${test.jvm.args} -XX:+UseSerialGC -Xms1g -Djunit.jupiter.execution.timeout.default=5m</argLine>
+            <!-- Ends a test that hangs and ignores the interrupt of JUnit's timeout. -->
+            <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
             <forkCount>2</forkCount>
             <includes>
               <include>**/*Test.java</include>
@@ -605,7 +607,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${test.jvm.args}</argLine>
+            <argLine>${test.jvm.args} -Djunit.jupiter.execution.timeout.default=15m</argLine>
             <includes>
               <include>**/*SmokeTest.java</include>
             </includes>
