@@ -7,7 +7,6 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.UpgradeConfig;
 import io.serviceregistry.node.config.section.ConfigKeys;
 import io.serviceregistry.node.config.value.HostPort;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
@@ -87,9 +86,7 @@ public final class BackupRestore {
             return " (feature level raised from " + saved + " to " + restored + ", which rules out a rollback; "
                     + ConfigKeys.envVariable(UpgradeConfig.AUTO_FINALIZE) + "=false keeps the level)";
         }
-        return restored < FeatureLevel.REPEATABLE_RECOVERY
-                ? " (WARNING: the held feature level " + restored + " does not suspend locks; stop all lock holders)"
-                : "";
+        return "";
     }
 
     static void requireOldClusterStopped(

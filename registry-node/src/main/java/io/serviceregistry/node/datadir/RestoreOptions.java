@@ -20,12 +20,13 @@ public record RestoreOptions(boolean besideOld, @Nullable Duration lockWait) {
 
     StateImage initialState(StateImage backup, UpgradeConfig upgrade) throws StartException {
         if (!upgrade.autoFinalize() && backup.featureLevel() < FeatureLevel.REPEATABLE_RECOVERY) {
-            if (lockWait != null && !lockWait.isZero()) {
+            if (!Duration.ZERO.equals(lockWait)) {
                 throw new StartException(
                         ExitCode.BACKUP_REFUSED,
-                        "--lock-wait needs feature level " + FeatureLevel.REPEATABLE_RECOVERY + ", but "
-                                + UpgradeConfig.AUTO_FINALIZE + ": false holds the backup's level "
-                                + backup.featureLevel());
+                        UpgradeConfig.AUTO_FINALIZE + ": false holds the backup's feature level "
+                                + backup.featureLevel()
+                                + ", which cannot wait for earlier lock holders (stop all lock holders and add --lock-wait 0s,"
+                                + " or remove the hold, which rules out a rollback)");
             }
             return BackupRestorer.atLevelOf(backup);
         }

@@ -134,15 +134,26 @@ class ClusterRecoveryTest {
 
         assertThatThrownBy(() ->
                         ClusterRecovery.run(held, backup, new RestoreOptions(true, Duration.ofMinutes(1)), step -> {}))
-                .hasMessageContaining("--lock-wait needs feature level 10");
-        String summary = ClusterRecovery.run(held, backup, new RestoreOptions(true, null), step -> {});
+                .hasMessageContaining("cannot wait for earlier lock holders");
+        assertThatThrownBy(() -> ClusterRecovery.run(held, backup, new RestoreOptions(true, null), step -> {}))
+                .hasMessageContaining("add --lock-wait 0s");
+        ClusterRecovery.run(held, backup, new RestoreOptions(true, Duration.ZERO), step -> {});
 
         StateImage stored =
                 LogSalvage.of(directory.resolve("n1/raft"), held.cluster().id()).image();
         assertThat(stored.featureLevel())
                 .isEqualTo(BackupFile.read(backup).image().featureLevel());
         assertThat(stored.locks().fence()).isEqualTo(LockFence.NONE);
-        assertThat(summary).contains("does not suspend locks");
+    }
+
+    @Test
+    void replacingADirectoryThatHasServedCausesAWarning() throws Exception {
+        recover("n1", backupOf("prod", "payments/p1"));
+        assertThat(recover("n1", backupOf("prod", "payments/p2"))).doesNotContain("WARNING");
+        Files.createFile(directory.resolve("n1/log.created"));
+
+        assertThat(recover("n1", backupOf("prod", "payments/p3")))
+                .contains("may have writes that the recovered cluster lacks");
     }
 
     private Path survivor() throws Exception {
@@ -172,9 +183,13 @@ class ClusterRecoveryTest {
     }
 
     private Path backupOf(String clusterId) throws IOException {
+        return backupOf(clusterId, "payments/p1");
+    }
+
+    private Path backupOf(String clusterId, String instance) throws IOException {
         RegistryState state = new RegistryState(StateImage.empty());
         state.beginEntry(new LogEntryHeader(2, 5, 2, 0));
-        state.apply(LoggedCommand.internal(Fixtures.register("payments/p1")));
+        state.apply(LoggedCommand.internal(Fixtures.register(instance)));
         Path file = directory.resolve(clusterId + ".backup");
         try (OutputStream out = Files.newOutputStream(file)) {
             BackupFile.write(
