@@ -1,9 +1,9 @@
 package io.serviceregistry.node.config;
 
-import io.serviceregistry.node.config.section.ConfigKeys;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.section.EurekaConfig;
-import io.serviceregistry.node.config.section.TypedConfigReader;
+import io.serviceregistry.node.config.value.ConfigKeys;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -17,13 +17,12 @@ final class ConfigLinter {
 
     private ConfigLinter() {}
 
-    static List<String> warnings(MergedConfigValues sources) {
+    static List<String> warnings(MergedConfigValues sources, TypedConfigReader values) {
         List<String> warnings = new ArrayList<>();
-        TypedConfigReader values = sources.values();
         sources.tags()
                 .forEach((place, tag) ->
                         warnings.add(place + ": the YAML tag !" + tag + " has no effect; the text after it is used"));
-        for (String key : ConfigKeys.DEFAULTS.keySet()) {
+        for (String key : DeclaredSettings.DEFAULTS.keySet()) {
             List<String> texts = values.explicitValues(key);
             if (texts.stream().anyMatch(text -> VARIABLE.matcher(text).find())) {
                 warnings.add(
@@ -43,13 +42,13 @@ final class ConfigLinter {
     /** Warns about keys that have no effect because the {@code enabled} key of their section was omitted. */
     private static void warnOfUnusedKeys(String enabled, TypedConfigReader values, List<String> warnings) {
         String section = enabled.substring(0, enabled.indexOf('.') + 1);
-        List<String> unused = ConfigKeys.DEFAULTS.keySet().stream()
+        List<String> unused = DeclaredSettings.DEFAULTS.keySet().stream()
                 .filter(key -> key.startsWith(section))
                 .filter(key -> !key.equals(ConsulConfig.DATACENTER)) // DNS uses it too
                 // NodeConfig warns about these two keys, even if "enabled" is explicitly false.
                 .filter(key -> !key.equals(EurekaConfig.PEERS) && !key.equals(ConsulConfig.BRIDGE))
                 .filter(key -> values.explicitValues(key).stream()
-                        .anyMatch(text -> !text.equals(ConfigKeys.DEFAULTS.get(key))))
+                        .anyMatch(text -> !text.equals(DeclaredSettings.DEFAULTS.get(key))))
                 .toList();
         if (!unused.isEmpty()) {
             warnings.add(String.join(", ", unused) + ": no effect without " + enabled + ": true");

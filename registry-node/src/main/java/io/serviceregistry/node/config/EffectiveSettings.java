@@ -1,11 +1,11 @@
 package io.serviceregistry.node.config;
 
 import io.serviceregistry.node.config.cluster.ClusterMember;
-import io.serviceregistry.node.config.section.ConfigKeys;
 import io.serviceregistry.node.config.section.EurekaConfig;
-import io.serviceregistry.node.config.section.TypedConfigReader;
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ConfigKeys;
 import io.serviceregistry.node.config.value.ServerUrl;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,11 +18,11 @@ final class EffectiveSettings {
     /** Returns one line for each key. A setting can contain a secret only in a URL; all other secrets are in files. */
     static List<String> of(TypedConfigReader values, List<ClusterMember> members) {
         List<String> lines = new ArrayList<>();
-        ConfigKeys.DEFAULTS.forEach((key, byDefault) -> {
+        DeclaredSettings.DEFAULTS.forEach((key, byDefault) -> {
             Stream<String> items = switch (key) {
                 case ConfigKeys.MEMBERS -> members.stream().map(each -> each.id() + " (" + each.addresses() + ")");
                 case EurekaConfig.PEERS ->
-                    EurekaConfig.read(values).peers().stream().map(ServerUrl::toString);
+                    EurekaConfig.parsePeers(values.list(key)).stream().map(ServerUrl::toString);
                 default -> values.explicitValues(key).stream().map(EffectiveSettings::withoutCredentials);
             };
             String value = items.collect(Collectors.joining(", "));

@@ -4,9 +4,9 @@ import io.serviceregistry.node.config.YamlDocument.Conversion;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.NodeIdentityFile;
 import io.serviceregistry.node.config.section.AuditConfig;
-import io.serviceregistry.node.config.section.ConfigKeys;
-import io.serviceregistry.node.config.section.TypedConfigReader;
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ConfigKeys;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,13 +31,15 @@ final class LegacyScalarResolver {
 
     private final String yaml;
     private final Map<String, String> environment;
+    private final MergedConfigValues literal;
     private final Map<String, Conversion> conversions;
     private final Set<String> converted = new HashSet<>();
 
     LegacyScalarResolver(String yaml, Map<String, String> environment) {
         this.yaml = yaml;
         this.environment = environment;
-        conversions = sources(Set.of()).conversions();
+        literal = sources(Set.of());
+        conversions = literal.conversions();
     }
 
     /** Chooses the literal or the converted value of each scalar, and builds the configuration with the resulting warnings. */
@@ -45,7 +47,7 @@ final class LegacyScalarResolver {
         resolveIdentity();
         Map<String, ConfigException> literalErrors = new HashMap<>();
         while (true) {
-            MergedConfigValues sources = sources(converted);
+            MergedConfigValues sources = converted.isEmpty() ? literal : sources(converted);
             try {
                 return build.apply(sources, warnings());
             } catch (ConfigException e) {
@@ -116,7 +118,7 @@ final class LegacyScalarResolver {
     }
 
     private static boolean changesMeaning(String path, Conversion value) {
-        String byDefault = ConfigKeys.DEFAULTS.get(path);
+        String byDefault = DeclaredSettings.DEFAULTS.get(path);
         if (byDefault == null) {
             return isIdentity(path); // earlier releases accepted no other lists
         }

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.serviceregistry.node.config.YamlDocument.Conversion;
 import io.serviceregistry.node.config.cluster.ClusterMember;
-import io.serviceregistry.node.config.section.ConfigKeys;
-import io.serviceregistry.node.config.section.TypedConfigReader;
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ConfigKeys;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -101,8 +101,8 @@ final class MergedConfigValues {
     }
 
     private void readSection(String name, JsonNode section) {
-        if (!ConfigKeys.sections().contains(name)) {
-            throw unknownKey(name, ConfigKeys.sections());
+        if (!DeclaredSettings.SECTION_NAMES.contains(name)) {
+            throw unknownKey(name, DeclaredSettings.SECTION_NAMES);
         }
         if (section.isNull()) {
             return; // all keys of the section are commented out
@@ -114,8 +114,8 @@ final class MergedConfigValues {
     }
 
     private void readKey(String key, JsonNode value) {
-        if (!ConfigKeys.DEFAULTS.containsKey(key)) {
-            throw unknownKey(key, ConfigKeys.DEFAULTS.keySet());
+        if (!DeclaredSettings.DEFAULTS.containsKey(key)) {
+            throw unknownKey(key, DeclaredSettings.DEFAULTS.keySet());
         }
         if (value.isNull()) {
             return;
@@ -129,7 +129,7 @@ final class MergedConfigValues {
 
     private void readEnvironment() {
         Map<String, String> keys = new HashMap<>();
-        ConfigKeys.DEFAULTS.keySet().forEach(key -> keys.put(ConfigKeys.envVariable(key), key));
+        DeclaredSettings.DEFAULTS.keySet().forEach(key -> keys.put(ConfigKeys.envVariable(key), key));
         environment.forEach((variable, value) -> {
             String key = keys.get(variable);
             if (key != null) {

@@ -32,13 +32,16 @@ import io.serviceregistry.node.config.section.XdsConfig;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.TrustedProxies;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The complete configuration of one node.
  *
+ * @param compatApis every API that can have a port of its own, whether or not it is enabled
  * @param effectiveSettings one line for each key, without secrets, for display
  * @param inputWarnings one-line warnings about ambiguous or suspicious values, for the log
  */
@@ -60,7 +63,6 @@ public record NodeConfig(
         LimitsConfig limits,
         TlsConfig tls,
         AuthConfig auth,
-        TrustedProxies proxies,
         WebUiConfig ui,
         RateLimitConfig budget,
         AuditConfig audit,
@@ -71,6 +73,7 @@ public record NodeConfig(
         XdsConfig xds,
         ShutdownConfig stop,
         LoggingConfig log,
+        List<CompatApiConfig> compatApis,
         List<String> effectiveSettings,
         List<String> inputWarnings) {
     public NodeConfig {
@@ -80,11 +83,56 @@ public record NodeConfig(
             throw new ConfigException("node.id", node.id(), "one of the cluster.members " + ids);
         }
         boolean hasHttp = cluster.find(node.id()).flatMap(ClusterMember::http).isPresent();
-        for (CompatApiConfig protocol : List.of(eureka.protocol(), consul.protocol())) {
+        for (CompatApiConfig protocol : compatApis) {
             if (protocol.enabled() && !protocol.hasOwnPort() && !hasHttp) {
                 throw new ConfigException(protocol.portKey(), 0, "a port, since this node has no address for http");
             }
         }
+    }
+
+    /** Declares and reads all sections, in the order of the reference. The last two suppliers are called after that. */
+    static NodeConfig read(
+            TypedConfigReader values,
+            Supplier<List<ClusterMember>> members,
+            Supplier<List<String>> effectiveSettings,
+            Supplier<List<String>> inputWarnings) {
+        ClusterConfig cluster = ClusterConfig.read(values, members);
+        LocalNodeConfig node = LocalNodeConfig.read(values);
+        return new NodeConfig(
+                cluster.withStoredId(node.dataDir()),
+                node,
+                MembershipConfig.read(values),
+                UpgradeConfig.read(values),
+                RaftConfig.read(values),
+                DiskConfig.read(values),
+                BackupConfig.read(values, node.dataDir()),
+                LeaseConfig.read(values),
+                DeduplicationConfig.read(values),
+                SelfPreservationConfig.read(values),
+                ConsistencyCheckConfig.read(values),
+                WatchConfig.read(values),
+                KeyValueConfig.read(values),
+                FederationConfig.read(values),
+                LimitsConfig.read(values),
+                TlsConfig.read(values),
+                AuthConfig.read(values),
+                WebUiConfig.read(values),
+                RateLimitConfig.read(values),
+                AuditConfig.read(values, node.dataDir()),
+                HealthCheckConfig.read(values),
+                EurekaConfig.read(values),
+                ConsulConfig.read(values),
+                DnsConfig.read(values),
+                XdsConfig.read(values),
+                ShutdownConfig.read(values),
+                LoggingConfig.read(values),
+                CompatApiConfig.all(values),
+                effectiveSettings.get(),
+                inputWarnings.get());
+    }
+
+    public TrustedProxies proxies() {
+        return auth.proxies();
     }
 
     /** Returns this node's entry in the list of cluster members. */

@@ -1,6 +1,6 @@
 /**
- * Loads the configuration of a node from a YAML file and environment variables. Each component has one record, which is validated on
- * construction. {@code ConfigKeys} lists every key with its default, and cluster-config/node.yaml documents them.
+ * Loads the configuration of a node from a YAML file and environment variables. Each section has one record, whose method
+ * {@code read} declares its settings. The sample file, the reference and the JSON Schema are generated from these declarations.
  */
 @NullMarked
 package io.serviceregistry.node.config;

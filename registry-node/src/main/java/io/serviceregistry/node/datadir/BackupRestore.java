@@ -5,7 +5,7 @@ import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.UpgradeConfig;
-import io.serviceregistry.node.config.section.ConfigKeys;
+import io.serviceregistry.node.config.value.ConfigKeys;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.ExitCode;

@@ -5,10 +5,10 @@ import static io.serviceregistry.node.testkit.AuthFixtures.tokenIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,10 @@ class AuditLogTest {
 
     AuditLogTest(@TempDir Path directory) throws StartException {
         file = directory.resolve("audit");
-        log = new AuditLog(new AuditConfig(file, true, 16 << 10), new ManualClock());
+        log = new AuditLog(
+                NodeConfigs.with("audit: {max-size: 16KB, file: '" + file + "'}")
+                        .audit(),
+                new ManualClock());
     }
 
     @Test

@@ -17,13 +17,11 @@ import com.nimbusds.jose.jwk.OctetSequenceKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.sun.net.httpserver.HttpServer;
-import io.serviceregistry.node.config.section.AuthConfig;
-import io.serviceregistry.node.config.section.JwtConfig;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,15 +70,11 @@ class JwtAuthenticatorTest {
     }
 
     private AuthServices auth(String claim, Optional<Path> tokenFile) throws Exception {
-        JwtConfig config = new JwtConfig(
-                "issuer",
-                "registry",
-                URI.create("http://127.0.0.1:" + issuer.getAddress().getPort()),
-                Optional.empty(),
-                tokenFile,
-                claim);
-        return AuthFixtures.auth(
-                new AuthConfig(false, Optional.empty(), Optional.of(config)), AuthFixtures.NO_RATE_LIMITS, clock);
+        int port = issuer.getAddress().getPort();
+        String yaml = """
+                auth: {jwt-issuer: issuer, jwt-audience: registry, jwt-keys: 'http://127.0.0.1:%d', jwt-keys-token-file: '%s', jwt-claim: '%s'}
+                """.formatted(port, tokenFile.map(Path::toString).orElse(""), claim);
+        return AuthFixtures.auth(NodeConfigs.with(yaml).auth(), AuthFixtures.NO_RATE_LIMITS, clock);
     }
 
     @AfterEach

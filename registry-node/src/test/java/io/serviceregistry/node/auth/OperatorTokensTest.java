@@ -6,10 +6,10 @@ import static io.serviceregistry.node.testkit.AuthFixtures.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.config.section.AuthConfig;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -105,7 +105,8 @@ class OperatorTokensTest {
 
     private AuthServices open() {
         return AuthFixtures.auth(
-                new AuthConfig(true, Optional.of(file()), Optional.empty()),
+                NodeConfigs.with("auth: {mode: closed, operators: '" + file() + "'}")
+                        .auth(),
                 AuthFixtures.NO_RATE_LIMITS,
                 new ManualClock());
     }

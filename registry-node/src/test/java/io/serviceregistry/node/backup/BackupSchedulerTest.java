@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.codec.file.BackupMetadata;
-import io.serviceregistry.node.config.section.BackupConfig;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -177,7 +177,8 @@ class BackupSchedulerTest implements BackupScheduler.Source {
 
     private BackupScheduler start(BackupFileNaming series, long reserveBytes) {
         return new BackupScheduler(
-                new BackupConfig(Optional.of(dir), INTERVAL, 2),
+                NodeConfigs.with("backup: {keep: 2, interval: " + INTERVAL.toMillis() + "ms, dir: '" + dir + "'}")
+                        .backup(),
                 new BackupDirectory(dir, series, temporary, reserveBytes),
                 this,
                 clock);

@@ -4,8 +4,8 @@ import static io.serviceregistry.node.config.ConfigFixtures.MINIMAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.config.section.ConfigKeys;
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ConfigKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

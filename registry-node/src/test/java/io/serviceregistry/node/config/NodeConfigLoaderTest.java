@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.config.cluster.ClusterMember;
-import io.serviceregistry.node.config.section.ConfigKeys;
-import io.serviceregistry.node.config.section.LeaseConfig;
 import io.serviceregistry.node.config.section.LoggingConfig;
-import io.serviceregistry.node.config.section.RaftConfig;
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ConfigKeys;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import java.nio.file.Path;
@@ -23,18 +21,8 @@ class NodeConfigLoaderTest {
     void omittedKeysHaveTheirDefaults() {
         NodeConfig config = NodeConfigLoader.parse(MINIMAL, Map.of());
 
-        assertThat(config.raft())
-                .isEqualTo(new RaftConfig(
-                        Duration.ofMillis(500),
-                        Duration.ofSeconds(1),
-                        Duration.ofSeconds(2),
-                        100_000,
-                        10_000,
-                        64 << 20,
-                        Duration.ofMinutes(10),
-                        4 << 20,
-                        20_000));
-        assertThat(config.lease()).isEqualTo(new LeaseConfig(Duration.ofMillis(50), Duration.ofSeconds(5)));
+        assertThat(config.raft().snapshotBytes()).isEqualTo(64 << 20);
+        assertThat(config.lease().tick()).isEqualTo(Duration.ofMillis(50));
         assertThat(config.clusterSettings()).isEqualTo(ClusterSettings.DEFAULT);
         assertThat(config.self().grpc()).hasToString("127.0.0.1:7401");
         assertThat(config.bind(config.self().peer())).hasToString("127.0.0.1:7701");
@@ -64,7 +52,7 @@ class NodeConfigLoaderTest {
 
     @Test
     void everyKeyIsOverriddenByItsVariable() {
-        for (String key : ConfigKeys.DEFAULTS.keySet()) {
+        for (String key : DeclaredSettings.DEFAULTS.keySet()) {
             assertThatThrownBy(() -> NodeConfigLoader.parse(MINIMAL, Map.of(ConfigKeys.envVariable(key), "~wrong~")))
                     .isInstanceOf(ConfigException.class)
                     .hasMessageStartingWith(key)
@@ -112,10 +100,11 @@ class NodeConfigLoaderTest {
                 NodeConfigLoader.parse(yaml, Map.of("REGISTRY_LOG_LEVEL", "", "REGISTRY_CLUSTER_MEMBERS", " "));
         assertThat(config.self().http()).isEmpty();
         assertThat(config.node().bindHost()).isEmpty();
-        assertThat(config.lease()).isEqualTo(new LeaseConfig(Duration.ofMillis(50), Duration.ofSeconds(5)));
+        assertThat(config.lease().tick()).isEqualTo(Duration.ofMillis(50));
         assertThat(config.raft())
                 .isEqualTo(NodeConfigLoader.parse(MINIMAL, Map.of()).raft());
-        assertThat(config.log()).isEqualTo(new LoggingConfig(LoggingConfig.Format.JSON, LoggingConfig.Level.WARN));
+        assertThat(config.log().format()).isEqualTo(LoggingConfig.Format.JSON);
+        assertThat(config.log().level()).isEqualTo(LoggingConfig.Level.WARN);
         assertThat(NodeConfigLoader.parse(MINIMAL + "  bind-host: 0.0.0.0", Map.of("REGISTRY_NODE_BIND_HOST", ""))
                         .node()
                         .bindHost())

@@ -10,16 +10,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the documentation has no broken relative links or anchors, and lists all configuration keys. */
+/** Tests that the documentation has no broken relative links or anchors. */
 class DocumentationLinksTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
-    private static final Pattern SETTING = Pattern.compile("^( {0,2})([a-z-]+):([^#\\n]*)", Pattern.MULTILINE);
     private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
     private static final Pattern BLOCK = Pattern.compile("^```.*?^```", Pattern.MULTILINE | Pattern.DOTALL);
 
@@ -35,26 +33,6 @@ class DocumentationLinksTest {
                     .forEach(target -> broken.add(page + ": " + target));
         }
         assertThat(broken).isEmpty();
-    }
-
-    @Test
-    void theConfigurationPageListsEveryKeyOfTheReferenceFileWithItsDefault() {
-        String page = DeploymentFiles.text("docs/reference/configuration.md");
-        Matcher line = SETTING.matcher(DeploymentFiles.text("cluster-config/node.yaml"));
-        String section = "";
-        int keys = 0;
-        while (line.find()) {
-            if (line.group(1).isEmpty()) {
-                section = line.group(2);
-                continue;
-            }
-            String value = line.group(3).strip().replace("\"", "");
-            String row = "| `" + section + "." + line.group(2) + "` | ";
-            assertThat(page)
-                    .containsAnyOf(row + (value.isEmpty() ? "empty" : "`" + value + "`") + " |", row + "required |");
-            keys++;
-        }
-        assertThat(page.lines().filter(row -> row.startsWith("| `"))).hasSize(keys);
     }
 
     private static List<Path> pages() throws IOException {

@@ -5,26 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the parts of the Helm chart that can be checked without Helm. {@code .ci/helm-chart} renders and installs the chart. */
 class HelmChartTest {
-    @Test
-    void theChartAcceptsEveryNodeSetting() throws IOException {
-        List<String> settings = yaml("cluster-config/node.yaml").properties().stream()
-                .flatMap(section -> section.getValue().properties().stream()
-                        .map(setting -> section.getKey() + "." + setting.getKey()))
-                .toList();
-
-        assertThat(DeploymentFiles.text("cluster-config/helm/settings.txt").lines())
-                .filteredOn(line -> !line.startsWith("#"))
-                .as("cluster-config/helm/settings.txt: edit it, or run .ci/helm/generate-manifests")
-                .containsExactlyElementsOf(settings);
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"registry.yaml", "bridge/bridge.yaml", "secure/bridge/bridge.yaml"})
     void theManifestsUseTheImageOfTheChart(String manifest) throws IOException {

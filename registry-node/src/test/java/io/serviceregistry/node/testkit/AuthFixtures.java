@@ -23,18 +23,18 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.time.Clock;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Factory methods for callers, tokens, grants and admission control in tests. */
 public final class AuthFixtures {
     public static final String ADDRESS = "10.0.0.9";
-    public static final AuthConfig OPEN = new AuthConfig(false, Optional.empty(), Optional.empty());
-    public static final RateLimitConfig NO_RATE_LIMITS = new RateLimitConfig(0, 0, 0, 0);
-    public static final AuditConfig NO_AUDIT_FILE = new AuditConfig(Path.of("never-flushed"), false, 1 << 20);
+    public static final AuthConfig OPEN = NodeConfigs.with("").auth();
+    public static final RateLimitConfig NO_RATE_LIMITS = NodeConfigs.with(
+                    "budget: {reads: 0, writes: 0, renewals: 0, watches: 0}")
+            .budget();
+    public static final AuditConfig NO_AUDIT_FILE = NodeConfigs.with("").audit();
 
     private AuthFixtures() {}
 

@@ -1,11 +1,16 @@
 package io.serviceregistry.node.config.cluster;
 
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ConfigKeys;
+import io.serviceregistry.node.config.value.Setting;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -99,5 +104,18 @@ public record ClusterConfig(String id, List<ClusterMember> members, String confi
         if (other != null) {
             throw new ConfigException(key, value, "different from " + other);
         }
+    }
+
+    public static ClusterConfig read(TypedConfigReader values, Supplier<List<ClusterMember>> members) {
+        SettingsSection section = values.section("cluster", "Cluster", """
+                This section must be the same on every node when the cluster is bootstrapped. Later, `cluster.members` may differ while you
+                [add or move a node](../operations/members.md).""");
+        section.required("cluster.id", Setting.Type.TEXT, """
+                The cluster id, which keeps nodes and clients of different clusters apart: 1 to 64 letters, digits, dots, dashes or
+                underscores.""");
+        section.required(ConfigKeys.MEMBERS, Setting.Type.MEMBERS, """
+                The voting [members](configuration.md#list-the-members): 1, 3 or 5. Each has an id, which must never be reused for another
+                node, and the addresses at which other nodes and clients reach it.""");
+        return new ClusterConfig(values.text("cluster.id"), members.get());
     }
 }

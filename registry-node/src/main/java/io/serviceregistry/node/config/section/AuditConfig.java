@@ -1,6 +1,7 @@
 package io.serviceregistry.node.config.section;
 
-import io.serviceregistry.node.config.value.RangeCheck;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -10,17 +11,17 @@ import java.util.Optional;
  * @param file the audit log file. It is separate from the node's log because callers control its volume, and a full pipe would block every
  *     thread that logs
  * @param always false if the log is written only while access control is enforced
- * @param maxBytes the size at which the file is rotated to {@code FILE.1}
  */
 public record AuditConfig(Path file, boolean always, long maxBytes) {
     public static final String FILE = "audit.file";
 
-    public AuditConfig {
-        RangeCheck.checkSize("audit.max-size", maxBytes, "16KB", "1024GB");
-    }
-
     public static AuditConfig read(TypedConfigReader values, Path dataDir) {
-        String text = values.text(FILE);
+        SettingsSection section = values.section("audit", "Audit log", """
+                The [audit log](../operations/security.md#audit-log) records the writes that this node receives, except for renewals.""");
+        String text = section.text(FILE, "", """
+                The path of the audit log. If empty, the log is written to `audit.log` in the data directory, and only while access control
+                is enforced. The value `off` has the same effect as an empty value, so it does not disable the log while access control is
+                enforced.""");
         boolean off = text.matches("(?i)off|false|no|none|disabled?");
         if (off) {
             values.warn(FILE + ": " + text
@@ -32,6 +33,9 @@ public record AuditConfig(Path file, boolean always, long maxBytes) {
         }
         Optional<Path> named = off ? Optional.empty() : values.findFile(FILE);
         return new AuditConfig(
-                named.orElse(dataDir.resolve("audit.log")), named.isPresent(), values.size("audit.max-size"));
+                named.orElse(dataDir.resolve("audit.log")),
+                named.isPresent(),
+                section.size("audit.max-size", "64MB", "16KB..1024GB", """
+                        At this size the file is rotated to `FILE.1`, which replaces the previous `FILE.1`."""));
     }
 }

@@ -4,15 +4,15 @@ import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.ServerUrl;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.util.Locale;
 import java.util.Optional;
 
 /**
  * Settings of the Consul API: the configuration section {@code consul}.
  *
- * @param bridge the Consul agent with which the catalog is synchronized
  * @param datacenter the datacenter name, in lower case; also used as a label in DNS names
- * @param version the Consul version that the API reports; clients enable features based on it
  */
 public record ConsulConfig(CompatApiConfig protocol, Optional<ServerUrl> bridge, String datacenter, String version) {
     public static final String BRIDGE = "consul.bridge";
@@ -32,11 +32,25 @@ public record ConsulConfig(CompatApiConfig protocol, Optional<ServerUrl> bridge,
     }
 
     public static ConsulConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("consul", "Consul API", """
+                These settings configure the Consul API, which consists of `/v1/agent`, `/v1/catalog`, `/v1/health` and `/v1/status`. With
+                `kv.enabled`, it also includes `/v1/kv`, `/v1/txn`, `/v1/session` and `/v1/event`. Connect is not supported. See
+                [Consul API](consul-api.md) for the supported endpoints, the limits and the differences from Consul.""");
+        CompatApiConfig protocol = CompatApiConfig.read(section, "Consul", 0, """
+                The port of the Consul API. 0 means the node's HTTP port. Consul's default is 8500.""");
+        String bridge = section.text(BRIDGE, "", """
+                The URL of a Consul agent to synchronize the catalog with, such as `http://:TOKEN@consul-1:8500`. The value must be the same
+                on every node. Unless `kv.enabled` is set, requests for KV, sessions and events are forwarded to Consul with the token in
+                this URL. Give that token access only to the keys that callers may use. Read [Migration](../guides/migrate.md#from-consul)
+                before you set this key.""");
         return new ConsulConfig(
-                CompatApiConfig.read("consul", values),
-                Optional.of(values.text(BRIDGE)).filter(url -> !url.isEmpty()).map(url -> ServerUrl.parse(BRIDGE, url)),
-                values.text(DATACENTER).toLowerCase(Locale.ROOT),
-                values.text(VERSION));
+                protocol,
+                Optional.of(bridge).filter(url -> !url.isEmpty()).map(url -> ServerUrl.parse(BRIDGE, url)),
+                section.text(DATACENTER, "dc1", "The datacenter name in responses and in DNS names.")
+                        .toLowerCase(Locale.ROOT),
+                section.text(VERSION, DEFAULT_VERSION, """
+                        The Consul version that the API reports, as three numbers. Some clients enable features based on this version. For
+                        example, Nomad needs 1.8.0. The setting does not change what the API supports."""));
     }
 
     /** Returns the address at which a node with this configuration serves the Consul API, or empty if the API is disabled. */

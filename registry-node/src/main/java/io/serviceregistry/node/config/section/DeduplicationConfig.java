@@ -1,18 +1,19 @@
 package io.serviceregistry.node.config.section;
 
-import io.serviceregistry.node.config.value.RangeCheck;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.time.Duration;
 
-/**
- * Cluster-wide settings of request deduplication, which makes retried writes idempotent.
- *
- * @param window the minimum time for which the outcome of a request is retained for retries
- * @param maxEntries the maximum number of retained clients and outcomes
- */
+/** Cluster-wide settings of request deduplication, which makes retried writes idempotent. */
 public record DeduplicationConfig(Duration window, int maxEntries) {
-    public DeduplicationConfig {
-        // Clients are guaranteed a deduplication window of at least ten minutes.
-        RangeCheck.check("requests.window", window, "10m", "24h");
-        RangeCheck.check("requests.max-remembered", maxEntries, 1_000, 100_000_000);
+    public static DeduplicationConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("requests", "Request deduplication", """
+                These settings are cluster-wide. The cluster retains the outcome of each write, so that a retry is idempotent.""");
+        return new DeduplicationConfig(
+                section.duration("requests.window", "10m", "10m..24h", """
+                        The minimum time for which an outcome is retained. Clients are guaranteed ten minutes."""),
+                section.number("requests.max-remembered", 1_000_000, "1_000..100_000_000", """
+                        The maximum size of the deduplication table, which has one entry for each client id and one for each retained
+                        outcome. If the table is full, new writes are rejected."""));
     }
 }

@@ -2,7 +2,8 @@ package io.serviceregistry.node.config.section;
 
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.DurationFormat;
-import io.serviceregistry.node.config.value.RangeCheck;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -24,9 +25,6 @@ public record DnsConfig(
         DnsRecursionConfig recursion) {
     static final String DOMAIN = "dns.domain";
     static final String TTL = "dns.ttl";
-    static final String MAX_UDP_BYTES = "dns.max-udp-bytes";
-    static final String ONLY_PASSING = "dns.only-passing";
-    static final String WEIGHT_SCALE = "dns.weight-scale";
     static final String LABEL = "[a-z0-9_-]{1,63}";
 
     /** Maximum length of a domain. Leaves half of the 253 characters of a DNS name for the labels before the domain. */
@@ -37,7 +35,6 @@ public record DnsConfig(
 
     public DnsConfig {
         domains = List.copyOf(domains);
-        RangeCheck.check(protocol.portKey(), protocol.port(), 1, CompatApiConfig.MAX_PORT);
         if (domains.isEmpty() || domains.size() > MAX_DOMAINS) {
             throw new ConfigException(DOMAIN, domains.size(), "1 to " + MAX_DOMAINS + " domains");
         }
@@ -47,25 +44,34 @@ public record DnsConfig(
                         DOMAIN, domain, "a domain of at most " + MAX_DOMAIN + " characters, such as registry.internal");
             }
         }
-        RangeCheck.check(TTL, ttl, "0s", "1h");
         if (ttl.toMillisPart() != 0) {
             throw new ConfigException(TTL, DurationFormat.format(ttl), "whole seconds");
         }
-        RangeCheck.check(MAX_UDP_BYTES, maxUdpBytes, 512, 16_384);
-        RangeCheck.check(WEIGHT_SCALE, weightScale, 1, 256);
     }
 
     public static DnsConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("dns", "DNS", """
+                DNS is unencrypted and its callers are anonymous, so do not expose the port to the internet. The
+                [DNS guide](../guides/dns.md) explains the names, the records, and how to secure the port and forward queries to it.""");
+        CompatApiConfig protocol = CompatApiConfig.read(section, "DNS", 8600, "The UDP and TCP port.");
+        List<String> domains = section.list(DOMAIN, "consul", """
+                Up to 8 domains. Names have the form `SERVICE.service.DOMAIN`. See [Names](../guides/dns.md#names).""");
         return new DnsConfig(
-                CompatApiConfig.read("dns", values),
-                values.list(DOMAIN).stream()
+                protocol,
+                domains.stream()
                         .map(domain -> domain.toLowerCase(Locale.ROOT).replaceAll("^\\.|\\.$", ""))
                         .toList(),
-                ConsulConfig.read(values).datacenter(),
-                values.duration(TTL),
-                values.number(MAX_UDP_BYTES),
-                values.flag(ONLY_PASSING),
-                values.number(WEIGHT_SCALE),
-                DnsRecursionConfig.read(values));
+                values.text(ConsulConfig.DATACENTER).toLowerCase(Locale.ROOT),
+                section.duration(TTL, "0s", "0s..1h", """
+                        How long resolvers may cache a response, including NXDOMAIN; in whole seconds."""),
+                section.number("dns.max-udp-bytes", 1_232, "512..16_384", """
+                        The maximum size of a UDP response, if the client supports it. A response of the default size is never fragmented.
+                        See [how many records fit](../guides/dns.md#records)."""),
+                section.flag("dns.only-passing", false, """
+                        Omits instances that have a health check with the status warning."""),
+                section.number("dns.weight-scale", 1, "1..256", """
+                        The multiplier for SRV weights. If you use HAProxy, set 256, because HAProxy divides SRV weights by 256. If a weight
+                        would exceed 65535, all weights of the name are scaled down proportionally."""),
+                DnsRecursionConfig.read(section));
     }
 }

@@ -3,16 +3,12 @@ package io.serviceregistry.node.config.section;
 import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.config.value.SettingsSection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/**
- * Settings for forwarding DNS queries for names outside the served domains.
- *
- * @param recursors the upstream resolvers; empty to disable forwarding
- * @param clients the networks whose queries for such names are forwarded
- */
+/** Settings for forwarding DNS queries for names outside the served domains. */
 public record DnsRecursionConfig(List<InetSocketAddress> recursors, List<CidrBlock> clients) {
     static final String RECURSORS = "dns.recursors";
     static final String CLIENTS = "dns.recursion-clients";
@@ -30,12 +26,16 @@ public record DnsRecursionConfig(List<InetSocketAddress> recursors, List<CidrBlo
         }
     }
 
-    static DnsRecursionConfig read(TypedConfigReader values) {
+    static DnsRecursionConfig read(SettingsSection section) {
+        List<String> recursors = section.list(RECURSORS, "", """
+                Up to 8 upstream resolvers, as IP or IP:PORT, for the host names of instances. If your clients query through dnsmasq, they
+                can resolve instances that have a host name only if this key is set.""");
+        List<String> clients = section.list(CLIENTS, "127.0.0.0/8, ::1", """
+                The networks whose queries for other domains are forwarded to the recursors. Other callers get REFUSED for those domains. An
+                empty value means this default.""");
         return new DnsRecursionConfig(
-                values.list(RECURSORS).stream()
-                        .map(DnsRecursionConfig::recursor)
-                        .toList(),
-                values.list(CLIENTS).stream()
+                recursors.stream().map(DnsRecursionConfig::recursor).toList(),
+                clients.stream()
                         .map(text -> CidrBlock.parse(text)
                                 .orElseThrow(() -> new ConfigException(CLIENTS, text, CidrBlock.SYNTAX)))
                         .toList());

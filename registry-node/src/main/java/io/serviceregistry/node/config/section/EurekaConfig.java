@@ -2,13 +2,11 @@ package io.serviceregistry.node.config.section;
 
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.ServerUrl;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.util.List;
 
-/**
- * Settings of the Eureka API: the configuration section {@code eureka}.
- *
- * @param peers the Eureka servers to which registrations are replicated
- */
+/** Settings of the Eureka API: the configuration section {@code eureka}. */
 public record EurekaConfig(CompatApiConfig protocol, List<ServerUrl> peers) {
     public static final String PEERS = "eureka.peers";
 
@@ -23,11 +21,18 @@ public record EurekaConfig(CompatApiConfig protocol, List<ServerUrl> peers) {
     }
 
     public static EurekaConfig read(TypedConfigReader values) {
-        return new EurekaConfig(
-                CompatApiConfig.read("eureka", values),
-                values.list(PEERS).stream()
-                        .map(url -> ServerUrl.parse(PEERS, url))
-                        .distinct()
-                        .toList());
+        SettingsSection section = values.section("eureka", "Eureka API", """
+                These settings configure the Eureka API, which is served under `/eureka`, `/eureka/v2` and `/v2`. Clients pass a token as
+                the password in their URL. See [Eureka API](eureka-api.md) for the supported endpoints and the differences from Eureka.""");
+        CompatApiConfig protocol = CompatApiConfig.read(section, "Eureka", 0, """
+                The port of the Eureka API. 0 means the node's HTTP port. A dedicated port has the same host, TLS settings and limits as the
+                HTTP port. Eureka's default is 8761.""");
+        return new EurekaConfig(protocol, parsePeers(section.list(PEERS, "", """
+                        The URLs of all servers of a Eureka cluster to replicate with, such as `http://user:password@eureka-1:8761/eureka`.
+                        Must be the same on every node.""")));
+    }
+
+    public static List<ServerUrl> parsePeers(List<String> urls) {
+        return urls.stream().map(url -> ServerUrl.parse(PEERS, url)).distinct().toList();
     }
 }

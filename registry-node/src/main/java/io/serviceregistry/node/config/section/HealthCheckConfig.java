@@ -1,16 +1,15 @@
 package io.serviceregistry.node.config.section;
 
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Health check settings: the configuration section {@code checks}.
- *
- * @param allowed the restricted kinds of address to which this node may send probes
- */
+/** Health check settings: the configuration section {@code checks}. */
 public record HealthCheckConfig(Set<RestrictedTarget> allowed) {
     public static final String ALLOW = "checks.allow";
 
@@ -41,7 +40,13 @@ public record HealthCheckConfig(Set<RestrictedTarget> allowed) {
     }
 
     public static HealthCheckConfig read(TypedConfigReader values) {
-        return new HealthCheckConfig(
-                values.list(ALLOW).stream().map(RestrictedTarget::of).collect(Collectors.toSet()));
+        SettingsSection section = values.section("checks", "Health checks", """
+                Any client that may register an instance can make the nodes probe its endpoints. See
+                [Restrict probe targets](../guides/checks.md#restrict-probe-targets).""");
+        List<String> allowed = section.list(ALLOW, "", """
+                The groups of addresses that health checks may probe, although they are blocked by default. The value must be the same on
+                every node. `loopback` is 127.0.0.0/8, ::1, 0.0.0.0 and ::. `link-local` is 169.254.0.0/16, fe80::/10 and other well-known
+                cloud metadata addresses. `nodes` is the ports of the cluster's own nodes. A health check of a blocked address is critical.""");
+        return new HealthCheckConfig(allowed.stream().map(RestrictedTarget::of).collect(Collectors.toSet()));
     }
 }

@@ -1,6 +1,8 @@
 package io.serviceregistry.node.config.section;
 
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -14,9 +16,6 @@ import java.util.stream.Stream;
  *
  * @param audience the expected audience; required, or a JWT issued for any other service could be replayed here
  * @param keys the location of the issuer's JWK set: a file, or a URL that cannot be spoofed (HTTPS or loopback)
- * @param keysCa the CA for that URL, used instead of the JDK's trust store
- * @param keysTokenFile a file with a bearer token for that URL
- * @param claim the name or dotted path of the claim that contains the caller's name, or a list of names
  */
 public record JwtConfig(
         String issuer, String audience, URI keys, Optional<Path> keysCa, Optional<Path> keysTokenFile, String claim) {
@@ -38,12 +37,22 @@ public record JwtConfig(
         }
     }
 
-    static Optional<JwtConfig> read(TypedConfigReader values) {
+    static Optional<JwtConfig> read(SettingsSection section, TypedConfigReader values) {
+        String issuer = section.text(ISSUER, "", """
+                The required `iss` claim of JWTs, such as the URL of an OIDC provider.""");
+        String audience = section.text(AUDIENCE, "", "The required `aud` claim of JWTs.");
+        section.text(KEYS, "", "The issuer's keys as a JWK set: a file or an https URL.");
+        section.text(KEYS_CA, "", """
+                A PEM file with the CA certificate that verifies the server in `auth.jwt-keys`. Without it, the JDK's trust store is used.""");
+        section.text(KEYS_TOKEN_FILE, "", """
+                A file with a bearer token that the node sends when it fetches `auth.jwt-keys`.""");
+        String claim = section.text(CLAIM, "sub", """
+                The claim with the caller's name, or with a list of names. Dots select a nested claim: `realm_access.roles`.""");
         List<String> all = List.of(ISSUER, AUDIENCE, KEYS);
         List<String> missing =
                 all.stream().filter(key -> values.text(key).isEmpty()).toList();
         Optional<String> given = Stream.of(ISSUER, AUDIENCE, KEYS, KEYS_CA, KEYS_TOKEN_FILE, CLAIM)
-                .filter(key -> !values.text(key).equals(ConfigKeys.DEFAULTS.get(key)))
+                .filter(key -> !values.isDefault(key))
                 .findFirst();
         if (given.isEmpty()) {
             return Optional.empty();
@@ -53,12 +62,7 @@ public record JwtConfig(
                     given.get(), given.get() + " is set, and needs " + String.join(" and ", missing) + " too");
         }
         return Optional.of(new JwtConfig(
-                values.text(ISSUER),
-                values.text(AUDIENCE),
-                keys(values),
-                values.findFile(KEYS_CA),
-                values.findFile(KEYS_TOKEN_FILE),
-                values.text(CLAIM)));
+                issuer, audience, keys(values), values.findFile(KEYS_CA), values.findFile(KEYS_TOKEN_FILE), claim));
     }
 
     public boolean hasKeysFile() {

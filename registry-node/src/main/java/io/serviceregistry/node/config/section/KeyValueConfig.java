@@ -1,13 +1,10 @@
 package io.serviceregistry.node.config.section;
 
-import io.serviceregistry.node.config.value.RangeCheck;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import io.serviceregistry.node.core.kv.KeyValueLimits;
 
-/**
- * Settings of the key-value store: the configuration section {@code kv}. The leader's limits apply to the whole cluster.
- *
- * @param enabled true if this node serves the store; its keys are replicated and retained either way
- */
+/** Settings of the key-value store: the configuration section {@code kv}. The leader's limits apply to the whole cluster. */
 public record KeyValueConfig(
         boolean enabled,
         long maxBytes,
@@ -15,22 +12,22 @@ public record KeyValueConfig(
         long maxValueBytes,
         int maxWritesPerSecond,
         long maxBytesPerSecond) {
-    public KeyValueConfig {
-        RangeCheck.checkSize("kv.max-size", maxBytes, "1KB", "256MB");
-        RangeCheck.check("kv.max-keys", maxKeys, 1, 200_000);
-        RangeCheck.checkSize("kv.max-value-size", maxValueBytes, "1KB", "512KB");
-        RangeCheck.check("kv.max-writes-per-second", maxWritesPerSecond, 1, 1_000_000);
-        RangeCheck.checkSize("kv.max-write-size-per-second", maxBytesPerSecond, "1KB", "1GB");
-    }
-
     public static KeyValueConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("kv", "Key-value store", "");
         return new KeyValueConfig(
-                values.flag("kv.enabled"),
-                values.size("kv.max-size"),
-                values.number("kv.max-keys"),
-                values.size("kv.max-value-size"),
-                values.number("kv.max-writes-per-second"),
-                values.size("kv.max-write-size-per-second"));
+                section.flag("kv.enabled", false, """
+                        Whether this node serves the key-value store. Even if this is false, the node replicates and retains the stored
+                        keys."""),
+                section.size("kv.max-size", "32MB", "1KB..256MB", """
+                        Cluster-wide: the maximum total size of all keys and values."""),
+                section.number("kv.max-keys", 50_000, "1..200_000", "Cluster-wide: the maximum number of keys."),
+                section.size("kv.max-value-size", "512KB", "1KB..512KB", """
+                        Cluster-wide: the maximum size of one value."""),
+                section.number("kv.max-writes-per-second", 200, "1..1_000_000", """
+                        The maximum number of key writes per second in the whole cluster. The leader enforces this limit."""),
+                section.size("kv.max-write-size-per-second", "1MB", "1KB..1GB", """
+                        The maximum number of bytes written to keys per second in the whole cluster,
+                        [apart from small writes](../operations/sizing.md#delayed-writes). The leader enforces this limit."""));
     }
 
     public KeyValueLimits limits() {

@@ -1,17 +1,18 @@
 package io.serviceregistry.node.config.section;
 
-import io.serviceregistry.node.config.value.RangeCheck;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.time.Duration;
 
-/**
- * Settings of lease renewal and expiry.
- *
- * @param tick the interval at which renewals are written to the log and leases are checked for expiry
- * @param grace the period after a leader change in which no lease expires that was alive before the change; cluster-wide
- */
+/** Settings of lease renewal and expiry. */
 public record LeaseConfig(Duration tick, Duration grace) {
-    public LeaseConfig {
-        RangeCheck.check("lease.tick", tick, "5ms", "500ms");
-        RangeCheck.check("lease.grace", grace, "0ms", "5m");
+    public static LeaseConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("lease", "Leases", "");
+        return new LeaseConfig(
+                section.duration("lease.tick", "50ms", "5ms..500ms", """
+                        The interval at which received renewals are written to the log and leases are checked for expiry."""),
+                section.duration("lease.grace", "5s", "0ms..5m", """
+                        Cluster-wide: the grace period after a leader change. A lease that was valid before the change does not expire
+                        during this period. For a lease with a shorter TTL, the period is one TTL."""));
     }
 }

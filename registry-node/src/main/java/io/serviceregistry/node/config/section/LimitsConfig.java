@@ -1,19 +1,9 @@
 package io.serviceregistry.node.config.section;
 
-import io.serviceregistry.node.config.value.RangeCheck;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 
-/**
- * Capacity limits, beyond which requests and connections are rejected.
- *
- * @param maxInstancesPerService maximum number of instances per service; cluster-wide
- * @param maxInstances maximum number of instances in the registry; cluster-wide
- * @param queueCommands maximum number of commands in each write queue of this node
- * @param queueBytes maximum size of the commands in each write queue of this node
- * @param maxRequestBytes maximum size of a client request
- * @param maxCallsPerConnection maximum number of concurrent calls and streams per connection
- * @param maxConnections maximum number of client connections, gRPC and HTTP combined
- * @param maxConnectionsPerAddress maximum number of client connections from one IP address
- */
+/** Capacity limits, beyond which requests and connections are rejected. */
 public record LimitsConfig(
         int maxInstancesPerService,
         int maxInstances,
@@ -23,15 +13,26 @@ public record LimitsConfig(
         int maxCallsPerConnection,
         int maxConnections,
         int maxConnectionsPerAddress) {
-    public LimitsConfig {
-        RangeCheck.check("limits.max-instances-per-service", maxInstancesPerService, 1, 1_000_000);
-        RangeCheck.check("limits.max-instances", maxInstances, 1, 100_000_000);
-        RangeCheck.check("limits.lane-commands", queueCommands, 1, 10_000_000);
-        RangeCheck.checkSize("limits.lane-size", queueBytes, "1MB", "4GB");
-        // A request becomes one command, which must fit into a log entry of 1 MB together with its envelope.
-        RangeCheck.checkSize("limits.max-request-size", maxRequestBytes, "16KB", "1MB");
-        RangeCheck.check("limits.max-calls-per-connection", maxCallsPerConnection, 1, 1_000_000);
-        RangeCheck.check("limits.max-connections", maxConnections, 0, 10_000_000);
-        RangeCheck.check("limits.max-connections-per-address", maxConnectionsPerAddress, 1, 10_000_000);
+    public static LimitsConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("limits", "Limits", "");
+        return new LimitsConfig(
+                section.number("limits.max-instances-per-service", 100_000, "1..1_000_000", """
+                        Cluster-wide: the maximum number of instances of one service."""),
+                section.number("limits.max-instances", 1_000_000, "1..100_000_000", """
+                        Cluster-wide: the maximum number of instances in total."""),
+                section.number("limits.lane-commands", 20_000, "1..10_000_000", """
+                        The maximum number of commands in each of this node's write queues (*lanes*). If a queue is full, it rejects further
+                        writes."""),
+                section.size("limits.lane-size", "32MB", "1MB..4GB", "The capacity of each write queue in bytes."),
+                // A request becomes one command, which must fit into a log entry of 1 MB together with its envelope.
+                section.intSize("limits.max-request-size", "1MB", "16KB..1MB", "The maximum size of a client request."),
+                section.number("limits.max-calls-per-connection", 1_000, "1..1_000_000", """
+                        The maximum number of concurrent calls and streams per connection."""),
+                section.number("limits.max-connections", 0, "0..10_000_000", """
+                        The maximum number of client connections, gRPC and HTTP combined. 0 means as many as fit into the heap. The limit on
+                        open files also applies."""),
+                section.number("limits.max-connections-per-address", 100_000, "1..10_000_000", """
+                        The maximum number of connections from one IP address, capped at 90% of the total limit. Behind a proxy, all clients
+                        share one address."""));
     }
 }

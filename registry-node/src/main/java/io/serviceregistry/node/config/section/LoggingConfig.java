@@ -1,5 +1,8 @@
 package io.serviceregistry.node.config.section;
 
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
+
 /** The format and level of the node's application log. */
 public record LoggingConfig(Format format, Level level) {
     /** The log format: human-readable text, or JSON. */
@@ -15,5 +18,12 @@ public record LoggingConfig(Format format, Level level) {
         INFO,
         WARN,
         ERROR
+    }
+
+    public static LoggingConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("log", "Logging", "");
+        return new LoggingConfig(
+                section.choice("log.format", Format.TEXT, "The format of the lines on standard output."),
+                section.choice("log.level", Level.INFO, "The lowest level that is logged."));
     }
 }

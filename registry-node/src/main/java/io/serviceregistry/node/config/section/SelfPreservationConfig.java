@@ -1,19 +1,21 @@
 package io.serviceregistry.node.config.section;
 
-import io.serviceregistry.node.config.value.RangeCheck;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.time.Duration;
 
-/**
- * Cluster-wide settings of self-preservation, which retains the expired instances of a service during a mass expiry.
- *
- * @param percent the percentage of a service's instances that must be exceeded by its expired ones; 100 disables self-preservation
- * @param minExpiries the minimum number of expired leases, in a zone or in the registry, that counts as a mass expiry
- * @param maxDuration the maximum duration of self-preservation
- */
+/** Cluster-wide settings of self-preservation, which retains the expired instances of a service during a mass expiry. */
 public record SelfPreservationConfig(int percent, int minExpiries, Duration maxDuration) {
-    public SelfPreservationConfig {
-        RangeCheck.check("storm.percent", percent, 1, 100);
-        RangeCheck.check("storm.min-lapses", minExpiries, 1, 1_000_000);
-        RangeCheck.check("storm.max-hold", maxDuration, "1s", "24h");
+    public static SelfPreservationConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("storm", "Self-preservation", """
+                These settings are cluster-wide. They set the thresholds of [self-preservation](../concepts/overview.md#self-preservation),
+                which keeps instances in responses after a mass expiry (*storm*).""");
+        return new SelfPreservationConfig(
+                section.number("storm.percent", 50, "1..100", """
+                        During a mass expiry, a service enters self-preservation if it loses more than this percentage of its instances. 100
+                        disables the feature."""),
+                section.number("storm.min-lapses", 5, "1..1_000_000", """
+                        The minimum number of expired leases that counts as a mass expiry of a zone."""),
+                section.duration("storm.max-hold", "10m", "1s..24h", "The maximum duration of self-preservation."));
     }
 }

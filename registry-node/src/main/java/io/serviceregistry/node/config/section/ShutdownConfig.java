@@ -1,19 +1,19 @@
 package io.serviceregistry.node.config.section;
 
-import io.serviceregistry.node.config.value.RangeCheck;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.time.Duration;
 
-/**
- * The timeouts of the phases of a graceful shutdown.
- *
- * @param drain the time for in-flight calls to complete
- * @param leadership the time for transferring leadership to another node
- * @param close the time for closing all components, after which the process exits regardless
- */
+/** The timeouts of the phases of a graceful shutdown. */
 public record ShutdownConfig(Duration drain, Duration leadership, Duration close) {
-    public ShutdownConfig {
-        RangeCheck.check("stop.drain", drain, "0ms", "10m");
-        RangeCheck.check("stop.leadership", leadership, "0ms", "1m");
-        RangeCheck.check("stop.close", close, "1s", "10m");
+    public static ShutdownConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("stop", "Graceful shutdown", """
+                A graceful shutdown has three consecutive phases. Each key sets the timeout of one phase.""");
+        return new ShutdownConfig(
+                section.duration("stop.drain", "5s", "0ms..10m", "The time for in-flight calls to complete."),
+                section.duration("stop.leadership", "3s", "0ms..1m", """
+                        The time for transferring leadership to another node."""),
+                section.duration("stop.close", "10s", "1s..10m", """
+                        The time for closing all components, after which the process exits regardless."""));
     }
 }

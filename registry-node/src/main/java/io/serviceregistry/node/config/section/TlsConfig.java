@@ -1,8 +1,10 @@
 package io.serviceregistry.node.config.section;
 
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ConfigKeys;
 import io.serviceregistry.node.config.value.NodeTlsMode;
-import io.serviceregistry.node.config.value.RangeCheck;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -10,9 +12,7 @@ import java.util.Optional;
 /**
  * TLS settings for all ports of a node. All files are in PEM format.
  *
- * @param cert the node's certificate, followed by its intermediate certificates
  * @param ca the trusted root certificates for clients, and also for nodes unless {@code nodesCa} is set
- * @param reloadEvery the interval at which the files are reloaded
  * @param connectionAge the maximum age of gRPC and Raft connections, since an open connection keeps using its original certificates
  */
 public record TlsConfig(
@@ -32,8 +32,6 @@ public record TlsConfig(
         require(mode, CERT, cert);
         require(mode, KEY, key);
         require(mode, CA, ca);
-        RangeCheck.check("tls.reload-every", reloadEvery, "100ms", "1h");
-        RangeCheck.check("tls.connection-age", connectionAge, "5s", "24h");
     }
 
     /** Returns the first TLS file key that is set, or empty if none is. */
@@ -51,5 +49,23 @@ public record TlsConfig(
                     key + " is missing, and tls.mode is " + mode.configValue() + ": set it in the file or as "
                             + ConfigKeys.envVariable(key));
         }
+    }
+
+    public static TlsConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("tls", "TLS", """
+                These settings apply to all ports but DNS. See [Security](../operations/security.md). All files are in PEM format.""");
+        return new TlsConfig(
+                section.choice("tls.mode", NodeTlsMode.OFF, """
+                        `accept` and `prefer` also accept plaintext. They are the intermediate steps for enabling TLS without downtime."""),
+                section.file(CERT, """
+                        The file with the node's certificate, followed by its chain. The certificate's only URI subject alternative name
+                        must be `spiffe://CLUSTER/node/NODE`."""),
+                section.file(KEY, "The private key of that certificate."),
+                section.file(CA, "The trusted root certificates."),
+                section.file(NODES_CA, "The trusted root certificates for nodes, if they differ from `tls.ca`."),
+                section.duration("tls.reload-every", "10s", "100ms..1h", """
+                        The interval at which the files are reloaded. Invalid files are not applied."""),
+                section.duration("tls.connection-age", "1h", "5s..24h", """
+                        The age at which gRPC and Raft connections are re-established, so that certificates are verified again."""));
     }
 }

@@ -1,18 +1,22 @@
 package io.serviceregistry.node.config.section;
 
-import io.serviceregistry.node.config.value.RangeCheck;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 
-/**
- * Resource limits for watches on this node.
- *
- * @param historyChanges the number of instance changes that are retained for resuming watches
- * @param historyBytes the approximate memory limit of the retained changes
- * @param maxWatches the maximum number of concurrent watches
- */
+/** Resource limits for watches on this node. */
 public record WatchConfig(int historyChanges, long historyBytes, int maxWatches) {
-    public WatchConfig {
-        RangeCheck.check("watch.history-changes", historyChanges, 1, 10_000_000);
-        RangeCheck.checkSize("watch.history-size", historyBytes, "1MB", "4GB");
-        RangeCheck.check("watch.max-watches", maxWatches, 1, 1_000_000);
+    public static WatchConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("watch", "Watches", """
+                Each node retains a history of recent changes in memory, from which interrupted watches resume. If a watch needs changes
+                that are no longer in the history, it gets a snapshot instead.""");
+        return new WatchConfig(
+                section.number("watch.history-changes", 100_000, "1..10_000_000", """
+                        The maximum number of changes in the history."""),
+                section.size("watch.history-size", "64MB", "1MB..4GB", """
+                        The approximate memory limit of the history. Old changes are dropped when either this limit or
+                        `watch.history-changes` is reached."""),
+                section.number("watch.max-watches", 10_000, "1..1_000_000", """
+                        The maximum number of concurrent watches on this node. At the limit, a new watch
+                        [evicts a watch](../operations/sizing.md#fair-share-of-watches) of the caller that has the most."""));
     }
 }

@@ -2,6 +2,8 @@ package io.serviceregistry.node.config.section;
 
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.ServerUrl;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.util.List;
 import java.util.Locale;
 
@@ -37,5 +39,14 @@ public record WebUiConfig(List<String> origins) {
                 ORIGINS,
                 text.contains("@") ? "a URL with credentials" : text,
                 "http[s]://host[:port] without a path or wildcard, such as https://registry.example.com");
+    }
+
+    public static WebUiConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("ui", "Web UI", "");
+        List<String> origins = section.list(ORIGINS, "", """
+                Origins of [load balancers](../guides/web-ui.md#use-the-ui-behind-a-load-balancer) at which the web UI may make changes,
+                such as `[https://registry.example.com]`. IP addresses, `localhost` and the host names of members need no entry. Any page at
+                a listed origin can send changes.""");
+        return new WebUiConfig(origins);
     }
 }

@@ -1,30 +1,22 @@
 package io.serviceregistry.node.config.section;
 
-import io.serviceregistry.node.config.value.RangeCheck;
+import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.time.Duration;
 
-/**
- * Settings of the xDS API: the configuration section {@code xds}.
- *
- * @param pushInterval the minimum time between two updates of one service
- * @param maxBytesPerSecond the rate limit of all responses of this node
- * @param maxStaleness the age of the local state beyond which streams are closed, or zero for no limit
- */
+/** Settings of the xDS API: the configuration section {@code xds}. */
 public record XdsConfig(boolean enabled, Duration pushInterval, long maxBytesPerSecond, Duration maxStaleness) {
-    public XdsConfig {
-        RangeCheck.check("xds.push-interval", pushInterval, "1ms", "1m");
-        RangeCheck.checkSize("xds.max-push-size-per-second", maxBytesPerSecond, "64KB", "1GB");
-        if (!maxStaleness.isZero()) {
-            // A healthy node confirms its state only once a second.
-            RangeCheck.check("xds.max-staleness", maxStaleness, "3s", "1h");
-        }
-    }
-
     public static XdsConfig read(TypedConfigReader values) {
+        SettingsSection section = values.section("xds", "xDS", """
+                The [xDS API](xds.md) serves proxyless gRPC clients and Envoy on the gRPC port.""");
         return new XdsConfig(
-                values.flag("xds.enabled"),
-                values.duration("xds.push-interval"),
-                values.size("xds.max-push-size-per-second"),
-                values.duration("xds.max-staleness"));
+                section.flag("xds.enabled", false, "Serves the xDS API."),
+                section.duration("xds.push-interval", "100ms", "1ms..1m", """
+                        The minimum time between two updates of one service. Changes within it are sent together."""),
+                section.size("xds.max-push-size-per-second", "20MB", "64KB..1GB", """
+                        The rate limit of all xDS responses of this node. Beyond it, clients get fewer updates, each with the newest state."""),
+                // A healthy node confirms its state only once a second.
+                section.duration("xds.max-staleness", "15s", "0s, or 3s..1h", """
+                        The node closes its xDS streams if it has had no contact with a quorum for this long. `0s` serves data of any age."""));
     }
 }

@@ -1,7 +1,4 @@
-/**
- * The sections of the node configuration as immutable records that validate their values on construction. {@code ConfigKeys} lists
- * every key with its default.
- */
+/** The sections of the node configuration, as immutable records. The method {@code read} of each declares and reads its settings. */
 @NullMarked
 package io.serviceregistry.node.config.section;
 

@@ -14,12 +14,13 @@ public final class ByteSizeFormat {
     private static final Pattern PATTERN = Pattern.compile(
             "([0-9]{1,9}(?:\\.[0-9]{1,9})?)\\h*([KMG])i?B?|([0-9]{1,18})\\h*B", Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern WITHOUT_UNIT = Pattern.compile("[0-9]+");
     private static final String UNITS = "KMG";
 
     private ByteSizeFormat() {}
 
     public static long parse(String key, String text) {
-        if (text.matches("[0-9]+")) {
+        if (WITHOUT_UNIT.matcher(text).matches()) {
             throw new ConfigException(key, text, "a size with its unit, such as " + text + "B or " + text + "MB");
         }
         Matcher form = PATTERN.matcher(text);

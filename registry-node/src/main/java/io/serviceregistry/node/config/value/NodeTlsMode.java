@@ -13,18 +13,6 @@ public enum NodeTlsMode {
     /** Accepts only TLS, and connects to other nodes with TLS. */
     REQUIRED;
 
-    public static NodeTlsMode parse(String key, String text) {
-        for (NodeTlsMode mode : values()) {
-            if (mode.name().equalsIgnoreCase(text)) {
-                return mode;
-            }
-        }
-        if (text.equalsIgnoreCase("false")) {
-            return OFF; // YAML 1.1 tools rewrite "off" as "false"
-        }
-        throw new ConfigException(key, text, "off, accept, prefer or required");
-    }
-
     public boolean acceptsPlaintext() {
         return this != REQUIRED;
     }

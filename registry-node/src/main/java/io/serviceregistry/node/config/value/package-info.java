@@ -1,4 +1,4 @@
-/** Value types of the node configuration, such as addresses, URLs, durations and sizes, with their parsers and error messages. */
+/** The means to declare a setting, and its value types, such as addresses, durations and sizes, with their parsers and error messages. */
 @NullMarked
 package io.serviceregistry.node.config.value;
 

@@ -10,18 +10,16 @@ import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.auth.AuthServices;
-import io.serviceregistry.node.config.section.AuditConfig;
-import io.serviceregistry.node.config.section.AuthConfig;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualReadiness;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -50,10 +48,13 @@ class UnauthorizedReadTest {
 
     @BeforeEach
     void enforceAccessControl() throws IOException, StartException {
+        Path operators = Files.createFile(directory.resolve("operators"));
         auth = AuthServices.of(
-                new AuthConfig(true, Optional.of(Files.createFile(directory.resolve("operators"))), Optional.empty()),
+                NodeConfigs.with("auth: {mode: closed, operators: '" + operators + "'}")
+                        .auth(),
                 AuthFixtures.NO_RATE_LIMITS,
-                new AuditConfig(directory.resolve("audit.log"), true, 1 << 20),
+                NodeConfigs.with("audit: {file: '" + directory.resolve("audit.log") + "'}")
+                        .audit(),
                 new ManualClock());
         AdmissionControl admission = new AdmissionControl(
                 new ManualReadiness(), auth, log.views(), timeout -> barrier, (caller, action) -> {});

@@ -4,21 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.config.value.ConfigException;
-import java.util.Map;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupConfigTest {
-    private static final String NODE = """
-            cluster: {id: test, members: [{id: n1, grpc: "h:1", peer: "h:2", raft: "h:3"}]}
-            node: {id: n1, data-dir: /data/n1}
-            """;
-
     @ParameterizedTest
-    @ValueSource(strings = {"dir: /data/n1/backups", "dir: /data/x/../n1", "dir: off", "keep: 0", "interval: 0s"})
+    @ValueSource(strings = {"dir: unused/n1/backups", "dir: unused/x/../n1", "dir: off", "keep: 0", "interval: 0s"})
     void anInvalidSettingIsRejected(String setting) {
         assertThatThrownBy(() -> parse(setting))
                 .isInstanceOf(ConfigException.class)
@@ -28,10 +22,10 @@ class BackupConfigTest {
     @Test
     void aScheduleWithoutADirectoryIsReported() {
         assertThat(parse("interval: 5m").warnings()).singleElement().asString().contains("no backups are scheduled");
-        assertThat(parse("dir: /data/n1-backups, interval: 5m").warnings()).isEmpty();
+        assertThat(parse("dir: unused/n1-backups, interval: 5m").warnings()).isEmpty();
     }
 
     private static NodeConfig parse(String settings) {
-        return NodeConfigLoader.parse(NODE + "backup: {" + settings + "}", Map.of());
+        return NodeConfigs.with("backup: {" + settings + "}");
     }
 }

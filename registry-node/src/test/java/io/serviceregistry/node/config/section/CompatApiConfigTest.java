@@ -3,9 +3,11 @@ package io.serviceregistry.node.config.section;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.ServerUrl;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,6 +23,17 @@ class CompatApiConfigTest {
         assertThat(eureka("enabled: Yes, port: 8761").protocol())
                 .isEqualTo(new CompatApiConfig("eureka", true, 8761, "default"));
         assertThatThrownBy(() -> eureka("enabled: true")).hasMessageStartingWith("eureka.port: 0");
+    }
+
+    @Test
+    void everyApiWithAPortIsListed() {
+        NodeConfig config = NodeConfigs.with("dns: {enabled: true, port: 53, namespace: shop}");
+
+        assertThat(config.compatApis())
+                .contains(
+                        config.eureka().protocol(),
+                        config.consul().protocol(),
+                        config.dns().protocol());
     }
 
     @Test

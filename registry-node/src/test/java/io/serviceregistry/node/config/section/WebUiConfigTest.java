@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.config.value.ConfigException;
-import java.util.List;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,16 +20,20 @@ class WebUiConfigTest {
         "http://[fd00::1]:80, http://[fd00::1]",
     })
     void formatsOriginsAsBrowsersSendThem(String configured, String origin) {
-        assertThat(new WebUiConfig(List.of(configured)).origins()).containsExactly(origin);
+        assertThat(parse(configured).origins()).containsExactly(origin);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"*", "null", "lb.example.com", "https://*.example.com", "https://lb/ui", "https://a:s3cret@lb"})
     void rejectsAnythingButAnOrigin(String configured) {
-        assertThatThrownBy(() -> new WebUiConfig(List.of(configured)))
+        assertThatThrownBy(() -> parse(configured))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("ui.origins", "http[s]://host[:port]")
                 .hasMessageNotContaining("s3cret");
+    }
+
+    private static WebUiConfig parse(String origin) {
+        return NodeConfigs.with("ui: {origins: '" + origin + "'}").ui();
     }
 }

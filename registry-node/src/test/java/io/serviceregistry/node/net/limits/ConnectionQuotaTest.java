@@ -6,6 +6,7 @@ import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualScheduler;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConnectionQuotaTest {
     private static final Duration TIME = Duration.ofSeconds(20);
     private static final PortLimits LIMITS = new PortLimits(3, 2, 4, 1, 1, 1, TIME, TIME, TIME);
-    private static final LimitsConfig DEFAULTS = new LimitsConfig(1, 1, 1, 1 << 20, 1 << 20, 1_000, 0, 100_000);
+    private static final LimitsConfig DEFAULTS = NodeConfigs.with("").limits();
 
     private final ManualClock clock = new ManualClock();
     private final ConnectionQuota quota = PortQuotas.of(LIMITS, LIMITS, clock).clients();
@@ -97,7 +98,7 @@ class ConnectionQuotaTest {
 
     @Test
     void aConfiguredLimitOverridesTheHeapBasedOne() {
-        LimitsConfig more = new LimitsConfig(1, 1, 1, 1 << 20, 1 << 20, 1_000, 20_000, 100_000);
+        LimitsConfig more = NodeConfigs.with("limits: {max-connections: 20000}").limits();
 
         assertThat(PortLimits.forClients(more, NodeTlsMode.ACCEPT, 65_536, 512 << 20)
                         .connections())

@@ -5,10 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.serviceregistry.node.config.section.CompatApiConfig;
-import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.section.WebUiConfig;
-import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -21,6 +18,7 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.HttpServerFixture;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -49,16 +47,16 @@ public final class ConsulApiFixture implements AutoCloseable {
         this(Optional.empty());
     }
 
-    ConsulApiFixture(Optional<ServerUrl> bridge) throws Exception {
+    ConsulApiFixture(Optional<String> bridge) throws Exception {
         this(bridge, false);
     }
 
     /** Creates an API that serves the registry's own keys and sessions if {@code kvEnabled} is true. */
-    ConsulApiFixture(Optional<ServerUrl> bridge, boolean kvEnabled) throws Exception {
+    ConsulApiFixture(Optional<String> bridge, boolean kvEnabled) throws Exception {
         node = GrpcApiFixture.open(kvEnabled);
         api = new ConsulApiServer(
-                new ConsulConfig(
-                        new CompatApiConfig("consul", true, 0, "default"), bridge, "dc1", ConsulConfig.DEFAULT_VERSION),
+                NodeConfigs.with("consul: {enabled: true, bridge: '" + bridge.orElse("") + "'}")
+                        .consul(),
                 MAX_WAITING,
                 new ConsulApiServer.Dependencies(
                         node.useCases,

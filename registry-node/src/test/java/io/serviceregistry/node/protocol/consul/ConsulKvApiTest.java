@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.permission.AccessRule;
@@ -162,8 +161,8 @@ class ConsulKvApiTest {
     }
 
     private void bridge() throws Exception {
-        agent = new ConsulApiFixture(Optional.of(ServerUrl.parse(
-                "url", "http://:bridge-secret@127.0.0.1:" + consul.getAddress().getPort())));
+        agent = new ConsulApiFixture(Optional.of(
+                "http://:bridge-secret@127.0.0.1:" + consul.getAddress().getPort()));
     }
 
     private void assertDenied(String token, String... lines) {

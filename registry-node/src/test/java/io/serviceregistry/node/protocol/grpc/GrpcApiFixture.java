@@ -73,6 +73,7 @@ import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualReadiness;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
 import io.serviceregistry.node.time.SystemClock;
@@ -107,15 +108,18 @@ import java.util.stream.Stream;
  * protocols that call the same services.
  */
 public final class GrpcApiFixture implements AutoCloseable {
-    public static final LimitsConfig LIMITS =
-            new LimitsConfig(100_000, 1_000_000, 20_000, 32 << 20, 1 << 20, 1_000, 1_000, 1_000);
+    public static final LimitsConfig LIMITS = NodeConfigs.with(
+                    "limits: {max-connections: 1000, max-connections-per-address: 1000}")
+            .limits();
     public static final int HISTORY_CHANGES = 1_000;
     public static final int HISTORY_BYTES = 1 << 20;
     public static final int MAX_WATCHES = 3;
     /** Size of the memory pool for unread responses. */
     public static final int RESPONSE_MEMORY_BYTES = 4 << 20;
 
-    public static final XdsConfig XDS = new XdsConfig(true, Duration.ofMillis(1), 1 << 30, Duration.ofSeconds(15));
+    public static final XdsConfig XDS = NodeConfigs.with(
+                    "xds: {enabled: true, push-interval: 1ms, max-push-size-per-second: 1GB}")
+            .xds();
     private static final int XDS_HEAP_BYTES = 16 << 20;
 
     static final ClusterMember N1 =

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.serviceregistry.node.config.section.RateLimitConfig;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
@@ -25,6 +24,7 @@ import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.Consistency;
@@ -72,7 +72,8 @@ class GrpcPermissionsTest {
 
     @BeforeEach
     void open() throws Exception {
-        fixture = GrpcApiFixture.open(new RateLimitConfig(RATE_LIMIT, RATE_LIMIT, RATE_LIMIT, RATE_LIMIT));
+        String limits = "budget: {reads: %1$d, writes: %1$d, renewals: %1$d, watches: %1$d}".formatted(RATE_LIMIT);
+        fixture = GrpcApiFixture.open(NodeConfigs.with(limits).budget());
         fixture.applyAsOperator(
                 Fixtures.register("orders/i"),
                 Fixtures.register("payments/i"),

@@ -10,6 +10,7 @@ import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.section.WebUiConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.ArrayList;
@@ -28,7 +29,8 @@ class CrossOriginPolicyTest {
             ClusterConfigs.withHttpAddresses(
                     "127.0.0.1:7501", "registry-2.example.com:7501", "[fd00::3]:7501", "registry-4:80"),
             NodeTlsMode.OFF,
-            new WebUiConfig(List.of("HTTPS://LB.example.com:443/", "http://lb.example.com:8080")));
+            NodeConfigs.with("ui: {origins: 'HTTPS://LB.example.com:443/, http://lb.example.com:8080'}")
+                    .ui());
 
     private final AtomicInteger changes = new AtomicInteger();
     private HttpServerFixture http;

@@ -22,6 +22,7 @@ import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualReadiness;
+import io.serviceregistry.node.testkit.NodeConfigs;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
 import java.io.IOException;
@@ -44,8 +45,9 @@ import java.util.function.Function;
 
 /** A real HTTP server on a loopback socket, backed by a fake single-node log, with a client. Tests may set the fields at any time. */
 public final class HttpServerFixture implements AutoCloseable {
-    public static final LimitsConfig LIMITS =
-            new LimitsConfig(100_000, 1_000_000, 20_000, 32 << 20, 1 << 20, 1_000, 1_000, 1_000);
+    public static final LimitsConfig LIMITS = NodeConfigs.with(
+                    "limits: {max-connections: 1000, max-connections-per-address: 1000}")
+            .limits();
 
     public final RecordingWrites log = new RecordingWrites();
     public final ManualReadiness readiness = new ManualReadiness();

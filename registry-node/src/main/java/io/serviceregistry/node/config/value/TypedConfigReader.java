@@ -1,15 +1,12 @@
-package io.serviceregistry.node.config.section;
+package io.serviceregistry.node.config.value;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.serviceregistry.node.config.value.ByteSizeFormat;
-import io.serviceregistry.node.config.value.ConfigException;
-import io.serviceregistry.node.config.value.DurationFormat;
-import io.serviceregistry.node.config.value.ListSplitter;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -20,11 +17,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Typed access to the configuration values, after the file and the environment were merged. */
+/** Typed access to the configuration values, after the file and the environment were merged. Collects the declared settings. */
 public final class TypedConfigReader {
     private static final Pattern QUOTE_OR_DRIVE = Pattern.compile("[\"']|[A-Za-z]:[\\\\/]");
+    private static final Pattern NUMBER = Pattern.compile("[-+]?0*[0-9]{1,10}");
 
     private final Map<String, JsonNode> values;
+    private final List<SettingsSection> sections = new ArrayList<>();
+    private final Map<String, Setting> settings = new LinkedHashMap<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
     public TypedConfigReader(Map<String, JsonNode> values) {
@@ -35,16 +35,52 @@ public final class TypedConfigReader {
         return new ConfigException(key, key + " is missing: set it in the file or as " + ConfigKeys.envVariable(key));
     }
 
+    /** Declares a section, with its heading and its introduction in the reference. The introduction may be empty. */
+    public SettingsSection section(String name, String title, String introduction) {
+        SettingsSection section = new SettingsSection(name, title, introduction, this);
+        sections.add(section);
+        return section;
+    }
+
+    Setting declare(Setting setting) {
+        boolean inSection =
+                setting.section().equals(sections.get(sections.size() - 1).name());
+        if (!inSection || settings.put(setting.key(), setting) != null) {
+            throw new IllegalStateException(setting.key() + " must be declared once, and in its own section");
+        }
+        return setting;
+    }
+
+    public List<SettingsSection> sections() {
+        return List.copyOf(sections);
+    }
+
+    public List<Setting> settings() {
+        return List.copyOf(settings.values());
+    }
+
+    boolean isSet(String key) {
+        return values.containsKey(key);
+    }
+
+    public boolean isDefault(String key) {
+        return text(key).equals(defaultOf(key));
+    }
+
+    private String defaultOf(String key) {
+        Setting setting = settings.get(key);
+        return setting == null ? "" : setting.defaultValue();
+    }
+
     /** Returns the value of a single-valued key, or its default. */
     public String text(String key) {
         JsonNode value = values.getOrDefault(key, MissingNode.getInstance());
         if (value.isContainerNode()) {
             throw new ConfigException(key, value, "a single value");
         }
-        String text = value.asText().isBlank()
-                ? ConfigKeys.DEFAULTS.get(key)
-                : value.asText().strip();
-        if (text == null || (text.isEmpty() && ConfigKeys.isRequired(key))) {
+        String text = value.asText().isBlank() ? defaultOf(key) : value.asText().strip();
+        Setting setting = settings.get(key);
+        if (text.isEmpty() && (setting == null || setting.required())) {
             throw missing(key);
         }
         return text;
@@ -62,12 +98,15 @@ public final class TypedConfigReader {
         List<String> items = explicitValues(key).stream()
                 .flatMap(item -> ListSplitter.splitItem(item).stream())
                 .toList();
-        return items.isEmpty() ? ListSplitter.split(ConfigKeys.DEFAULTS.getOrDefault(key, "")) : items;
+        return items.isEmpty() ? ListSplitter.split(defaultOf(key)) : items;
     }
 
     /** Returns the scalars that are set explicitly for a key, ignoring its default. */
     public List<String> explicitValues(String key) {
-        JsonNode value = values.getOrDefault(key, MissingNode.getInstance());
+        JsonNode value = values.get(key);
+        if (value == null) {
+            return List.of();
+        }
         return items(value)
                 .filter(JsonNode::isTextual)
                 .map(item -> item.asText().strip())
@@ -80,7 +119,7 @@ public final class TypedConfigReader {
     }
 
     /** Records a configuration warning, which the node logs at startup. */
-    void warn(String warning) {
+    public void warn(String warning) {
         warnings.add(warning);
     }
 
@@ -97,7 +136,7 @@ public final class TypedConfigReader {
         return directory;
     }
 
-    Optional<Path> findDirectory(String key) {
+    public Optional<Path> findDirectory(String key) {
         return text(key).isEmpty() ? Optional.empty() : Optional.of(path(key, "directory"));
     }
 
@@ -129,14 +168,6 @@ public final class TypedConfigReader {
         }
     }
 
-    public Duration duration(String key) {
-        return DurationFormat.parse(key, text(key));
-    }
-
-    public long size(String key) {
-        return ByteSizeFormat.parse(key, text(key));
-    }
-
     public boolean flag(String key) {
         return switch (text(key).toLowerCase(Locale.ROOT)) {
             case "true", "yes", "on", "1" -> true;
@@ -149,17 +180,9 @@ public final class TypedConfigReader {
         String text = text(key);
         String digits = text.replace("_", "");
 
-        if (!digits.matches("[-+]?0*[0-9]{1,10}") || Math.abs(Long.parseLong(digits)) > Integer.MAX_VALUE) {
+        if (!NUMBER.matcher(digits).matches() || Math.abs(Long.parseLong(digits)) > Integer.MAX_VALUE) {
             throw new ConfigException(key, text, "a whole number");
         }
         return Integer.parseInt(digits);
-    }
-
-    /** Returns the enum constant that a key names, in any case. {@code rule} lists the choices for the error message. */
-    public <E extends Enum<E>> E choice(String key, Class<E> type, String rule) {
-        return Stream.of(type.getEnumConstants())
-                .filter(choice -> choice.name().equalsIgnoreCase(text(key)))
-                .findFirst()
-                .orElseThrow(() -> new ConfigException(key, text(key), rule));
     }
 }

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.config.section;
+package io.serviceregistry.node.config;
 
 import io.serviceregistry.node.testkit.ReleasedNames;
 import java.util.TreeSet;
@@ -8,6 +8,6 @@ import org.junit.jupiter.api.Test;
 class ReleasedKeysTest {
     @Test
     void everyReleasedKeyStillExists() {
-        ReleasedNames.assertKept("config-keys.txt", new TreeSet<>(ConfigKeys.DEFAULTS.keySet()));
+        ReleasedNames.assertKept("config-keys.txt", new TreeSet<>(DeclaredSettings.DEFAULTS.keySet()));
     }
 }

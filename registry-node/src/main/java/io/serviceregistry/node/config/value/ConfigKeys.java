@@ -1,0 +1,52 @@
+package io.serviceregistry.node.config.value;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/** Maps configuration keys to environment variables, and finds the key that a misspelled one stands for. */
+public final class ConfigKeys {
+
+    public static final String MEMBERS = "cluster.members";
+
+    /** The only key for which an empty value has a meaning: listen on the hosts of the node's advertised addresses. */
+    public static final String BIND_HOST = "node.bind-host";
+
+    private ConfigKeys() {}
+
+    /** Returns the name of the environment variable that overrides a key. */
+    public static String envVariable(String key) {
+        return "REGISTRY_" + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
+    }
+
+    /** Returns the candidate that is most similar to a misspelled name, or empty if none is similar enough. */
+    public static Optional<String> nearest(String written, Iterable<String> candidates) {
+        String nearest = null;
+        int least = Math.max(2, written.length() / 3) + 1;
+        for (String candidate : candidates) {
+            int editDistance = editDistance(written, candidate);
+            if (editDistance < least) {
+                least = editDistance;
+                nearest = candidate;
+            }
+        }
+        return Optional.ofNullable(nearest);
+    }
+
+    /** Returns the Levenshtein distance between two strings. */
+    public static int editDistance(String a, String b) {
+        int[] row = new int[b.length() + 1];
+        for (int j = 0; j <= b.length(); j++) {
+            row[j] = j;
+        }
+        for (int i = 1; i <= a.length(); i++) {
+            int diagonal = row[0];
+            row[0] = i;
+            for (int j = 1; j <= b.length(); j++) {
+                int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
+            }
+        }
+        return row[b.length()];
+    }
+}
