@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class DocumentationLinksTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
+    private static final Pattern EXPLICIT_ANCHOR = Pattern.compile("<a id=\"([^\"]+)\"></a>");
     private static final Pattern BLOCK = Pattern.compile("^```.*?^```", Pattern.MULTILINE | Pattern.DOTALL);
 
     @Test
@@ -57,10 +58,11 @@ class DocumentationLinksTest {
         String text = BLOCK.matcher(DeploymentFiles.text(
                         DeploymentFiles.file("").relativize(page).toString()))
                 .replaceAll("");
-        return HEADING.matcher(text)
+        Stream<String> headings = HEADING.matcher(text)
                 .results()
                 .map((MatchResult heading) -> heading.group(1).toLowerCase(Locale.ROOT))
-                .map(heading -> heading.replaceAll("[^\\p{L}\\p{N}_ -]", "").replace(' ', '-'))
-                .collect(Collectors.toSet());
+                .map(heading -> heading.replaceAll("[^\\p{L}\\p{N}_ -]", "").replace(' ', '-'));
+        Stream<String> explicit = EXPLICIT_ANCHOR.matcher(text).results().map(anchor -> anchor.group(1));
+        return Stream.concat(headings, explicit).collect(Collectors.toSet());
     }
 }
