@@ -28,6 +28,8 @@ public record ClientConfig(
         @Nullable ClientTls tls) {
 
     private static final int MAX_ADDRESSES = 64; // far above any cluster size; more must be a mistake
+    private static final int ATTEMPTS_IN_DEADLINE = 5; // leaves time to fail over past unresponsive nodes
+    private static final Duration LONGEST_DEFAULT_ATTEMPT = Duration.ofSeconds(2);
 
     public ClientConfig {
         Objects.requireNonNull(name, "name");
@@ -57,6 +59,12 @@ public record ClientConfig(
             Duration closeTimeout,
             boolean learnMembers) {
         this(name, addresses, callDeadline, attemptTimeout, closeTimeout, learnMembers, null);
+    }
+
+    static Duration defaultAttempt(Duration callDeadline) {
+        Duration share = callDeadline.dividedBy(ATTEMPTS_IN_DEADLINE);
+        Duration atLeast = share.toMillis() > 0 ? share : callDeadline;
+        return atLeast.compareTo(LONGEST_DEFAULT_ATTEMPT) < 0 ? atLeast : LONGEST_DEFAULT_ATTEMPT;
     }
 
     private static void requirePositive(String name, Duration value) {

@@ -1,6 +1,7 @@
 package io.serviceregistry.client;
 
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
+import io.serviceregistry.client.internal.tls.ClientTlsFiles;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,14 +15,10 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is immutable.
  */
 public final class ClientTls {
-    private final @Nullable Path roots;
-    private final @Nullable Path certificate;
-    private final @Nullable Path key;
+    private final ClientTlsFiles files;
 
-    private ClientTls(@Nullable Path roots, @Nullable Path certificate, @Nullable Path key) {
-        this.roots = roots;
-        this.certificate = certificate;
-        this.key = key;
+    private ClientTls(ClientTlsFiles files) {
+        this.files = files;
     }
 
     /**
@@ -29,7 +26,7 @@ public final class ClientTls {
      * every two seconds; changes apply to new connections. While the file is missing or invalid, the previous roots stay in use.
      */
     public static ClientTls trusting(Path roots) {
-        return new ClientTls(Objects.requireNonNull(roots, "roots"), null, null);
+        return new ClientTls(new ClientTlsFiles(Objects.requireNonNull(roots, "roots"), null, null));
     }
 
     /**
@@ -37,7 +34,7 @@ public final class ClientTls {
      * is built.
      */
     public static ClientTls trustingJvmRoots() {
-        return new ClientTls(null, null, null);
+        return new ClientTls(ClientTlsFiles.NONE);
     }
 
     /**
@@ -45,23 +42,23 @@ public final class ClientTls {
      * Both files are PEM, may be the same file, and are reloaded every two seconds. The key must be an unencrypted RSA, EC or Ed25519 key.
      */
     public ClientTls withCertificate(Path certificate, Path key) {
-        return new ClientTls(
-                roots, Objects.requireNonNull(certificate, "certificate"), Objects.requireNonNull(key, "key"));
+        return new ClientTls(new ClientTlsFiles(
+                files.roots(), Objects.requireNonNull(certificate, "certificate"), Objects.requireNonNull(key, "key")));
     }
 
     /** Returns the file of the client certificate, or empty if the client presents none. */
     public Optional<Path> certificate() {
-        return Optional.ofNullable(certificate);
+        return Optional.ofNullable(files.certificate());
     }
 
     /** Returns the private key file of the client certificate, or empty if the client presents none. */
     public Optional<Path> key() {
-        return Optional.ofNullable(key);
+        return Optional.ofNullable(files.key());
     }
 
     /** Returns the file of the trusted root certificates, or empty if the JVM's trust store is used. */
     public Optional<Path> roots() {
-        return Optional.ofNullable(roots);
+        return Optional.ofNullable(files.roots());
     }
 
     /**
@@ -71,25 +68,25 @@ public final class ClientTls {
      * @throws IllegalArgumentException if a file is missing or invalid
      */
     public SSLContext loadSslContext() {
-        return ClientTlsContexts.jdkContext(this);
+        return ClientTlsContexts.jdkContext(files);
+    }
+
+    ClientTlsFiles files() {
+        return files;
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof ClientTls tls
-                && Objects.equals(roots, tls.roots)
-                && Objects.equals(certificate, tls.certificate)
-                && Objects.equals(key, tls.key);
+        return other instanceof ClientTls tls && files.equals(tls.files);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(roots, certificate, key);
+        return files.hashCode();
     }
 
     @Override
     public String toString() {
-        return "TLS trusting " + (roots == null ? "the JVM's roots" : roots)
-                + (certificate == null ? "" : ", with client certificate " + certificate);
+        return files.toString();
     }
 }

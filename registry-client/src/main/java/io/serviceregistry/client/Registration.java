@@ -1,6 +1,5 @@
 package io.serviceregistry.client;
 
-import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import java.time.Duration;
@@ -158,6 +157,6 @@ public final class Registration implements AutoCloseable {
      */
     @Override
     public void close() {
-        ClientRuntime.await(closeAsync(), closeTimeout.plusSeconds(1));
+        BlockingCalls.await(closeAsync(), closeTimeout.plusSeconds(1));
     }
 }

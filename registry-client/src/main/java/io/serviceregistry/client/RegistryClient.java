@@ -10,6 +10,7 @@ import io.serviceregistry.client.internal.channel.BearerToken;
 import io.serviceregistry.client.internal.kv.RemoteKeyValueStore;
 import io.serviceregistry.client.internal.lock.RemoteLockClient;
 import io.serviceregistry.client.internal.route.ClientCredentials;
+import io.serviceregistry.client.internal.tls.ClientTlsFiles;
 import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.lock.LockClient;
 import java.io.IOException;
@@ -89,7 +90,7 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Returns the locks, leader elections and sessions of a namespace. */
     public LockClient locks(String namespace) {
-        return new RemoteLockClient(runtime, namespace);
+        return new RemoteLockClient(runtime.coordination(), namespace);
     }
 
     /** Returns the key-value store of the default namespace. */
@@ -99,7 +100,7 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Returns the key-value store of a namespace. */
     public KeyValueStore kv(String namespace) {
-        return new RemoteKeyValueStore(runtime, namespace);
+        return new RemoteKeyValueStore(runtime.coordination(), namespace);
     }
 
     /** Returns the name of this client, as used in logs, thread names and metrics. */
@@ -577,11 +578,8 @@ public final class RegistryClient implements AutoCloseable {
     /** A builder of {@link RegistryClient} instances. Not thread-safe. */
     public static final class Builder {
 
-        private static final int ATTEMPTS_IN_DEADLINE = 5; // leaves time to fail over past unresponsive nodes
-        private static final Duration LONGEST_DEFAULT_ATTEMPT = Duration.ofSeconds(2);
-
         private final List<String> addresses = new ArrayList<>();
-        private final Map<String, ClientTls> tlsByCluster = new HashMap<>();
+        private final Map<String, ClientTlsFiles> tlsByCluster = new HashMap<>();
         private final Map<String, BearerToken> tokenByCluster = new HashMap<>();
         private String name = "registry-client";
         private Duration callDeadline = Duration.ofSeconds(10);
@@ -673,7 +671,9 @@ public final class RegistryClient implements AutoCloseable {
 
         /** Replaces the settings of {@link #tls} for the home cluster with the given name. */
         public Builder clusterTls(String cluster, ClientTls tls) {
-            tlsByCluster.put(requireClusterName(cluster), Objects.requireNonNull(tls, "tls"));
+            tlsByCluster.put(
+                    requireClusterName(cluster),
+                    Objects.requireNonNull(tls, "tls").files());
             return this;
         }
 
@@ -706,15 +706,10 @@ public final class RegistryClient implements AutoCloseable {
          * @throws IllegalArgumentException if an address or a duration is invalid, or if a TLS file cannot be read
          */
         public RegistryClient build() {
-            Duration attempt = attemptTimeout;
-            if (attempt == null) {
-                Duration share = callDeadline.dividedBy(ATTEMPTS_IN_DEADLINE);
-                Duration atLeast = share.toMillis() > 0 ? share : callDeadline;
-                attempt = atLeast.compareTo(LONGEST_DEFAULT_ATTEMPT) < 0 ? atLeast : LONGEST_DEFAULT_ATTEMPT;
-            }
+            Duration attempt = attemptTimeout == null ? ClientConfig.defaultAttempt(callDeadline) : attemptTimeout;
             return new RegistryClient(
                     new ClientConfig(name, addresses, callDeadline, attempt, closeTimeout, learnMembers, tls),
-                    new ClientCredentials(tls, token, tlsByCluster, tokenByCluster));
+                    new ClientCredentials(tls == null ? null : tls.files(), token, tlsByCluster, tokenByCluster));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.serviceregistry.client;
 
-import io.serviceregistry.client.internal.FrozenSortedMap;
+import io.serviceregistry.client.internal.concurrent.FrozenSortedMap;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

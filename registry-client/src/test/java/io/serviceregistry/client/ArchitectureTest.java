@@ -5,6 +5,8 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
@@ -17,10 +19,19 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
+import com.tngtech.archunit.library.cycle_detection.CycleDetector;
+import com.tngtech.archunit.library.cycle_detection.Edge;
 import io.serviceregistry.internal.TrafficRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** Enforces the allowed dependencies of the client library, and that its public API exposes no internal types. */
 @AnalyzeClasses(packages = "io.serviceregistry.client", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -126,6 +137,28 @@ class ArchitectureTest {
             .haveNameMatching(".*(Manager|Utils?|Helper|Impl)")
             .allowEmptyShould(true)
             .because("a class is named after what it is");
+
+    /** The root package is exempt: its released names include both the facades and the values that all other packages use. */
+    @ArchTest
+    static final ArchRule subpackagesHaveNoCycles = slices().matching("io.serviceregistry.client.(**)").should().beFreeOfCycles();
+
+    /** Reads the sources, because class files omit the imports of Javadoc. */
+    @Test
+    void importsHaveNoCycles() throws IOException {
+        Path root = Path.of("src/main/java");
+        Pattern importedClass = Pattern.compile("(?m)^import (?:static )?([a-z.]+[A-Z]\\w*)");
+        List<Edge<Path>> imports = new ArrayList<>();
+        try (Stream<Path> tree = Files.walk(root)) {
+            List<Path> files = tree.filter(file -> file.toString().endsWith(".java")).toList();
+            for (Path file : files) {
+                importedClass.matcher(Files.readString(file)).results()
+                        .map(found -> root.resolve(found.group(1).replace('.', '/') + ".java"))
+                        .filter(files::contains)
+                        .forEach(target -> imports.add(Edge.create(file, target)));
+            }
+            assertThat(CycleDetector.detectCycles(files, imports)).isEmpty();
+        }
+    }
 
     private static boolean isInternal(JavaClass type) {
         String name = type.getBaseComponentType().getPackageName();

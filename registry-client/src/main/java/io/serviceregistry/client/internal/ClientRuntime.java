@@ -14,12 +14,14 @@ import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.internal.call.BackgroundLoop;
 import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.call.RpcCounters;
 import io.serviceregistry.client.internal.concurrent.DaemonScheduler;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseCounters;
+import io.serviceregistry.client.internal.lock.CoordinationContext;
 import io.serviceregistry.client.internal.lock.SessionKeeper;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.route.ClientCredentials;
@@ -42,13 +44,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -103,7 +103,7 @@ public final class ClientRuntime implements AutoCloseable {
         sessions = new SessionKeeper(router, scheduler, callbacks, config.closeTimeout());
         loops = new BackgroundLoop.Group(
                 callbacks, new Backoff(ClusterConnection.BACKGROUND_BACKOFF, ClusterConnection.RANDOM));
-        exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), ClientRuntime::await);
+        exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), BlockingCalls::await);
         // TLS reloads get their own thread too, in case the disk hangs. It starts with its first task.
         tlsReloader = new DaemonScheduler(config.name() + "-roots");
         credentials.reloadable().forEach(this::scheduleTlsReload);
@@ -138,13 +138,8 @@ public final class ClientRuntime implements AutoCloseable {
         return renewals;
     }
 
-    public SessionKeeper sessions() {
-        return sessions;
-    }
-
-    /** Returns the loops that run elections and the watches of locks and keys. */
-    public BackgroundLoop.Group loops() {
-        return loops;
+    public CoordinationContext coordination() {
+        return new CoordinationContext(router, sessions, loops, this::requireOpen);
     }
 
     public ClientConfig config() {
@@ -266,20 +261,7 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     private static void awaitAll(Stream<CompletableFuture<Void>> futures, Duration timeout) {
-        await(CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new)), timeout);
-    }
-
-    /** Waits for the future up to the timeout. Returns true if it completed, normally or exceptionally. */
-    public static boolean await(CompletableFuture<?> future, Duration timeout) {
-        try {
-            future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            return true;
-        } catch (TimeoutException | ExecutionException e) {
-            return future.isDone();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+        BlockingCalls.await(CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new)), timeout);
     }
 
     private static ThreadFactory daemons(String prefix) {

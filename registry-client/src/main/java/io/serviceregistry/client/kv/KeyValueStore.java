@@ -1,13 +1,12 @@
 package io.serviceregistry.client.kv;
 
 import io.serviceregistry.client.ErrorReason;
-import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.lock.RegistrySession;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The keys of one namespace. Obtain it from {@link RegistryClient#kv()}, whose rules for retries, errors and interrupts apply. Thread-safe.
+ * The keys of one namespace. Obtain it from {@code RegistryClient.kv()}, whose rules for retries, errors and interrupts apply. Thread-safe.
  *
  * <p>Reads are linearizable. Writes return the revision of the store after them, and fail like {@link KeyValueTransaction#commit}. All
  * methods fail with {@link ErrorReason#KV_DISABLED} unless the nodes have {@code kv.enabled}.

@@ -1,12 +1,11 @@
 package io.serviceregistry.client.lock;
 
-import io.serviceregistry.client.RegistryClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The locks, leader elections and sessions of one namespace. Obtain it from {@link RegistryClient#locks()}, whose rules for retries, errors
+ * The locks, leader elections and sessions of one namespace. Obtain it from {@code RegistryClient.locks()}, whose rules for retries, errors
  * and interrupts apply. Thread-safe.
  *
  * <pre>{@code

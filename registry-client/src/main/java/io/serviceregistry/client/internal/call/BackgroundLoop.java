@@ -1,7 +1,6 @@
 package io.serviceregistry.client.internal.call;
 
 import io.serviceregistry.client.RegistryException;
-import io.serviceregistry.client.internal.ClientRuntime;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -96,7 +95,7 @@ public final class BackgroundLoop {
         CompletableFuture<Void> stopped = stop();
         Thread caller = Thread.currentThread();
         while (!stopped.isDone() && !caller.equals(thread) && !caller.isInterrupted() && !isExiting()) {
-            ClientRuntime.await(stopped, EXIT_CHECK_INTERVAL);
+            BlockingCalls.await(stopped, EXIT_CHECK_INTERVAL);
         }
     }
 
@@ -134,7 +133,7 @@ public final class BackgroundLoop {
                     notifyListener(() -> onFailure.accept(error));
                 }
                 Thread.interrupted(); // only stop() ends the loop
-                ClientRuntime.await(stopRequested, Duration.ofNanos(group.backoff.slowDelayNanos(failures)));
+                BlockingCalls.await(stopRequested, Duration.ofNanos(group.backoff.slowDelayNanos(failures)));
             }
         }
     }

@@ -4,11 +4,14 @@ import io.serviceregistry.client.ErrorDetails;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** Waits for calls on behalf of the blocking API. An interrupt ends the wait and is preserved, but the call continues. */
@@ -35,6 +38,19 @@ public final class BlockingCalls {
         return Stream.of(cancellations).anyMatch(CompletableFuture::isDone)
                 ? Optional.empty()
                 : Optional.of(future.join());
+    }
+
+    /** Waits for the future up to the timeout. Returns true if it completed, normally or exceptionally. */
+    public static boolean await(CompletableFuture<?> future, Duration timeout) {
+        try {
+            future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException | ExecutionException e) {
+            return future.isDone();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     /** Returns the exception for a thread that was interrupted while it waited. An interrupted write is indeterminate. */

@@ -1,8 +1,8 @@
 package io.serviceregistry.client.internal.kv;
 
-import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.BackgroundLoop;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
+import io.serviceregistry.client.internal.lock.CoordinationContext;
 import io.serviceregistry.client.kv.KeyWatch;
 import io.serviceregistry.client.kv.StoredKey;
 import java.util.List;
@@ -18,11 +18,11 @@ final class KeyWatchLoop implements KeyWatch {
     private volatile KeyReplica replica;
     private boolean started; // confined to the loop's thread
 
-    KeyWatchLoop(ClientRuntime runtime, String namespace, String prefix, Listener listener) {
+    KeyWatchLoop(CoordinationContext context, String namespace, String prefix, Listener listener) {
         this.listener = listener;
-        this.loop = runtime.loops().newLoop("the watch of keys " + namespace + '/' + prefix);
+        this.loop = context.loops().newLoop("the watch of keys " + namespace + '/' + prefix);
         this.replica =
-                KeyReplica.load(new KeyReplica.Source(runtime.router(), namespace, prefix, loop.stopRequested()));
+                KeyReplica.load(new KeyReplica.Source(context.router(), namespace, prefix, loop.stopRequested()));
     }
 
     KeyWatchLoop start() {

@@ -1,8 +1,8 @@
 package io.serviceregistry.client.internal.kv;
 
 import com.google.protobuf.ByteString;
-import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.BlockingCalls;
+import io.serviceregistry.client.internal.lock.CoordinationContext;
 import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.kv.KeyValueTransaction;
@@ -25,11 +25,11 @@ import java.util.concurrent.CompletableFuture;
 
 /** Implements {@link KeyValueStore} with the RPCs of KeyValueService. Has no state of its own. */
 public final class RemoteKeyValueStore implements KeyValueStore {
-    private final ClientRuntime runtime;
+    private final CoordinationContext context;
     private final String namespace;
 
-    public RemoteKeyValueStore(ClientRuntime runtime, String namespace) {
-        this.runtime = runtime;
+    public RemoteKeyValueStore(CoordinationContext context, String namespace) {
+        this.context = context;
         this.namespace = Objects.requireNonNull(namespace, "namespace");
     }
 
@@ -56,8 +56,8 @@ public final class RemoteKeyValueStore implements KeyValueStore {
 
     @Override
     public KeyWatch watch(String prefix, KeyWatch.Listener listener) {
-        runtime.requireOpen();
-        return new KeyWatchLoop(runtime, namespace, prefix, listener).start();
+        context.requireOpen();
+        return new KeyWatchLoop(context, namespace, prefix, listener).start();
     }
 
     @Override
@@ -66,8 +66,8 @@ public final class RemoteKeyValueStore implements KeyValueStore {
     }
 
     private HomeRouter router() {
-        runtime.requireOpen();
-        return runtime.router();
+        context.requireOpen();
+        return context.router();
     }
 
     /** Builds a request. The registry applies deletions before writes, so a deletion drops the earlier writes that it covers. */

@@ -1,6 +1,5 @@
 package io.serviceregistry.client.internal.lock;
 
-import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.BackgroundLoop;
 import io.serviceregistry.client.lock.DistributedLock;
 import io.serviceregistry.client.lock.LeaderElection;
@@ -15,24 +14,24 @@ final class CampaignLoop implements LeaderElection {
     /** One period of leadership. */
     private record Tenure(SessionLock lock, CompletableFuture<Void> resigned) {}
 
-    private final ClientRuntime runtime;
+    private final CoordinationContext context;
     private final String namespace;
     private final LockSpec spec;
     private final Listener listener;
     private final BackgroundLoop loop;
     private volatile @Nullable Tenure tenure;
 
-    CampaignLoop(ClientRuntime runtime, String namespace, LockSpec spec, Listener listener) {
-        this.runtime = runtime;
+    CampaignLoop(CoordinationContext context, String namespace, LockSpec spec, Listener listener) {
+        this.context = context;
         this.namespace = namespace;
         this.spec = spec;
         this.listener = listener;
-        this.loop = runtime.loops().newLoop("the election " + namespace + '/' + spec.name());
+        this.loop = context.loops().newLoop("the election " + namespace + '/' + spec.name());
     }
 
     CampaignLoop start() {
         loop.start(
-                () -> new LockAcquisition(runtime, namespace, spec, LockAcquisition.UNLIMITED, loop.stopRequested())
+                () -> new LockAcquisition(context, namespace, spec, LockAcquisition.UNLIMITED, loop.stopRequested())
                         .run()
                         .ifPresent(this::lead),
                 listener::failed);

@@ -5,7 +5,6 @@ import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.IndeterminateException;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.UnavailableException;
-import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.lock.LockSpec;
@@ -36,18 +35,22 @@ final class LockAcquisition {
     /** Longer waits count as this one, which cannot overflow. */
     static final Duration UNLIMITED = Duration.ofDays(100 * 365);
 
-    private final ClientRuntime runtime;
+    private final CoordinationContext context;
     private final String namespace;
     private final LockSpec spec;
     private final long deadlineNanos;
     private final CompletableFuture<?> cancelled;
 
     LockAcquisition(
-            ClientRuntime runtime, String namespace, LockSpec spec, Duration wait, CompletableFuture<?> cancelled) {
-        this.runtime = runtime;
+            CoordinationContext context,
+            String namespace,
+            LockSpec spec,
+            Duration wait,
+            CompletableFuture<?> cancelled) {
+        this.context = context;
         this.namespace = namespace;
         this.spec = spec;
-        this.deadlineNanos = runtime.sessions().nowNanos()
+        this.deadlineNanos = context.sessions().nowNanos()
                 + (wait.isNegative() ? 0 : wait.compareTo(UNLIMITED) > 0 ? UNLIMITED.toNanos() : wait.toNanos());
         this.cancelled = cancelled;
     }
@@ -58,11 +61,11 @@ final class LockAcquisition {
         boolean connected = false;
         try {
             while (!cancelled.isDone()) {
-                runtime.requireOpen();
+                context.requireOpen();
                 try {
                     if (session == null || !session.isOpen()) {
                         close(session);
-                        session = runtime.sessions()
+                        session = context.sessions()
                                 .open(namespace, spec.name(), spec.ttl(), cancelled)
                                 .orElse(null);
                         connected = true;
@@ -87,7 +90,7 @@ final class LockAcquisition {
                     if (e instanceof SessionNotFoundException) {
                         close(session);
                     }
-                    ClientRuntime.await(cancelled, Duration.ofMillis(Math.min(RETRY_DELAY_MILLIS, remainingMillis())));
+                    BlockingCalls.await(cancelled, Duration.ofMillis(Math.min(RETRY_DELAY_MILLIS, remainingMillis())));
                 }
             }
             return Optional.empty();
@@ -108,7 +111,7 @@ final class LockAcquisition {
                 .setWaitMillis(waitMillis)
                 .build();
         return BlockingCalls.joinUnless(
-                runtime.router()
+                context.router()
                         .call(
                                 namespace,
                                 calls -> calls.longPoll(
@@ -131,7 +134,7 @@ final class LockAcquisition {
     private long remainingMillis() {
         return Math.max(
                 0,
-                TimeUnit.NANOSECONDS.toMillis(deadlineNanos - runtime.sessions().nowNanos() + 999_999));
+                TimeUnit.NANOSECONDS.toMillis(deadlineNanos - context.sessions().nowNanos() + 999_999));
     }
 
     private static void close(@Nullable RenewedSession session) {

@@ -1,6 +1,5 @@
 package io.serviceregistry.client.internal.lock;
 
-import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.BackgroundLoop;
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
@@ -23,8 +22,8 @@ final class LockWatchLoop implements LockWatch {
     private volatile HeldLock known; // the default instance, whose revision is 0, if the lock is free
     private boolean reported; // confined to the loop's thread
 
-    LockWatchLoop(ClientRuntime runtime, String namespace, String name, HeldLock initial, Listener listener) {
-        this.router = runtime.router();
+    LockWatchLoop(CoordinationContext context, String namespace, String name, HeldLock initial, Listener listener) {
+        this.router = context.router();
         this.request = WatchLockRequest.newBuilder()
                 .setNamespace(namespace)
                 .setName(name)
@@ -32,7 +31,7 @@ final class LockWatchLoop implements LockWatch {
                 .build();
         this.known = initial;
         this.listener = listener;
-        this.loop = runtime.loops().newLoop("the watch of lock " + namespace + '/' + name);
+        this.loop = context.loops().newLoop("the watch of lock " + namespace + '/' + name);
     }
 
     LockWatchLoop start() {

@@ -1,7 +1,6 @@
 package io.serviceregistry.client.internal.lock;
 
 import io.grpc.MethodDescriptor;
-import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.lock.DistributedLock;
 import io.serviceregistry.client.lock.LeaderElection;
@@ -32,11 +31,11 @@ import java.util.function.Function;
 public final class RemoteLockClient implements LockClient {
     private static final int MAX_PAGE_SIZE = 1_000;
 
-    private final ClientRuntime runtime;
+    private final CoordinationContext context;
     private final String namespace;
 
-    public RemoteLockClient(ClientRuntime runtime, String namespace) {
-        this.runtime = runtime;
+    public RemoteLockClient(CoordinationContext context, String namespace) {
+        this.context = context;
         this.namespace = Objects.requireNonNull(namespace, "namespace");
     }
 
@@ -47,15 +46,15 @@ public final class RemoteLockClient implements LockClient {
 
     @Override
     public Optional<DistributedLock> tryAcquire(LockSpec spec, Duration wait) {
-        return new LockAcquisition(runtime, namespace, spec, wait, new CompletableFuture<>())
+        return new LockAcquisition(context, namespace, spec, wait, new CompletableFuture<>())
                 .run()
                 .map(lock -> lock);
     }
 
     @Override
     public LeaderElection campaign(LockSpec spec, LeaderElection.Listener listener) {
-        runtime.requireOpen();
-        return new CampaignLoop(runtime, namespace, spec, listener).start();
+        context.requireOpen();
+        return new CampaignLoop(context, namespace, spec, listener).start();
     }
 
     @Override
@@ -65,7 +64,7 @@ public final class RemoteLockClient implements LockClient {
 
     @Override
     public LockWatch watch(String name, LockWatch.Listener listener) {
-        return new LockWatchLoop(runtime, namespace, name, getLock(name), listener).start();
+        return new LockWatchLoop(context, namespace, name, getLock(name), listener).start();
     }
 
     @Override
@@ -86,9 +85,9 @@ public final class RemoteLockClient implements LockClient {
 
     @Override
     public RegistrySession openSession(String name, Duration ttl) {
-        runtime.requireOpen();
+        context.requireOpen();
         LockSpec valid = LockSpec.of(name).withTtl(ttl);
-        return runtime.sessions()
+        return context.sessions()
                 .open(namespace, valid.name(), valid.ttl(), new CompletableFuture<>())
                 .orElseThrow();
     }
@@ -110,8 +109,8 @@ public final class RemoteLockClient implements LockClient {
 
     @Override
     public void closeSession(long sessionId) {
-        runtime.requireOpen();
-        BlockingCalls.join(runtime.sessions().closeInRegistry(namespace, sessionId), true);
+        context.requireOpen();
+        BlockingCalls.join(context.sessions().closeInRegistry(namespace, sessionId), true);
     }
 
     /** Converts a lock from a response, in which the default instance means that it is free. */
@@ -132,8 +131,8 @@ public final class RemoteLockClient implements LockClient {
     }
 
     private <Q, R> R read(MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
-        runtime.requireOpen();
+        context.requireOpen();
         return BlockingCalls.join(
-                runtime.router().call(namespace, calls -> calls.linearizableRead(method, request, header)), false);
+                context.router().call(namespace, calls -> calls.linearizableRead(method, request, header)), false);
     }
 }

@@ -1,8 +1,8 @@
 package io.serviceregistry.client.internal.route;
 
-import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.internal.channel.BearerToken;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
+import io.serviceregistry.client.internal.tls.ClientTlsFiles;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ public final class ClientCredentials {
          */
         Selection withTlsIf(boolean required, @Nullable BearerToken fallbackToken) {
             return required && tls == null
-                    ? new Selection(new ClientTlsContexts(ClientTls.trustingJvmRoots()), fallbackToken)
+                    ? new Selection(new ClientTlsContexts(ClientTlsFiles.NONE), fallbackToken)
                     : this;
         }
     }
@@ -38,9 +38,9 @@ public final class ClientCredentials {
      * @throws IllegalArgumentException if one of them is missing or invalid
      */
     public ClientCredentials(
-            @Nullable ClientTls tls,
+            @Nullable ClientTlsFiles tls,
             @Nullable BearerToken token,
-            Map<String, ClientTls> tlsByCluster,
+            Map<String, ClientTlsFiles> tlsByCluster,
             Map<String, BearerToken> tokenByCluster) {
         this.tls = tls == null ? null : new ClientTlsContexts(tls);
         this.token = token;

@@ -4,7 +4,6 @@ import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.serviceregistry.client.ClientTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +36,7 @@ public final class ClientTlsContexts {
 
     private static final Logger log = LoggerFactory.getLogger(ClientTlsContexts.class);
 
-    private final ClientTls tls;
+    private final ClientTlsFiles tls;
     private final boolean rootsMayChange;
     private final boolean certificateMayChange;
     private volatile SslContext current;
@@ -50,11 +49,11 @@ public final class ClientTlsContexts {
      *
      * @throws IllegalArgumentException if they are unusable
      */
-    public ClientTlsContexts(ClientTls tls) {
+    public ClientTlsContexts(ClientTlsFiles tls) {
         this.tls = tls;
-        rootsMayChange = tls.roots().filter(Files::isRegularFile).isPresent();
-        certificateMayChange = Stream.of(tls.certificate(), tls.key())
-                .allMatch(file -> file.filter(Files::isRegularFile).isPresent());
+        rootsMayChange = tls.roots() != null && Files.isRegularFile(tls.roots());
+        certificateMayChange =
+                Stream.of(tls.certificate(), tls.key()).allMatch(file -> file != null && Files.isRegularFile(file));
         roots = readRoots(tls);
         certificate = readCertificate(tls);
         current = context(tls, roots, certificate);
@@ -66,7 +65,7 @@ public final class ClientTlsContexts {
     }
 
     /** Reads the TLS files, and returns a JDK context that negotiates no application protocol. */
-    public static SSLContext jdkContext(ClientTls tls) {
+    public static SSLContext jdkContext(ClientTlsFiles tls) {
         ClientCertificateAndKey certificate = readCertificate(tls);
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -122,24 +121,24 @@ public final class ClientTlsContexts {
         }
     }
 
-    private static List<X509Certificate> readRoots(ClientTls tls) {
-        return tls.roots().map(PemCertificateReader::read).orElse(List.of());
+    private static List<X509Certificate> readRoots(ClientTlsFiles tls) {
+        return tls.roots() == null ? List.of() : PemCertificateReader.read(tls.roots());
     }
 
-    private static @Nullable ClientCertificateAndKey readCertificate(ClientTls tls) {
-        return tls.certificate()
-                .map(file -> ClientCertificateAndKey.read(file, tls.key().orElseThrow()))
-                .orElse(null);
+    private static @Nullable ClientCertificateAndKey readCertificate(ClientTlsFiles tls) {
+        return tls.certificate() == null || tls.key() == null
+                ? null
+                : ClientCertificateAndKey.read(tls.certificate(), tls.key());
     }
 
-    private static ServerCertificateVerifier verifier(ClientTls tls, List<X509Certificate> roots)
+    private static ServerCertificateVerifier verifier(ClientTlsFiles tls, List<X509Certificate> roots)
             throws GeneralSecurityException, IOException {
-        Path file = tls.roots().orElse(null);
+        Path file = tls.roots();
         return file == null ? ServerCertificateVerifier.ofJvm() : ServerCertificateVerifier.of(roots, file);
     }
 
     private static SslContext context(
-            ClientTls tls, List<X509Certificate> roots, @Nullable ClientCertificateAndKey certificate) {
+            ClientTlsFiles tls, List<X509Certificate> roots, @Nullable ClientCertificateAndKey certificate) {
         SslContextBuilder client = SslContextBuilder.forClient();
         if (certificate != null) {
             client.keyManager(new ClientCertificateSelector(certificate));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.handler.ssl.SslContext;
 import io.netty.pkitesting.CertificateBuilder;
-import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
+import io.serviceregistry.client.internal.tls.ClientTlsFiles;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.TestServerTls;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
@@ -40,7 +40,7 @@ class TlsChannelsIntegrationTest {
     void start(@TempDir Path folder) throws Exception {
         TestCertificateAuthority ca = new TestCertificateAuthority();
         roots = Files.writeString(folder.resolve("ca.pem"), ca.root().getCertificatePEM());
-        tls = new ClientTlsContexts(ClientTls.trusting(roots));
+        tls = new ClientTlsContexts(new ClientTlsFiles(roots, null, null));
         SslContext server = TestServerTls.of(ca.issue(request()));
         node = new ScriptedNode("n1", builder -> builder.sslContext(server));
     }

@@ -2,8 +2,8 @@ package io.serviceregistry.client.internal.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.internal.channel.BearerToken;
+import io.serviceregistry.client.internal.tls.ClientTlsFiles;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,7 @@ class ClientCredentialsTest {
 
     @Test
     void aClientWithTlsSettingsSendsItsToken() {
-        var credentials = new ClientCredentials(ClientTls.trustingJvmRoots(), general, Map.of(), Map.of());
+        var credentials = new ClientCredentials(ClientTlsFiles.NONE, general, Map.of(), Map.of());
         assertThat(credentials.forHome("north", true).token()).isSameAs(general);
     }
 }

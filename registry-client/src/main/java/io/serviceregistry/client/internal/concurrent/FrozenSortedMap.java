@@ -1,4 +1,4 @@
-package io.serviceregistry.client.internal;
+package io.serviceregistry.client.internal.concurrent;
 
 import java.util.Map;
 import java.util.TreeMap;
