@@ -1,7 +1,7 @@
 package io.serviceregistry.client;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -21,6 +21,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import com.tngtech.archunit.library.cycle_detection.CycleDetector;
 import com.tngtech.archunit.library.cycle_detection.Edge;
+import io.serviceregistry.internal.ExponentialDelay;
 import io.serviceregistry.internal.TrafficRule;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +65,7 @@ class ArchitectureTest {
                             "io.serviceregistry.client.balance",
                             "java..",
                             "org.jspecify..")
-                    .or(equivalentTo(TrafficRule.class)))
+                    .or(belongToAnyOf(TrafficRule.class, ExponentialDelay.class)))
             .allowEmptyShould(true)
             .because("instances are chosen for calls of any kind");
 

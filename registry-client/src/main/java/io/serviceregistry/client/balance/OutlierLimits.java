@@ -1,5 +1,6 @@
 package io.serviceregistry.client.balance;
 
+import io.serviceregistry.internal.ExponentialDelay;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -13,7 +14,6 @@ import java.util.Objects;
  */
 public record OutlierLimits(int consecutiveFailures, Duration base, Duration longest, double maxShare) {
 
-    private static final int MAX_DOUBLINGS = 30; // prevents an overflow of the shift
     private static final Duration MAX_TIME = Duration.ofDays(1); // for longer, use a status override
 
     /**
@@ -55,10 +55,7 @@ public record OutlierLimits(int consecutiveFailures, Duration base, Duration lon
 
     /** Returns the duration of the n-th consecutive ejection, counting from 1. */
     long ejectionNanos(int number) {
-        int doublings = Math.min(number - 1, MAX_DOUBLINGS);
-        long time = base.toNanos() << doublings;
-        boolean overflowed = time >> doublings != base.toNanos();
-        return overflowed ? longest.toNanos() : Math.min(longest.toNanos(), time);
+        return ExponentialDelay.nanos(base.toNanos(), number - 1, longest.toNanos());
     }
 
     /** Returns how many of the given number of instances may be ejected at once. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.auth;
 
+import io.serviceregistry.internal.ExponentialDelay;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.HashSet;
@@ -34,7 +35,7 @@ final class KeyFetchSchedule {
     private long dueAtNanos;
     private long newIdAllowedAtNanos;
     private long fetchedAtNanos;
-    private long backoffNanos; // 0 unless the last fetch failed
+    private int failures; // 0 unless the last fetch failed
 
     KeyFetchSchedule(Clock clock) {
         this.clock = clock;
@@ -46,7 +47,7 @@ final class KeyFetchSchedule {
     /** Records a JWT with an unknown key id. Returns true if the issuer may have this key, so that a retry may succeed. */
     synchronized boolean onUnknownKey(String keyIdHash) {
         if (absent.contains(keyIdHash)) {
-            if (backoffNanos == 0) {
+            if (failures == 0) {
                 dueAtNanos = fetchedAtNanos + ABSENT_ID_INTERVAL_NANOS;
             }
             return false;
@@ -60,7 +61,7 @@ final class KeyFetchSchedule {
     synchronized boolean isDue() {
         long nowNanos = clock.monotonicNanos();
         return nowNanos - dueAtNanos >= 0
-                || (backoffNanos == 0 && !pending.isEmpty() && nowNanos - newIdAllowedAtNanos >= 0);
+                || (failures == 0 && !pending.isEmpty() && nowNanos - newIdAllowedAtNanos >= 0);
     }
 
     synchronized void started() {
@@ -82,13 +83,12 @@ final class KeyFetchSchedule {
             absent.addAll(inFlight);
         }
         inFlight.clear();
-        backoffNanos = 0;
+        failures = 0;
         fetchedAtNanos = clock.monotonicNanos();
         dueAtNanos = fetchedAtNanos + PERIOD_NANOS;
     }
 
     synchronized void failed() {
-        backoffNanos = Math.min(Math.max(2 * backoffNanos, MIN_BACKOFF_NANOS), MAX_BACKOFF_NANOS);
-        dueAtNanos = clock.monotonicNanos() + backoffNanos;
+        dueAtNanos = clock.monotonicNanos() + ExponentialDelay.nanos(MIN_BACKOFF_NANOS, failures++, MAX_BACKOFF_NANOS);
     }
 }

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.kubernetes.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.internal.ExponentialDelay;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -61,19 +62,18 @@ public final class KubeResourceWatcher implements Runnable {
     @Override
     public void run() {
         long maxDelayNanos = timing.maxRetryDelay().toNanos();
-        long delayNanos = 0;
+        int failures = 0;
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 long startedNanos = clock.monotonicNanos();
                 boolean listIsDue = attempt();
                 listener.relisting();
                 if (listIsDue) {
-                    delayNanos = 0;
+                    failures = 0;
                     continue;
                 }
-                boolean failedSoon = clock.monotonicNanos() - startedNanos < maxDelayNanos;
-                delayNanos =
-                        Math.min(maxDelayNanos, Math.max(FIRST_RETRY_DELAY.toNanos(), failedSoon ? 2 * delayNanos : 0));
+                failures = clock.monotonicNanos() - startedNanos < maxDelayNanos ? failures + 1 : 1;
+                long delayNanos = ExponentialDelay.nanos(FIRST_RETRY_DELAY.toNanos(), failures - 1, maxDelayNanos);
                 clock.sleep(Duration.ofNanos(delayNanos));
             }
         } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.call;
 
+import io.serviceregistry.internal.ExponentialDelay;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
@@ -10,8 +11,6 @@ import java.util.random.RandomGenerator;
  * <p>Thread-safe if its random generator is.
  */
 public final class Backoff {
-
-    private static final int MAX_DOUBLINGS = 30; // prevents overflow of the shift
 
     /**
      * The range of the backoff.
@@ -54,9 +53,6 @@ public final class Backoff {
 
     /** Returns the upper bound of the delay after the given number of failures. */
     long boundNanos(int failures) {
-        int doublings = Math.min(Math.max(failures - 1, 0), MAX_DOUBLINGS);
-        long bound = baseNanos << doublings;
-        boolean overflowed = bound >> doublings != baseNanos;
-        return overflowed ? maxNanos : Math.min(maxNanos, bound);
+        return ExponentialDelay.nanos(baseNanos, failures - 1, maxNanos);
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.call;
 
+import io.serviceregistry.internal.ExponentialDelay;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,7 +38,6 @@ public final class NodeSelector {
     private static final long MAX_LEARNED_PENALTY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private static final long PROBATION_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final int MAX_DOUBLINGS = 20;
     private static final int MAX_LEARNED = 64; // bounds the addresses taken from responses
 
     /** Notified when a node responds or fails. Called on any thread, and must return quickly. */
@@ -199,9 +199,7 @@ public final class NodeSelector {
         boolean inRing = ring.contains(address);
         Penalty penalty = penaltyOf(address);
         long longest = inRing ? MAX_PENALTY_NANOS : MAX_LEARNED_PENALTY_NANOS;
-        long span = Math.min(longest, INITIAL_PENALTY_NANOS << Math.min(penalty.failures, MAX_DOUBLINGS));
-        penalty.failures++;
-        penalty.untilNanos = nowNanos + span;
+        penalty.untilNanos = nowNanos + ExponentialDelay.nanos(INITIAL_PENALTY_NANOS, penalty.failures++, longest);
         moveAwayFrom(address);
     }
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.federation.importer;
 
+import io.serviceregistry.internal.ExponentialDelay;
 import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.mirror.MirrorCheckpoint;
 import io.serviceregistry.node.mirror.MirrorContent;
@@ -173,7 +174,7 @@ final class NamespaceImporter {
     }
 
     private long backoff(long firstNanos, int failures, long maxNanos) {
-        double limit = Math.min((double) maxNanos, Math.scalb((double) firstNanos, failures));
+        long limit = ExponentialDelay.nanos(firstNanos, failures, maxNanos);
         return (long) (limit * context.random().nextDouble(0.5, 1));
     }
 
