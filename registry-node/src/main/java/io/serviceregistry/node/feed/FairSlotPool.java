@@ -15,7 +15,7 @@ public final class FairSlotPool<T> {
     private final int max;
     private final Consumer<T> onDisplaced;
     private final Map<String, Set<T>> byCaller = new LinkedHashMap<>();
-    private int size;
+    private volatile int size; // written under the lock
 
     /**
      * @param onDisplaced cancels an entry that has lost its slot; called without holding the lock
@@ -39,7 +39,7 @@ public final class FairSlotPool<T> {
                 displaced = most.iterator().next();
                 most.remove(displaced);
             } else {
-                size++;
+                size = size + 1;
             }
             byCaller.computeIfAbsent(caller, first -> new LinkedHashSet<>()).add(entry);
         }
@@ -53,14 +53,14 @@ public final class FairSlotPool<T> {
     public synchronized void remove(String caller, T entry) {
         Set<T> own = byCaller.get(caller);
         if (own != null && own.remove(entry)) {
-            size--;
+            size = size - 1;
             if (own.isEmpty()) {
                 byCaller.remove(caller);
             }
         }
     }
 
-    public synchronized int size() {
+    public int size() {
         return size;
     }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /**
  * The requests that wait on this node for a change of a lock, session or key. A change wakes only the requests of its own topic, so
@@ -31,14 +32,14 @@ public final class TopicWaiters {
     private final Executor executor;
     private final LongAdder wakeups = new LongAdder();
 
-    /** The waiters by the path of their topic. Guarded by this. */
+    /** The waiters by the path of their topic. Guarded by {@code index}. */
     private final NavigableMap<String, Set<CompletableFuture<Void>>> byPath = new TreeMap<>();
-
-    private volatile int size;
 
     /** A displaced request ends early without a change. */
     private final FairSlotPool<CompletableFuture<Void>> slots =
             new FairSlotPool<>(MAX_WAITERS, displaced -> execute(() -> displaced.complete(null)));
+
+    private final WaiterIndex<String> index = new WaiterIndex<>(slots, byPath);
 
     /** The published topics whose waiters have not been woken yet. */
     private final Queue<List<ChangeTopic>> pending = new ConcurrentLinkedQueue<>();
@@ -56,24 +57,12 @@ public final class TopicWaiters {
      * The caller must complete or cancel the future if it stops waiting, and must check the state after this call, not before.
      */
     public Optional<CompletableFuture<Void>> await(String caller, ChangeTopic topic) {
-        CompletableFuture<Void> changed = new CompletableFuture<>();
-        if (!slots.tryAdd(caller, changed)) {
-            return Optional.empty();
-        }
-        synchronized (this) {
-            byPath.computeIfAbsent(topic.path(), path -> new LinkedHashSet<>()).add(changed);
-            size = size + 1;
-        }
-        var unused = changed.whenComplete((done, failure) -> {
-            remove(topic.path(), changed);
-            slots.remove(caller, changed);
-        });
-        return Optional.of(changed);
+        return index.add(caller, topic.path());
     }
 
     /** Wakes the waiters of the given topics. Called on the apply thread, after the changes have become readable. */
     public void publish(List<ChangeTopic> topics) {
-        if (size > 0) {
+        if (size() > 0) {
             pending.add(topics);
             if (pendingCount.getAndIncrement() == 0) {
                 execute(this::wakePending);
@@ -83,14 +72,14 @@ public final class TopicWaiters {
 
     /** Wakes all waiters, because the state was replaced or the node is stopping. */
     public void wakeAll() {
-        if (size > 0) {
-            execute(() -> wake(all()));
+        if (size() > 0) {
+            execute(() -> wake(index.keys().stream()));
         }
     }
 
     /** Returns the number of waiting requests. */
     public int size() {
-        return size;
+        return slots.size();
     }
 
     /** Returns the number of requests that were woken since this node started, without those that timed out. */
@@ -112,49 +101,36 @@ public final class TopicWaiters {
         for (int i = 0; i < count; i++) {
             topics.addAll(pending.remove());
         }
-        // Collects all waiters first, so that a caller that polls again at once is not woken again by the same batch.
         wake(topics.stream()
                 .flatMap(topic -> awaitedPrefixesOf(topic.path()).stream())
-                .distinct()
-                .flatMap(path -> waitersOf(path).stream())
-                .toList());
+                .distinct());
         if (pendingCount.addAndGet(-count) > 0) {
             execute(this::wakePending);
         }
     }
 
-    private synchronized List<CompletableFuture<Void>> waitersOf(String path) {
-        return List.copyOf(byPath.getOrDefault(path, Set.of()));
-    }
-
-    private void wake(List<CompletableFuture<Void>> waiters) {
+    private void wake(Stream<String> paths) {
+        // Collects all waiters first, so that a caller that polls again at once is not woken again by the same batch.
+        var waiters = paths.flatMap(path -> index.waitersOf(path).stream()).toList();
         wakeups.add(waiters.size());
         waiters.forEach(waiter -> waiter.complete(null));
     }
 
-    private synchronized List<CompletableFuture<Void>> all() {
-        return byPath.values().stream().flatMap(Set::stream).toList();
-    }
-
     /** Returns the prefixes of a path that have waiters. Each step shortens the part of the path that can still match. */
-    private synchronized List<String> awaitedPrefixesOf(String path) {
+    private List<String> awaitedPrefixesOf(String path) {
         List<String> found = new ArrayList<>();
-        var entry = byPath.floorEntry(path);
-        while (entry != null) {
-            String candidate = entry.getKey();
-            if (path.startsWith(candidate)) {
-                found.add(candidate);
-                entry = byPath.lowerEntry(candidate);
-            } else {
-                entry = byPath.floorEntry(
-                        path.substring(0, Arrays.mismatch(path.toCharArray(), candidate.toCharArray())));
+        synchronized (index) {
+            String candidate = byPath.floorKey(path);
+            while (candidate != null) {
+                if (path.startsWith(candidate)) {
+                    found.add(candidate);
+                    candidate = byPath.lowerKey(candidate);
+                } else {
+                    candidate = byPath.floorKey(
+                            path.substring(0, Arrays.mismatch(path.toCharArray(), candidate.toCharArray())));
+                }
             }
         }
         return found;
-    }
-
-    private synchronized void remove(String path, CompletableFuture<Void> waiter) {
-        byPath.computeIfPresent(path, (same, waiters) -> waiters.remove(waiter) && waiters.isEmpty() ? null : waiters);
-        size = size - 1;
     }
 }

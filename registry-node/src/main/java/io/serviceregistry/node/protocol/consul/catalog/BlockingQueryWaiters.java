@@ -2,13 +2,11 @@ package io.serviceregistry.node.protocol.consul.catalog;
 
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.feed.FairSlotPool;
+import io.serviceregistry.node.feed.WaiterIndex;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -28,24 +26,24 @@ public final class BlockingQueryWaiters {
 
     private final int max;
     private final FairSlotPool<CompletableFuture<Void>> slots;
-    private final Map<WaitKey, Set<CompletableFuture<Void>>> waiting = new HashMap<>();
+    private final WaiterIndex<WaitKey> waiting;
     private long checkedRevision = -1;
     private long checkedBuild;
-    private boolean stopped;
+    private volatile boolean stopped;
 
     public BlockingQueryWaiters(int max) {
-        this.max = max;
-        this.slots = new FairSlotPool<>(max, displaced -> displaced.completeExceptionally(limitExceeded()));
+        this(max, new FairSlotPool<>(max, displaced -> displaced.completeExceptionally(limitExceeded(max))));
     }
 
-    private BlockingQueryWaiters(BlockingQueryWaiters other) {
-        this.max = other.max;
-        this.slots = other.slots;
+    private BlockingQueryWaiters(int max, FairSlotPool<CompletableFuture<Void>> slots) {
+        this.max = max;
+        this.slots = slots;
+        this.waiting = new WaiterIndex<>(slots, new HashMap<>());
     }
 
     /** Returns the waiters for another catalog, which count against the same limit. */
     BlockingQueryWaiters sibling() {
-        return new BlockingQueryWaiters(this);
+        return new BlockingQueryWaiters(max, slots);
     }
 
     /**
@@ -66,20 +64,10 @@ public final class BlockingQueryWaiters {
             long mirrorBuild,
             Supplier<Optional<ConsulCatalog>> current) {
         WaitKey wait = new WaitKey(topic, index, mirrorBuild);
-        CompletableFuture<Void> woken = new CompletableFuture<>();
-        if (!slots.tryAdd(caller, woken)) {
-            throw limitExceeded();
+        CompletableFuture<Void> woken = waiting.add(caller, wait).orElseThrow(() -> limitExceeded(max));
+        if (stopped) {
+            woken.completeExceptionally(AdmissionControl.stopping());
         }
-        synchronized (this) {
-            if (stopped) {
-                woken.completeExceptionally(AdmissionControl.stopping());
-            }
-            waiting.computeIfAbsent(wait, any -> new HashSet<>()).add(woken);
-        }
-        var unused = woken.whenComplete((done, failure) -> {
-            slots.remove(caller, woken);
-            remove(wait, woken);
-        });
         // A change after the caller's read may have been processed before this query was added.
         if (current.get().map(wait::hasChanged).orElse(true)) {
             woken.complete(null);
@@ -87,7 +75,7 @@ public final class BlockingQueryWaiters {
         return woken;
     }
 
-    private ConsulApiException limitExceeded() {
+    private static ConsulApiException limitExceeded(int max) {
         return new ConsulApiException(429, "Too many blocking queries on this node; the limit is " + max);
     }
 
@@ -99,13 +87,11 @@ public final class BlockingQueryWaiters {
 
     /** Wakes all blocking queries. Each repeats admission control, which fails it if the node has stopped serving. */
     void wakeAll() {
-        all().forEach(this::complete);
+        waiting.keys().forEach(this::complete);
     }
 
     public void stop() {
-        synchronized (this) {
-            stopped = true;
-        }
+        stopped = true;
         wakeAll();
     }
 
@@ -114,25 +100,13 @@ public final class BlockingQueryWaiters {
     }
 
     private void complete(WaitKey wait) {
-        waitersFor(wait).forEach(woken -> woken.complete(null));
+        waiting.waitersOf(wait).forEach(woken -> woken.complete(null));
     }
 
     private synchronized List<WaitKey> keysToCheck(long build, long revision) {
         boolean changed = build != checkedBuild || revision != checkedRevision;
         checkedBuild = build;
         checkedRevision = revision;
-        return changed ? all() : List.of();
-    }
-
-    private synchronized List<WaitKey> all() {
-        return List.copyOf(waiting.keySet());
-    }
-
-    private synchronized List<CompletableFuture<Void>> waitersFor(WaitKey wait) {
-        return List.copyOf(waiting.getOrDefault(wait, Set.of()));
-    }
-
-    private synchronized void remove(WaitKey wait, CompletableFuture<Void> woken) {
-        waiting.computeIfPresent(wait, (any, all) -> all.remove(woken) && all.isEmpty() ? null : all);
+        return changed ? waiting.keys() : List.of();
     }
 }
