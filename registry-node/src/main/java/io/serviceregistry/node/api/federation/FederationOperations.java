@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 /** API operations that read the mirrors of remote clusters, or fail over between clusters. Thread-safe and non-blocking. */
 public final class FederationOperations implements FederatedCatalog {
     private final String clusterId;
-    private final String configuredId;
+    private final List<String> localNames;
     private final DiscoveryOperations local;
     private final WatchOperations localWatches;
     private final AuthorizedCatalogReader reads;
@@ -52,7 +52,7 @@ public final class FederationOperations implements FederatedCatalog {
             MirrorSet mirrors,
             Clock clock) {
         this.clusterId = clusterId;
-        this.configuredId = configuredId;
+        this.localNames = List.of(clusterId, configuredId);
         this.local = local;
         this.localWatches = localWatches;
         this.reads = reads;
@@ -148,12 +148,9 @@ public final class FederationOperations implements FederatedCatalog {
 
     /** Returns the remote that a cluster name selects, or an empty string for the local cluster. */
     private String remoteName(String cluster, String namespace) {
-        if (cluster.isEmpty()) {
-            return sources.homeOf(namespace)
-                    .filter(home -> sources.find(home, namespace).isPresent())
-                    .orElse("");
-        }
-        return cluster.equals(clusterId) || cluster.equals(configuredId) ? "" : cluster;
+        String remote = sources.clusters(namespace).select(cluster, localNames);
+        // If the home has no mirror, the local catalog refers the caller to the home.
+        return cluster.isEmpty() && sources.find(remote, namespace).isEmpty() ? "" : remote;
     }
 
     /** Returns the name that binds a page token to a cluster. Two clusters may have the same id, so a remote is identified by its name. */

@@ -3,7 +3,7 @@ package io.serviceregistry.node.api.federation;
 import io.serviceregistry.node.api.error.ClusterNotMirroredException;
 import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
 import io.serviceregistry.node.api.request.AdmittedRequest;
-import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.api.view.NamespaceClusters;
 import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.mirror.MirrorView;
 import io.serviceregistry.node.mirror.NamespaceMirror;
@@ -54,40 +54,36 @@ final class MirrorSources {
         return Optional.empty();
     }
 
-    /** Returns the remote that is the home of a namespace, or empty if the namespace is local. */
-    Optional<String> homeOf(String namespace) {
-        return reads.admission().view().federation().homeOf(namespace).map(RemoteCluster::name);
+    NamespaceClusters clusters(String namespace) {
+        return new NamespaceClusters(reads.admission().view().federation(), namespace);
     }
 
     /**
-     * Returns the candidates for failover: the local one unless the namespace has another home, and then the mirrors that have content.
+     * Returns the candidates for failover that have content.
      *
      * @throws RuntimeException if there is none: the error of the home's mirror, or the error that refers the caller to the home
      */
     <T> List<T> candidates(
             AdmittedRequest ticket, String namespace, T local, Function<MirrorCatalogSource, Optional<T>> content) {
         List<T> found = new ArrayList<>();
-        Optional<String> home = homeOf(namespace);
-        if (home.isEmpty()) {
-            found.add(local);
+        NamespaceClusters clusters = clusters(namespace);
+        for (String name : clusters.candidates(of(namespace).stream().map(MirrorCatalogSource::remoteName))) {
+            (name.isEmpty() ? Optional.of(local) : find(name, namespace).flatMap(content)).ifPresent(found::add);
         }
-        of(namespace).forEach(source -> content.apply(source).ifPresent(found::add));
         if (found.isEmpty()) {
-            MirrorCatalogSource mirror = find(home.orElseThrow(), namespace).orElse(null);
+            MirrorCatalogSource mirror = find(clusters.home(), namespace).orElse(null);
             if (mirror != null) {
                 throw mirror.unavailable();
             }
             ticket.checkingHomes().require(reads.admission().view());
-            throw notMirrored(home.get(), namespace);
+            throw clusters.notMirrored(clusters.home());
         }
         return found;
     }
 
     /** Returns the error for a mirror that does not exist. */
     ClusterNotMirroredException notMirrored(String remoteName, String namespace) {
-        return reads.admission().view().federation().find(remoteName).isPresent()
-                ? ClusterNotMirroredException.unknownNamespace(remoteName, namespace)
-                : ClusterNotMirroredException.unknownCluster(remoteName);
+        return clusters(namespace).notMirrored(remoteName);
     }
 
     /** Adds and removes sources to match the current mirrors, and has the watches check their choice if the failover order has changed. */

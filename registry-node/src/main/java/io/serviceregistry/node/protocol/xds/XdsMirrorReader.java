@@ -1,13 +1,12 @@
 package io.serviceregistry.node.protocol.xds;
 
 import io.serviceregistry.node.api.cluster.ViewFreshness;
-import io.serviceregistry.node.api.error.ClusterNotMirroredException;
 import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogOrigin;
 import io.serviceregistry.node.api.view.FailoverCandidates;
-import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.api.view.NamespaceClusters;
 import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.mirror.NamespaceMirror;
 import java.time.Duration;
@@ -38,12 +37,12 @@ final class XdsMirrorReader {
 
     /** Returns the catalogs that have the endpoints of a name. */
     XdsEndpointSource sourceOf(XdsResourceName name, AuthorizedReadView local) {
-        return unlessTooOld(select(name, local), local);
+        return unlessTooOld(read(name.service().namespace(), name.cluster(), name.failover(), local), local);
     }
 
     /** Returns the catalog whose services a wildcard lists. */
     XdsEndpointSource wildcardSource(String namespace, AuthorizedReadView local) {
-        return unlessTooOld(home(namespace, local), local);
+        return unlessTooOld(read(namespace, "", false, local), local);
     }
 
     /** Withholds a source if the local view is too old, unless a fresh mirror precedes that view. */
@@ -63,33 +62,6 @@ final class XdsMirrorReader {
                         .anyMatch(origin -> !origin.isLocal() && !origin.stale());
     }
 
-    private XdsEndpointSource select(XdsResourceName name, AuthorizedReadView local) {
-        String namespace = name.service().namespace();
-        if (name.failover()) {
-            return failover(namespace, local);
-        }
-        if (name.cluster().isEmpty()) {
-            return home(namespace, local);
-        }
-        if (name.cluster().equals(localCluster)) {
-            return new XdsEndpointSource.Readable(List.of(local), "");
-        }
-        return local.view()
-                .federation()
-                .find(name.cluster())
-                .map(remote -> remote(remote, namespace, local))
-                .orElseGet(() -> notMirrored(ClusterNotMirroredException.unknownCluster(name.cluster())));
-    }
-
-    /** Returns the catalog of a namespace's home: the mirror of a remote cluster, or else the local catalog. */
-    private XdsEndpointSource home(String namespace, AuthorizedReadView local) {
-        return local.view()
-                .federation()
-                .homeOf(namespace)
-                .map(home -> remote(home, namespace, local))
-                .orElseGet(() -> new XdsEndpointSource.Readable(List.of(local), ""));
-    }
-
     /** Returns views that {@link #sourceOf} selected as candidates for failover. */
     FailoverCandidates candidates(List<AuthorizedReadView> views) {
         return new FailoverCandidates(views, mirrors.maxLocalAgeMillis());
@@ -100,29 +72,22 @@ final class XdsMirrorReader {
         return origin.isLocal() && name.selectsClusters() ? localCluster : origin.remoteName();
     }
 
-    private XdsEndpointSource remote(RemoteCluster remote, String namespace, AuthorizedReadView local) {
-        return remote.namespaces().contains(namespace)
-                ? read(false, List.of(remote), namespace, local)
-                : notMirrored(ClusterNotMirroredException.unknownNamespace(remote.name(), namespace));
-    }
-
-    private XdsEndpointSource failover(String namespace, AuthorizedReadView local) {
-        List<RemoteCluster> remotes = local.view().federation().remotes().stream()
-                .filter(remote -> remote.namespaces().contains(namespace))
-                .toList();
-        boolean isHome = local.view().federation().homeOf(namespace).isEmpty();
-        return remotes.isEmpty() ? home(namespace, local) : read(isHome, remotes, namespace, local);
-    }
-
-    private XdsEndpointSource read(
-            boolean includeLocal, List<RemoteCluster> remotes, String namespace, AuthorizedReadView local) {
-        List<AuthorizedReadView> views = new ArrayList<>(includeLocal ? List.of(local) : List.of());
+    private XdsEndpointSource read(String namespace, String requested, boolean failover, AuthorizedReadView local) {
+        NamespaceClusters clusters = new NamespaceClusters(local.view().federation(), namespace);
+        List<String> names = failover
+                ? clusters.candidates(clusters.mirrored())
+                : List.of(clusters.select(requested, List.of(localCluster)));
+        List<AuthorizedReadView> views = new ArrayList<>();
         String uncertainty = "";
-        for (RemoteCluster remote : remotes) {
-            Optional<AuthorizedReadView> view = findView(remote.name(), namespace, local);
+        for (String cluster : names.isEmpty() ? List.of(clusters.home()) : names) {
+            if (!cluster.isEmpty() && !clusters.isMirrored(cluster)) {
+                return new XdsEndpointSource.NotMirrored(
+                        String.valueOf(clusters.notMirrored(cluster).getMessage()));
+            }
+            var view = cluster.isEmpty() ? Optional.of(local) : findView(cluster, namespace, local);
             view.ifPresent(views::add);
             if (view.isEmpty()) {
-                uncertainty = "the mirror of the namespace " + namespace + " from the cluster " + remote.name()
+                uncertainty = "the mirror of the namespace " + namespace + " from the cluster " + cluster
                         + " is not synchronized yet; \"registryctl federation status\" shows the cause";
             }
         }
@@ -139,9 +104,5 @@ final class XdsMirrorReader {
                         OptionalLong.of(mirror.ageMillis().orElse(ViewFreshness.UNKNOWN_AGE_MILLIS)),
                         local.permissions(),
                         new CatalogOrigin(remote, mirror.clusterId(), mirror.stale())));
-    }
-
-    private static XdsEndpointSource notMirrored(ClusterNotMirroredException cause) {
-        return new XdsEndpointSource.NotMirrored(String.valueOf(cause.getMessage()));
     }
 }
