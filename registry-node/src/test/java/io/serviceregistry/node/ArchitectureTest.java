@@ -1,6 +1,7 @@
 package io.serviceregistry.node;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.callMethod;
@@ -22,6 +23,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.serviceregistry.internal.AccessSyntax;
 import io.serviceregistry.internal.sync.Reconciler;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.request.ApiCaller;
@@ -186,15 +188,15 @@ class ArchitectureTest {
             .that()
             .resideInAPackage(NODE + "core..")
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    NODE + "core..",
-                    "java.lang..",
-                    "java.util",
-                    "java.util.function",
-                    "java.util.stream",
-                    "org.jspecify.annotations..",
-                    "org.pcollections..")
+            .onlyDependOnClassesThat(resideInAnyPackage(
+                            NODE + "core..",
+                            "java.lang..",
+                            "java.util",
+                            "java.util.function",
+                            "java.util.stream",
+                            "org.jspecify.annotations..",
+                            "org.pcollections..")
+                    .or(equivalentTo(AccessSyntax.class)))
             .because("every replica must compute the same state from the same log, on any machine");
 
     @ArchTest

@@ -37,9 +37,6 @@ public final class ProbeSyntax {
             "transfer-encoding",
             "upgrade");
 
-    /** The text that replaces header values in responses. */
-    public static final String REDACTED = "(hidden)";
-
     private ProbeSyntax() {}
 
     /** Returns true if the text is an absolute URL path with an optional query. */

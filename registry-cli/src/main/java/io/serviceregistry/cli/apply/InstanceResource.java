@@ -10,7 +10,7 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Probe;
 import io.serviceregistry.client.Rule;
 import io.serviceregistry.client.Verb;
-import io.serviceregistry.internal.ProbeSyntax;
+import io.serviceregistry.internal.AccessSyntax;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +112,7 @@ public record InstanceResource(InstanceSpec spec, long leaseId) implements Manag
                         && !(current instanceof InstanceResource stored
                                 && findSame(check, stored).isPresent()))
                 .findFirst()
-                .map(check -> "the check " + check.name() + " is new or changed: replace " + ProbeSyntax.REDACTED
+                .map(check -> "the check " + check.name() + " is new or changed: replace " + AccessSyntax.REDACTED
                         + " with the values of its headers");
     }
 
@@ -160,7 +160,7 @@ public record InstanceResource(InstanceSpec spec, long leaseId) implements Manag
     }
 
     private static boolean isRedacted(Check check) {
-        return check.probe() != null && check.probe().headers().containsValue(ProbeSyntax.REDACTED);
+        return check.probe() != null && check.probe().headers().containsValue(AccessSyntax.REDACTED);
     }
 
     /** Returns the whole definition of a check, except for header values. */

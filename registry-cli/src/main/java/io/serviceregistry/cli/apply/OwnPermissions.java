@@ -1,5 +1,7 @@
 package io.serviceregistry.cli.apply;
 
+import static io.serviceregistry.internal.AccessSyntax.matches;
+
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.client.AccessMode;
@@ -74,13 +76,6 @@ public record OwnPermissions(Identity identity) {
                 && stored.grant().rules().stream().anyMatch(rule -> rule.verbs().contains(Verb.ADMIN))
                 && Stream.concat(identity.names().stream(), Stream.of("anonymous"))
                         .anyMatch(name -> matches(stored.grant().who(), name));
-    }
-
-    /** Returns true if a name equals a pattern, or starts with the text before the pattern's final {@code *}. */
-    static boolean matches(String pattern, String name) {
-        return pattern.endsWith("*")
-                ? name.startsWith(pattern.substring(0, pattern.length() - 1))
-                : pattern.equals(name);
     }
 
     private boolean allows(Verb verb, String namespace, Predicate<String> coversNames) {

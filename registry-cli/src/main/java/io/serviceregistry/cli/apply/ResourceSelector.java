@@ -1,5 +1,7 @@
 package io.serviceregistry.cli.apply;
 
+import io.serviceregistry.internal.AccessSyntax;
+
 /**
  * Selects resources of one kind in one namespace.
  *
@@ -12,8 +14,7 @@ public record ResourceSelector(ResourceKind kind, String namespace, String patte
                 && id.namespace().equals(namespace)
                 && (kind == ResourceKind.KEY
                         ? id.name().startsWith(pattern)
-                        : OwnPermissions.matches(pattern, id.name())
-                                || id.name().startsWith(pattern + '/'));
+                        : AccessSyntax.matches(pattern, id.name()) || id.name().startsWith(pattern + '/'));
     }
 
     @Override

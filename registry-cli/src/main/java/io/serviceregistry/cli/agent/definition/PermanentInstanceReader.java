@@ -10,6 +10,7 @@ import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.Probe;
+import io.serviceregistry.internal.AccessSyntax;
 import io.serviceregistry.internal.ProbeSyntax;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,11 +113,11 @@ public final class PermanentInstanceReader {
         Map<String, String> headers = request.headers();
         require(headers.size() <= ProbeSyntax.MAX_HEADERS, keys, "headers", "at most " + ProbeSyntax.MAX_HEADERS);
         require(
-                !headers.containsValue(ProbeSyntax.REDACTED)
-                        || headers.values().stream().allMatch(ProbeSyntax.REDACTED::equals),
+                !headers.containsValue(AccessSyntax.REDACTED)
+                        || headers.values().stream().allMatch(AccessSyntax.REDACTED::equals),
                 keys,
                 "headers",
-                ProbeSyntax.REDACTED + " for all values or for none");
+                AccessSyntax.REDACTED + " for all values or for none");
         Set<String> names = new HashSet<>();
         for (String name : headers.keySet()) {
             String lower = name.toLowerCase(Locale.ROOT);

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.command.access;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.Rule;
 import io.serviceregistry.client.Verb;
+import io.serviceregistry.internal.AccessSyntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -47,8 +48,6 @@ final class GrantWarnings {
     }
 
     private static boolean coversAConsulSession(Rule rule) {
-        String name = rule.service();
-        return name.startsWith(CONSUL_SESSIONS)
-                || (name.endsWith("*") && CONSUL_SESSIONS.startsWith(name.substring(0, name.length() - 1)));
+        return rule.service().startsWith(CONSUL_SESSIONS) || AccessSyntax.matches(rule.service(), CONSUL_SESSIONS);
     }
 }

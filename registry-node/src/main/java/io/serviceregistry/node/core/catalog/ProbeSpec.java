@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.catalog;
 
+import io.serviceregistry.internal.AccessSyntax;
 import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.List;
 import java.util.Map;
@@ -31,10 +32,8 @@ public record ProbeSpec(
         int successes,
         int failures)
         implements Fingerprint.Part {
-    /**
-     * The placeholder that readers get instead of a header value. Apply compares against it, so changing it requires a new feature level.
-     */
-    public static final String REDACTED = "(hidden)";
+    /** The placeholder that readers get instead of a header value. */
+    public static final String REDACTED = AccessSyntax.REDACTED;
 
     /** The protocol of a probe. */
     public enum Kind {

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.permission;
 
+import io.serviceregistry.internal.AccessSyntax;
 import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -26,10 +27,7 @@ public record AccessRule(List<AccessVerb> verbs, String namespace, String servic
 
     /** Returns true if the pattern matches the name. Real names never contain {@code *}, so only {@link #ALL} matches {@link #ALL}. */
     private static boolean matches(String pattern, String name) {
-        return name.equals(AccessScope.ANY_PERMITTED)
-                || (pattern.endsWith(ALL)
-                        ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
-                        : name.equals(pattern));
+        return name.equals(AccessScope.ANY_PERMITTED) || AccessSyntax.matches(pattern, name);
     }
 
     @Override
