@@ -5,6 +5,7 @@ import io.serviceregistry.cli.agent.definition.CheckKind;
 import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.agent.definition.YamlValue;
 import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.internal.consul.ConsulCheckTiming;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -29,19 +30,13 @@ public record AgentCheckDefinition(
         Duration deregisterAfter,
         String token,
         String json) {
-    // Consul's minimums and defaults.
-    private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration MIN_DEREGISTER_AFTER = Duration.ofMinutes(1);
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration DEFAULT_SCRIPT_TIMEOUT = Duration.ofSeconds(30);
-
     /** The numbers of consecutive results after which a check becomes passing, warning and critical. */
     public record Thresholds(int successes, int failuresBeforeWarning, int failuresBeforeCritical) {}
 
     /** Reads a check that is defined outside a service, or throws a {@link DefinitionException}. */
     public static AgentCheckDefinition read(ConsulFields check) {
         String name = check.text("name");
-        if (name.isEmpty() && check.text("id", "check_id").isEmpty()) {
+        if (name.isEmpty() && check.find("id", "check_id").isEmpty()) {
             throw check.error("Missing check name");
         }
         return read(check, name, name, check.text("service_id"));
@@ -51,30 +46,24 @@ public record AgentCheckDefinition(
     public static AgentCheckDefinition read(
             ConsulFields check, String defaultId, String defaultName, String serviceId) {
         CheckKind kind = ConsulCheckKindReader.read(check);
-        Duration interval = check.duration("interval");
-        if (interval.isZero() && !(kind instanceof CheckKind.Ttl || kind instanceof CheckKind.ConsulAlias)) {
+        if (check.millis("interval") == 0
+                && !(kind instanceof CheckKind.Ttl || kind instanceof CheckKind.ConsulAlias)) {
             throw check.error("Invalid check: Interval must be > 0 for Script, HTTP, TCP or gRPC checks");
         }
-        Duration timeout = check.duration("timeout");
-        if (timeout.isZero()) {
-            timeout = kind instanceof CheckKind.Command ? DEFAULT_SCRIPT_TIMEOUT : DEFAULT_TIMEOUT;
-        }
-        int failures = check.number("failures_before_critical", 0);
+        ConsulCheckTiming timing = ConsulCheckTiming.read(check, kind instanceof CheckKind.Command);
         int beforeWarning = check.number("failures_before_warning", 0);
-        Duration deregisterAfter = check.duration("deregister_critical_service_after");
         AgentCheckDefinition definition = new AgentCheckDefinition(
                 check.find("id", "check_id").map(YamlValue::text).orElse(defaultId),
-                check.find("name").map(YamlValue::text).orElse(defaultName),
+                check.text("name", defaultName),
                 check.text("notes"),
                 serviceId,
                 kind,
-                new ProbeSchedule(atLeast(MIN_INTERVAL, interval), timeout, 1, 1),
+                new ProbeSchedule(
+                        Duration.ofMillis(timing.intervalMillis()), Duration.ofMillis(timing.timeoutMillis()), 1, 1),
                 new Thresholds(
-                        check.number("success_before_passing", 0),
-                        beforeWarning == 0 ? failures : beforeWarning,
-                        failures),
+                        timing.successes(), beforeWarning == 0 ? timing.failures() : beforeWarning, timing.failures()),
                 check.find("status").map(YamlValue::status).orElse(CheckStatus.CRITICAL),
-                deregisterAfter.isZero() ? Duration.ZERO : atLeast(MIN_DEREGISTER_AFTER, deregisterAfter),
+                Duration.ofMillis(ConsulCheckTiming.deregisterAfterMillis(check)),
                 check.text("token"),
                 check.toJson());
         // As in Consul, the options of another kind of check have no effect.
@@ -102,10 +91,6 @@ public record AgentCheckDefinition(
             return "alias";
         }
         return isScript() ? "script" : kind.getClass().getSimpleName().toLowerCase(Locale.ROOT);
-    }
-
-    private static Duration atLeast(Duration min, Duration duration) {
-        return duration.compareTo(min) < 0 ? min : duration;
     }
 
     /** Returns a description that omits the token and the headers. */

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.agent.consul.config;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.internal.consul.ConsulServiceDefinition;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,28 +26,24 @@ public record AgentServiceDefinition(
         if (name.isBlank()) {
             throw service.error("Missing service name");
         }
-        if (service.has("kind", "proxy", "connect")
-                || service.object("connect").find("sidecar_service").isPresent()) {
-            throw service.error("Connect is not supported: remove kind, proxy and connect from the service");
-        }
-        String id = service.text("id").isEmpty() ? name : service.text("id");
+        var given = ConsulServiceDefinition.read(
+                service,
+                name,
+                field -> service.error("Connect is not supported: remove kind, proxy and connect from the service"));
+        String id = given.id();
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("ID", id)
                 .put("Name", name)
-                .put("Address", service.text("address"))
-                .put("Port", service.number("port", 0))
-                .put("EnableTagOverride", service.flag("enable_tag_override"));
-        service.texts("tags").forEach(json.putArray("Tags")::add);
-        ObjectNode meta = json.putObject("Meta");
-        service.object("meta").entries().forEach((key, value) -> meta.put(key, value.text()));
+                .put("Address", given.address())
+                .put("Port", given.port())
+                .put("EnableTagOverride", given.enableTagOverride());
+        given.tags().forEach(json.putArray("Tags")::add);
+        given.meta().forEach(json.putObject("Meta")::put);
         ObjectNode tagged = json.putObject("TaggedAddresses");
-        service.object("tagged_addresses").entries().forEach((key, value) -> {
-            ConsulFields at =
-                    new ConsulFields(value.list(1).stream().findFirst().orElse(value));
-            tagged.putObject(key).put("Address", at.text("address")).put("Port", at.number("port", 0));
-            at.rejectUnread();
-        });
+        given.taggedAddresses()
+                .forEach((key, at) ->
+                        tagged.putObject(key).put("Address", at.address()).put("Port", at.port()));
         ConsulFields weights = service.object("weights");
         if (service.has("weights")) {
             json.putObject("Weights")
@@ -67,12 +64,10 @@ public record AgentServiceDefinition(
             throw service.error(given.size() + " checks (expected: at most " + MAX_CHECKS + " per service)");
         }
         Map<String, AgentCheckDefinition> checks = new LinkedHashMap<>();
-        for (ConsulFields fields : given) {
-            String defaultId = "service:" + id + (given.size() == 1 ? "" : ":" + (checks.size() + 1));
-            AgentCheckDefinition check =
-                    AgentCheckDefinition.read(fields, defaultId, "Service '" + name + "' check", id);
+        for (var nested : ConsulServiceDefinition.checks(id, name, given)) {
+            AgentCheckDefinition check = AgentCheckDefinition.read(nested.fields(), nested.id(), nested.name(), id);
             if (checks.put(check.id(), check) != null) {
-                throw fields.error("two checks of the service have the same id");
+                throw nested.fields().error("two checks of the service have the same id");
             }
         }
         return List.copyOf(checks.values());

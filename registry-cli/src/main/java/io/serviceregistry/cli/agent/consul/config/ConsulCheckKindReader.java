@@ -6,6 +6,7 @@ import io.serviceregistry.cli.agent.definition.CheckKind;
 import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.agent.definition.YamlValue;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,15 +45,18 @@ final class ConsulCheckKindReader {
                 .ifPresent(address -> kinds.add(new CheckKind.Grpc(
                         target(check, address, check.flag("grpc_use_tls")),
                         address.text().strip().replaceFirst("^[^/]*/?", ""))));
-        if (check.has("args", "script_args")) {
+        if (check.has("args") || check.has("script_args")) {
             kinds.add(new CheckKind.Command(
-                    check.texts("args", "script_args"), Path.of("").toAbsolutePath()));
+                    check.items("args", "script_args").stream()
+                            .map(YamlValue::text)
+                            .toList(),
+                    Path.of("").toAbsolutePath()));
         }
-        if (check.has("alias_node", "alias_service")) {
+        if (check.has("alias_node") || check.has("alias_service")) {
             kinds.add(new CheckKind.ConsulAlias(check.text("alias_node"), check.text("alias_service")));
         }
-        if (!check.duration("ttl").isZero()) {
-            kinds.add(new CheckKind.Ttl(check.duration("ttl")));
+        if (check.millis("ttl") != 0) {
+            kinds.add(new CheckKind.Ttl(Duration.ofMillis(check.millis("ttl"))));
         }
         if (kinds.size() != 1) {
             check.rejectUnread(

@@ -1,5 +1,7 @@
 package io.serviceregistry.cli.agent.consul.config;
 
+import static io.serviceregistry.internal.consul.ConsulObject.normalize;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
@@ -10,6 +12,7 @@ import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
 import io.serviceregistry.cli.agent.definition.YamlValue;
 import io.serviceregistry.cli.text.SecretRedactor;
 import io.serviceregistry.internal.GoDurationSyntax;
+import io.serviceregistry.internal.consul.ConsulObject;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,14 +21,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * The fields of one object in a Consul file or request. Names ignore case and underscores, so that {@code service_id} equals {@code
  * ServiceID}, and null means absent. An invalid value causes a {@link DefinitionException}. Not thread-safe.
  */
-public final class ConsulFields {
+public final class ConsulFields implements ConsulObject {
     /** Maximum number of fields of an object, and of items of a list. */
     private static final int MAX_ITEMS = 10_000;
 
@@ -57,22 +62,23 @@ public final class ConsulFields {
                 .reduce((first, second) -> second);
     }
 
-    /** Returns the text of a field, or an empty string if it is absent. */
-    public String text(String... names) {
-        return find(names).map(YamlValue::text).orElse("");
+    @Override
+    public String text(String name) {
+        return find(name).map(YamlValue::text).orElse("");
     }
 
-    boolean flag(String name) {
+    @Override
+    public boolean flag(String name) {
         return find(name).map(YamlValue::flag).orElse(false);
     }
 
-    /** Returns an integer field. The range 0 to 65535 covers all ports, weights and counts. */
-    int number(String name, int otherwise) {
-        return find(name).map(value -> value.number(0, 65_535)).orElse(otherwise);
+    @Override
+    public int number(String name, int defaultValue) {
+        return find(name).map(value -> value.number(0, 65_535)).orElse(defaultValue);
     }
 
-    /** Returns a duration field, or zero if it is absent. In a request, a bare number means nanoseconds, as in Go. */
-    Duration duration(String name) {
+    @Override
+    public long millis(String name) {
         return find(name)
                 .map(value -> {
                     String text = value.text().strip();
@@ -81,9 +87,8 @@ public final class ConsulFields {
                             .orElseThrow(() -> value.invalid("a duration such as 500ms, 10s or 1m30s"));
                 })
                 // Longer than any process runs, and still a valid number of nanoseconds.
-                .map(millis -> Duration.ofMillis(
-                        Math.min(millis, Duration.ofDays(36_500).toMillis())))
-                .orElse(Duration.ZERO);
+                .map(millis -> Math.min(millis, Duration.ofDays(36_500).toMillis()))
+                .orElse(0L);
     }
 
     /** Returns the items of a list field. A single value is one item, and a repeated field adds its items. */
@@ -93,11 +98,13 @@ public final class ConsulFields {
                 .filter(item -> !item.isNull())
                 .toList();
         // The limit also applies to the sum, which is saved and read again as one list.
-        return YamlValue.ofList(location, names[0], items).list(MAX_ITEMS);
+        return YamlValue.ofList(location, names[0].toLowerCase(Locale.ROOT), items)
+                .list(MAX_ITEMS);
     }
 
-    List<String> texts(String... names) {
-        return items(names).stream().map(YamlValue::text).toList();
+    @Override
+    public List<String> texts(String name) {
+        return items(name).stream().map(YamlValue::text).toList();
     }
 
     /** Returns each object of a field that is a block, a repeated block or a list. Omits those that have only empty values. */
@@ -109,7 +116,8 @@ public final class ConsulFields {
     }
 
     /** Returns the object of a field. Repeated blocks are merged. */
-    ConsulFields object(String name) {
+    @Override
+    public ConsulFields object(String name) {
         return nested.computeIfAbsent(
                 normalize(name),
                 unused -> new ConsulFields(
@@ -117,6 +125,29 @@ public final class ConsulFields {
                         items(name).stream()
                                 .flatMap(each -> each.pairs(MAX_ITEMS).stream())
                                 .toList()));
+    }
+
+    @Override
+    public SortedMap<String, String> textMap(String name) {
+        SortedMap<String, String> map = new TreeMap<>();
+        object(name).entries().forEach((key, value) -> map.put(key, value.text()));
+        return map;
+    }
+
+    @Override
+    public <V> SortedMap<String, V> objectMap(String name, Function<ConsulObject, V> reader) {
+        SortedMap<String, V> map = new TreeMap<>();
+        object(name).entries().forEach((key, value) -> {
+            var block = new ConsulFields(value.list(1).stream().findFirst().orElse(value));
+            map.put(key, reader.apply(block));
+            block.rejectUnread();
+        });
+        return map;
+    }
+
+    @Override
+    public boolean isPresent(String name) {
+        return find(name).isPresent();
     }
 
     /** Returns all fields by their exact names, for an object whose names are data. */
@@ -127,9 +158,9 @@ public final class ConsulFields {
         return entries;
     }
 
-    /** Returns true if the field has a value other than empty, zero or false. Clients send all fields that they know, mostly empty. */
-    boolean has(String... names) {
-        return all(names).stream().anyMatch(ConsulFields::isSet);
+    @Override
+    public boolean has(String name) {
+        return all(name).stream().anyMatch(ConsulFields::isSet);
     }
 
     /** Returns the fields that have a value and were not requested by any method. */
@@ -156,7 +187,7 @@ public final class ConsulFields {
 
     /** Throws if a field was neither read nor listed as an argument, because its author assumes that it takes effect. */
     void rejectUnread(String... ignored) {
-        Stream.of(ignored).map(ConsulFields::normalize).forEach(read::add);
+        Stream.of(ignored).map(ConsulObject::normalize).forEach(read::add);
         for (YamlValue field : unread()) {
             // Clients that are written for Consul Enterprise send these two.
             if (!(normalize(field.key()).matches("namespace|partition")
@@ -192,7 +223,7 @@ public final class ConsulFields {
     }
 
     private List<YamlValue> all(String... names) {
-        List<String> wanted = Stream.of(names).map(ConsulFields::normalize).toList();
+        List<String> wanted = Stream.of(names).map(ConsulObject::normalize).toList();
         read.addAll(wanted);
         return fields.stream()
                 .filter(field -> wanted.contains(normalize(field.key())))
@@ -203,9 +234,5 @@ public final class ConsulFields {
         return value.isText()
                 ? !value.text().matches("|0s?|false")
                 : value.children().stream().anyMatch(ConsulFields::isSet);
-    }
-
-    private static String normalize(String name) {
-        return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
 }

@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.consul.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.serviceregistry.internal.consul.ConsulCheckTiming;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
@@ -27,12 +28,6 @@ public record ConsulCheckDefinition(
         String target,
         long ttlMillis,
         long removeAfterMillis) {
-    /**
-     * Consul's documented minimum of {@code DeregisterCriticalServiceAfter}. A check starts as critical, and its service needs time to
-     * start.
-     */
-    private static final long MIN_REMOVE_AFTER_MILLIS = 60_000;
-
     /** The registry's maximum removal delay, one week. */
     static final long MAX_REMOVE_AFTER_MILLIS = 604_800_000;
 
@@ -61,7 +56,7 @@ public record ConsulCheckDefinition(
         if (probed == null && check.millis("TTL") == 0) {
             throw ConsulApiException.invalid("Invalid check: TTL must be > 0 for TTL checks");
         }
-        long removeAfter = Math.min(MAX_REMOVE_AFTER_MILLIS, check.millis("DeregisterCriticalServiceAfter"));
+        long removeAfter = Math.min(MAX_REMOVE_AFTER_MILLIS, ConsulCheckTiming.deregisterAfterMillis(check));
         ConsulCheckDefinition definition = new ConsulCheckDefinition(
                 new ConsulInstanceData.CheckLabel(
                         check.text("CheckID", check.text("ID", id)),
@@ -74,7 +69,7 @@ public record ConsulCheckDefinition(
                 probed == null ? null : probed.probe(),
                 probed == null ? "" : probed.target(),
                 check.millis("TTL"),
-                removeAfter == 0 ? 0 : Math.max(MIN_REMOVE_AFTER_MILLIS, removeAfter));
+                removeAfter);
         check.requireAllRead(
                 "Timeout",
                 "TLSSkipVerify",

@@ -1,7 +1,10 @@
 package io.serviceregistry.node.protocol.consul.model;
 
+import static io.serviceregistry.internal.consul.ConsulObject.normalize;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.serviceregistry.internal.consul.ConsulObject;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.config.value.MessageEscaper;
@@ -16,6 +19,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -23,7 +27,7 @@ import java.util.stream.Stream;
  * Reads a JSON object as Consul clients write it: field names ignore case and underscores, and {@code null} means absent. A value of the
  * wrong type causes a {@link ConsulApiException}. Not thread-safe.
  */
-public final class ConsulJsonObject {
+public final class ConsulJsonObject implements ConsulObject {
     private final Map<String, Map.Entry<String, JsonNode>> fields = new LinkedHashMap<>();
     private final Set<String> read = new HashSet<>();
 
@@ -33,14 +37,9 @@ public final class ConsulJsonObject {
                 .forEach(field -> fields.put(normalize(field.getKey()), field));
     }
 
-    /** Returns the value of a string field, or an empty string if it is absent. */
+    @Override
     public String text(String name) {
         return text(name, value(name));
-    }
-
-    public String text(String name, String whenEmpty) {
-        String text = text(name);
-        return text.isEmpty() ? whenEmpty : text;
     }
 
     /** Returns the {@code Output} field of a check. It may be malformed Unicode, because it is truncated before it is stored. */
@@ -48,12 +47,13 @@ public final class ConsulJsonObject {
         return anyText("Output", value("Output"));
     }
 
+    @Override
     public boolean flag(String name) {
         return expect(name, value(name), JsonNode::isBoolean, "true or false").asBoolean();
     }
 
-    /** Returns the value of an integer field, which must be in 0..65535. That range covers all ports, weights and counts. */
-    int number(String name, int defaultValue) {
+    @Override
+    public int number(String name, int defaultValue) {
         JsonNode value = value(name);
         return value.isMissingNode()
                 ? defaultValue
@@ -63,12 +63,13 @@ public final class ConsulJsonObject {
                         .intValue();
     }
 
-    /** Returns a duration field in milliseconds, or 0 if it is absent. As in Go, a bare number means nanoseconds. */
+    @Override
     public long millis(String name) {
         JsonNode value = value(name);
         return GoDurationParser.millis(name, value.isIntegralNumber() ? value.asText() + "ns" : text(name, "0"));
     }
 
+    @Override
     public ConsulJsonObject object(String name) {
         return new ConsulJsonObject(name, value(name));
     }
@@ -83,6 +84,7 @@ public final class ConsulJsonObject {
                 : "";
     }
 
+    @Override
     public List<String> texts(String name) {
         return list(name, value(name), ConsulJsonObject::text);
     }
@@ -94,6 +96,16 @@ public final class ConsulJsonObject {
                 .toList();
     }
 
+    @Override
+    public SortedMap<String, String> textMap(String name) {
+        return map(name, ConsulJsonObject::text);
+    }
+
+    @Override
+    public <V> SortedMap<String, V> objectMap(String name, Function<ConsulObject, V> reader) {
+        return map(name, (field, value) -> reader.apply(new ConsulJsonObject(field, value)));
+    }
+
     /** Returns an object field as a map whose keys are kept exactly as the client wrote them. */
     public <T> SortedMap<String, T> map(String name, BiFunction<String, JsonNode, T> reader) {
         SortedMap<String, T> map = new TreeMap<>();
@@ -103,12 +115,12 @@ public final class ConsulJsonObject {
         return map;
     }
 
-    /** Returns true if the field has a value other than empty, zero or false. Clients send all fields that they support, mostly empty. */
-    boolean has(String name) {
+    @Override
+    public boolean has(String name) {
         return isNonEmpty(value(name));
     }
 
-    /** Returns true if the field is present and not null, even if it is empty. */
+    @Override
     public boolean isPresent(String name) {
         return !value(name).isMissingNode();
     }
@@ -119,7 +131,7 @@ public final class ConsulJsonObject {
 
     /** Throws if a non-empty field was neither read nor listed as an argument, because the client would assume that it takes effect. */
     public void requireAllRead(String... ignored) {
-        Stream.of(ignored).map(ConsulJsonObject::normalize).forEach(read::add);
+        Stream.of(ignored).map(ConsulObject::normalize).forEach(read::add);
         // Clients written for Consul Enterprise send "default" as the namespace and the partition.
         Stream.of("namespace", "partition")
                 .filter(name -> fields.containsKey(name)
@@ -188,9 +200,5 @@ public final class ConsulJsonObject {
     private static String describe(JsonNode value) {
         return "the " + value.getNodeType().name().toLowerCase(Locale.ROOT) + ' '
                 + MessageEscaper.quote(value.isTextual() ? value.textValue() : value.toString());
-    }
-
-    private static String normalize(String name) {
-        return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
 }

@@ -1,6 +1,8 @@
 package io.serviceregistry.node.protocol.consul.model;
 
 import io.serviceregistry.checks.HttpProbeSpec;
+import io.serviceregistry.internal.ProbeSyntax;
+import io.serviceregistry.internal.consul.ConsulCheckTiming;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
@@ -18,15 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param target {@code scheme://host:port}, which becomes an endpoint of the instance
  */
 public record ConsulProbeDefinition(String target, ProbeSpec probe) {
-    private static final long DEFAULT_TIMEOUT_MILLIS = 10_000;
-
-    // Probe intervals and timeouts are clamped to these limits, because Spring Cloud Consul 5 would ignore a rejected
-    // registration.
-    private static final long MIN_INTERVAL_MILLIS = 1_000;
-    private static final long MAX_INTERVAL_MILLIS = 86_400_000;
-    private static final long MIN_TIMEOUT_MILLIS = 10;
-    private static final long MAX_TIMEOUT_MILLIS = 60_000;
-
     private static final Pattern TARGET =
             Pattern.compile("(?i)(https?|tcp|grpcs?)://(?:([^/?#]*)@)?([^/?#@]+)([^?#]*)([^#]*)(?:#.*)?");
     private static final Pattern UNSAFE_IN_PATH = Pattern.compile("[^\\w.~!$&'()*+,;=:@/%-]+|%(?!\\p{XDigit}{2})");
@@ -97,13 +90,15 @@ public record ConsulProbeDefinition(String target, ProbeSpec probe) {
         if (check.millis("Interval") == 0) {
             throw ConsulApiException.invalid("Invalid check: Interval must be > 0 for HTTP, TCP or gRPC checks");
         }
-        int failures = Math.max(1, check.number("FailuresBeforeCritical", 1));
+        ConsulCheckTiming timing = ConsulCheckTiming.read(check, false);
+        int failures = Math.max(1, timing.failures());
         if (check.has("FailuresBeforeWarning") && check.number("FailuresBeforeWarning", 0) != failures) {
             throw ConsulApiException.invalid(
                     "Invalid check: a FailuresBeforeWarning other than FailuresBeforeCritical is not supported: omit it");
         }
-        long interval = Math.max(MIN_INTERVAL_MILLIS, Math.min(MAX_INTERVAL_MILLIS, check.millis("Interval")));
-        long timeout = check.millis("Timeout");
+        // The interval and the timeout are clamped, because Spring Cloud Consul 5 would ignore a rejected registration.
+        long interval = Math.min(ProbeSyntax.MAX_INTERVAL_MILLIS, timing.intervalMillis());
+        long timeout = Math.min(ProbeSyntax.MAX_TIMEOUT_MILLIS, timing.timeoutMillis());
         return new ProbeSpec(
                 kind,
                 "",
@@ -114,10 +109,8 @@ public record ConsulProbeDefinition(String target, ProbeSpec probe) {
                 "",
                 kind != ProbeSpec.Kind.TCP && check.flag("TLSSkipVerify"),
                 interval,
-                timeout == 0
-                        ? DEFAULT_TIMEOUT_MILLIS
-                        : Math.max(MIN_TIMEOUT_MILLIS, Math.min(MAX_TIMEOUT_MILLIS, timeout)),
-                Math.max(1, check.number("SuccessBeforePassing", 1)),
+                Math.max(ProbeSyntax.MIN_TIMEOUT_MILLIS, timeout),
+                Math.max(1, timing.successes()),
                 failures);
     }
 }

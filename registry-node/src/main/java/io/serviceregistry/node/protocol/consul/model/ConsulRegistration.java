@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.consul.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.serviceregistry.internal.consul.ConsulServiceDefinition;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
 import io.serviceregistry.node.api.validation.InstanceValidator;
@@ -51,12 +52,10 @@ public record ConsulRegistration(
         }
         ConsulRegistration withoutChecks = read(node, body.text("Name"), body);
         requirePathSafe("ID", withoutChecks.service.id());
-        List<ConsulJsonObject> given = checksOf(body);
         List<ConsulCheckDefinition> checks = new ArrayList<>();
-        for (ConsulJsonObject check : given) {
-            String id = "service:" + withoutChecks.service.id() + (given.size() == 1 ? "" : ":" + (checks.size() + 1));
-            checks.add(ConsulCheckDefinition.read(
-                    check, id, "Service '" + withoutChecks.name + "' check", node.address(), false));
+        for (var check :
+                ConsulServiceDefinition.checks(withoutChecks.service.id(), withoutChecks.name, checksOf(body))) {
+            checks.add(ConsulCheckDefinition.read(check.fields(), check.id(), check.name(), node.address(), false));
         }
         body.requireAllRead("Token");
         return withoutChecks.with(checks);
@@ -65,29 +64,24 @@ public record ConsulRegistration(
     /** Parses a Consul service definition without its checks. */
     public static ConsulRegistration read(ConsulInstanceData.Node node, String name, ConsulJsonObject body) {
         requireName("Name", name);
-        for (String field : List.of("Kind", "Connect", "Proxy")) {
-            if (body.has(field)
-                    || (field.equals("Connect") && body.object(field).isPresent("SidecarService"))) {
-                throw ConsulApiException.invalid("Connect is not supported by this registry: remove " + field);
-            }
-        }
+        var given = ConsulServiceDefinition.read(
+                body,
+                name,
+                field -> ConsulApiException.invalid("Connect is not supported by this registry: remove " + field));
+        SortedMap<String, HostPort> tagged = new TreeMap<>();
+        given.taggedAddresses().forEach((key, at) -> tagged.put(key, new HostPort(at.address(), at.port())));
         ConsulJsonObject weights = body.object("Weights");
         ConsulInstanceData.Service service = new ConsulInstanceData.Service(
-                body.text("ID", name),
-                serviceAddress(body.text("Address")),
-                body.number("Port", 0),
-                body.texts("Tags"),
+                given.id(),
+                serviceAddress(given.address()),
+                given.port(),
+                given.tags(),
                 Math.max(1, weights.number("Passing", 1)),
                 weights.isEmpty() ? 1 : weights.number("Warning", 0),
-                body.flag("EnableTagOverride"),
-                body.map("TaggedAddresses", (field, value) -> address(new ConsulJsonObject(field, value))));
+                given.enableTagOverride(),
+                tagged);
         return new ConsulRegistration(
-                node,
-                name,
-                service,
-                body.map("Meta", ConsulJsonObject::text),
-                List.of(),
-                ConsulInstanceData.Maintenance.NONE);
+                node, name, service, given.meta(), List.of(), ConsulInstanceData.Maintenance.NONE);
     }
 
     /** Returns the current registration of an instance, so that it can be registered again with other checks or node data. */
@@ -304,10 +298,6 @@ public record ConsulRegistration(
         return checks.stream()
                 .map(check -> check.label().withTimer(lease.equals(Optional.of(check)) ? 0 : check.ttlMillis(), 0))
                 .toList();
-    }
-
-    private static HostPort address(ConsulJsonObject tagged) {
-        return new HostPort(tagged.text("Address"), tagged.number("Port", 0));
     }
 
     private static String percentEncode(String text) {
