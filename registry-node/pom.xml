@@ -12,7 +12,7 @@
 
   <artifactId>registry-node</artifactId>
   <name>Service registry: node</name>
-  <description>The server: a replicated state machine and its APIs.</description>
+  <description>The server: a replicated state machine and its APIs. All Java classes except EmbeddedRegistry are internal.</description>
 
   <properties>
     <java.module.name>io.serviceregistry.node</java.module.name>

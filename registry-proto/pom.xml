@@ -12,7 +12,7 @@
 
   <artifactId>registry-proto</artifactId>
   <name>Service registry: schemas</name>
-  <description>Public, peer and log schemas and the code generated from them, and internal code that the node and the client share.</description>
+  <description>The schemas, their generated code, and code that the other modules share. Only registry.v1 (io.serviceregistry.proto.v1) is API.</description>
 
   <properties>
     <java.module.name>io.serviceregistry.proto</java.module.name>

@@ -9,16 +9,10 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaCodeUnit;
-import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
-import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
-import com.tngtech.archunit.lang.ConditionEvents;
-import com.tngtech.archunit.lang.SimpleConditionEvent;
-import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import com.tngtech.archunit.library.cycle_detection.CycleDetector;
 import com.tngtech.archunit.library.cycle_detection.Edge;
 import io.serviceregistry.internal.ExponentialDelay;
@@ -28,13 +22,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Enforces the allowed dependencies of the client library, and that its public API exposes no internal types. */
+/** Enforces the allowed dependencies of the client library. {@link ReleasedApiTest} checks that its signatures have no internal types. */
 @AnalyzeClasses(packages = "io.serviceregistry.client", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
@@ -68,27 +60,6 @@ class ArchitectureTest {
                     .or(belongToAnyOf(TrafficRule.class, ExponentialDelay.class)))
             .allowEmptyShould(true)
             .because("instances are chosen for calls of any kind");
-
-    @ArchTest
-    static final ArchRule publicTypesExposeNothingInternal = ArchRuleDefinition.codeUnits()
-            .that(describe("belong to the public API", ArchitectureTest::isPublicApi))
-            .should(mentionNothingInternal())
-            .allowEmptyShould(true)
-            .because("a type that applications compile against can no longer change");
-
-    @ArchTest
-    static final ArchRule publicFieldsExposeNothingInternal = ArchRuleDefinition.noFields()
-            .that()
-            .areDeclaredInClassesThat()
-            .resideOutsideOfPackage(INTERNAL + "..")
-            .and()
-            .areDeclaredInClassesThat()
-            .arePublic()
-            .and()
-            .areNotPrivate()
-            .should()
-            .haveRawType(describe("an internal type", ArchitectureTest::isInternal))
-            .allowEmptyShould(true);
 
     @ArchTest
     static final ArchRule publicTypesExtendNothingInternal = noClasses()
@@ -141,7 +112,8 @@ class ArchitectureTest {
 
     /** The root package is exempt: its released names include both the facades and the values that all other packages use. */
     @ArchTest
-    static final ArchRule subpackagesHaveNoCycles = slices().matching("io.serviceregistry.client.(**)").should().beFreeOfCycles();
+    static final ArchRule subpackagesHaveNoCycles =
+            slices().matching("io.serviceregistry.client.(**)").should().beFreeOfCycles();
 
     /** Reads the sources, because class files omit the imports of Javadoc. */
     @Test
@@ -150,11 +122,15 @@ class ArchitectureTest {
         Pattern importedClass = Pattern.compile("(?m)^import (?:static )?([a-z.]+[A-Z]\\w*)");
         List<Edge<Path>> imports = new ArrayList<>();
         try (Stream<Path> tree = Files.walk(root)) {
-            List<Path> files = tree.filter(file -> file.toString().endsWith(".java")).toList();
+            List<Path> files =
+                    tree.filter(file -> file.toString().endsWith(".java")).toList();
             for (Path file : files) {
-                importedClass.matcher(Files.readString(file)).results()
+                importedClass
+                        .matcher(Files.readString(file))
+                        .results()
                         .map(found -> root.resolve(found.group(1).replace('.', '/') + ".java"))
                         .filter(files::contains)
+                        .distinct()
                         .forEach(target -> imports.add(Edge.create(file, target)));
             }
             assertThat(CycleDetector.detectCycles(files, imports)).isEmpty();
@@ -164,33 +140,5 @@ class ArchitectureTest {
     private static boolean isInternal(JavaClass type) {
         String name = type.getBaseComponentType().getPackageName();
         return name.startsWith(INTERNAL) || name.startsWith("io.serviceregistry.internal");
-    }
-
-    private static boolean isPublicApi(JavaCodeUnit unit) {
-        Set<JavaModifier> modifiers = unit.getModifiers();
-        return unit.getOwner().getModifiers().contains(JavaModifier.PUBLIC)
-                && !isInternal(unit.getOwner())
-                && (modifiers.contains(JavaModifier.PUBLIC) || modifiers.contains(JavaModifier.PROTECTED));
-    }
-
-    private static ArchCondition<JavaCodeUnit> mentionNothingInternal() {
-        return new ArchCondition<>("mention no internal type in their signature") {
-            @Override
-            public void check(JavaCodeUnit unit, ConditionEvents events) {
-                Stream<JavaClass> inSignature = Stream.of(
-                                Stream.of(unit.getReturnType()),
-                                unit.getParameterTypes().stream(),
-                                unit.getExceptionTypes().stream())
-                        .flatMap(types -> types)
-                        .flatMap(type -> type.getAllInvolvedRawTypes().stream());
-                Set<String> internal = inSignature
-                        .filter(ArchitectureTest::isInternal)
-                        .map(JavaClass::getName)
-                        .collect(Collectors.toSet());
-                if (!internal.isEmpty()) {
-                    events.add(SimpleConditionEvent.violated(unit, unit.getFullName() + " mentions " + internal));
-                }
-            }
-        };
     }
 }

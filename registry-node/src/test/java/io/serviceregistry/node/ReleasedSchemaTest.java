@@ -10,38 +10,26 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.serviceregistry.node.testkit.ReleasedNames;
-import io.serviceregistry.proto.log.v1.EntryOuterClass;
-import io.serviceregistry.proto.log.v1.Snapshot;
-import io.serviceregistry.proto.peer.v1.Membership;
-import io.serviceregistry.proto.peer.v1.Peer;
-import io.serviceregistry.proto.v1.Admin;
-import io.serviceregistry.proto.v1.Discovery;
-import io.serviceregistry.proto.v1.Registration;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that released protobuf names, numbers and types do not change, because clients, other nodes and stored data depend on them. */
 class ReleasedSchemaTest {
-    private static final List<FileDescriptor> FILES = List.of(
-            Admin.getDescriptor(),
-            io.serviceregistry.proto.v1.Access.getDescriptor(),
-            Discovery.getDescriptor(),
-            Registration.getDescriptor(),
-            Peer.getDescriptor(),
-            Membership.getDescriptor(),
-            EntryOuterClass.getDescriptor(),
-            Snapshot.getDescriptor());
+    private static final Pattern FIRST_MESSAGE =
+            Pattern.compile("(?ms)^option java_package = \"(.+?)\".*?^message (\\w+)");
 
     @Test
-    void keepsEveryReleasedFieldEnumValueAndMethod() {
+    void keepsEveryReleasedFieldEnumValueAndMethod() throws Exception {
         SortedSet<String> current = new TreeSet<>();
-        for (FileDescriptor file : FILES) {
-            add(file, current);
-            file.getDependencies().forEach(dependency -> add(dependency, current));
-        }
+        schemas("").forEach(file -> add(file, current));
         ReleasedNames.assertKept("schema.txt", current);
     }
 
@@ -50,7 +38,7 @@ class ReleasedSchemaTest {
      * assigned. Any other option, such as an Objective-C or Swift prefix, could rename the code that users generate.
      */
     @Test
-    void thePublicFilesKeepTheNamesOfGeneratedCode() {
+    void thePublicFilesKeepTheNamesOfGeneratedCode() throws Exception {
         FileOptions expected = FileOptions.newBuilder()
                 .setCsharpNamespace("Registry.V1")
                 .setGoPackage("serviceregistry.io/proto/v1/registry")
@@ -59,18 +47,32 @@ class ReleasedSchemaTest {
                 .setPhpNamespace("Registry\\V1")
                 .setRubyPackage("Registry::V1")
                 .build();
-        assertThat(FILES.stream()
-                        .flatMap(file -> Stream.concat(Stream.of(file), file.getDependencies().stream()))
-                        .filter(file -> file.getPackage().equals("registry.v1")))
+        assertThat(schemas("v1"))
                 .isNotEmpty()
                 .allSatisfy(
                         file -> assertThat(file.getOptions()).as(file.getName()).isEqualTo(expected));
     }
 
-    private static void add(FileDescriptor file, SortedSet<String> lines) {
-        if (!file.getPackage().startsWith("registry.")) {
-            return;
+    /** Returns all schemas below a directory, except those in {@code door}, which only encode the public messages in another way. */
+    private static List<FileDescriptor> schemas(String directory) throws Exception {
+        List<FileDescriptor> schemas = new ArrayList<>();
+        try (Stream<Path> tree = Files.walk(Path.of("../registry-proto/src/main/proto/registry", directory))) {
+            for (Path file :
+                    tree.filter(each -> each.toString().endsWith(".proto")).toList()) {
+                MatchResult first = FIRST_MESSAGE
+                        .matcher(Files.readString(file))
+                        .results()
+                        .findFirst()
+                        .orElseThrow();
+                Class<?> message = Class.forName(first.group(1) + '.' + first.group(2));
+                schemas.add(((Descriptor) message.getMethod("getDescriptor").invoke(null)).getFile());
+            }
         }
+        schemas.removeIf(file -> file.getPackage().startsWith("registry.door"));
+        return schemas;
+    }
+
+    private static void add(FileDescriptor file, SortedSet<String> lines) {
         file.getMessageTypes().forEach(message -> add(message, lines));
         file.getEnumTypes().forEach(type -> add(type, lines));
         for (ServiceDescriptor service : file.getServices()) {

@@ -1,4 +1,4 @@
-/** An annotation that starts a registry for application tests, with or without Spring. */
+/** An annotation that starts a registry for application tests, with or without Spring. It is the only API of this module. */
 @NullMarked
 package io.serviceregistry.test;
 

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A single-node cluster in this JVM, for development and for application tests. It is a real node that writes its Raft log to disk and
- * listens on free loopback ports. Its key-value store is enabled.
+ * listens on free loopback ports. Its key-value store is enabled. This class is the only Java API of {@code registry-node}.
  *
  * <pre>{@code
  * try (EmbeddedRegistry registry = EmbeddedRegistry.start();

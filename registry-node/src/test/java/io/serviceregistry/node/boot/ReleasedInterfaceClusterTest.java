@@ -87,7 +87,7 @@ class ReleasedInterfaceClusterTest {
 
     @Test
     void keepsTheReleasedApiOfTheEmbeddedRegistry() {
-        ReleasedNames.assertKept(
+        ReleasedNames.assertKeptApi(
                 "embedded-api.txt", JavaSignatures.of("io.serviceregistry.node.boot", EmbeddedRegistry.class::equals));
     }
 }

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.testkit;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.lang.reflect.Constructor;
@@ -40,20 +41,17 @@ public final class JavaSignatures {
         for (JavaClass each : new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .importPackages(packageName)) {
-            Class<?> type = each.reflect();
-            if (isVisible(type) && wanted.test(type)) {
-                add(type, lines);
+            if (isVisible(each) && wanted.test(each.reflect())) {
+                add(each.reflect(), lines);
             }
         }
         return lines;
     }
 
-    private static boolean isVisible(Class<?> type) {
-        Class<?> outer = type.getEnclosingClass();
-        return Modifier.isPublic(type.getModifiers())
-                && !type.isAnonymousClass()
-                && !type.isLocalClass()
-                && (outer == null || isVisible(outer));
+    /** Does not load the class, because a hidden one may need an optional library. */
+    private static boolean isVisible(JavaClass type) {
+        return type.getModifiers().contains(JavaModifier.PUBLIC)
+                && type.getEnclosingClass().map(JavaSignatures::isVisible).orElse(true);
     }
 
     private static void add(Class<?> type, SortedSet<String> lines) {
@@ -107,6 +105,8 @@ public final class JavaSignatures {
         String signature =
                 type + '.' + method.getName() + parameters(method) + ": " + text(method.getGenericReturnType());
         lines.add((Modifier.isStatic(method.getModifiers()) ? "static " : "call ") + signature);
+        Arrays.stream(method.getExceptionTypes())
+                .forEach(thrown -> lines.add("throws " + signature + ", " + text(thrown)));
         if (open && Modifier.isAbstract(method.getModifiers())) {
             lines.add(TO_IMPLEMENT + signature);
         }

@@ -7,12 +7,16 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Checks lists of released names on which external programs depend, stored one per line in {@link Released} files. Names may be added, but
  * never removed.
  */
 public final class ReleasedNames {
+    private static final Pattern INTERNAL_TYPE = Pattern.compile(
+            "io\\.serviceregistry\\.(?!client\\.(?!internal)|spring\\.|test\\.|node\\.boot\\.EmbeddedRegistry\\b)");
+
     private ReleasedNames() {}
 
     /** Fails if a released name in the file is missing from the current names. */
@@ -25,6 +29,18 @@ public final class ReleasedNames {
         assertThat(current)
                 .as("what was released, in %s: programs written against it go on working", Released.file(file))
                 .containsAll(of(file));
+    }
+
+    /** Fails if {@link JavaSignatures} would break a program that was written against a release, or if they expose an internal type. */
+    public static void assertKeptApi(String file, SortedSet<String> current) {
+        assertThat(current).as("signatures with internal types").noneMatch(INTERNAL_TYPE.asPredicate());
+        assertKept(file, current);
+        SortedSet<String> released = of(file);
+        assertThat(current)
+                .as("abstract methods of released types")
+                .filteredOn(line -> line.startsWith(JavaSignatures.TO_IMPLEMENT)
+                        && released.contains("type " + line.replaceAll("implement |\\.[^.(]*\\(.*", "")))
+                .isSubsetOf(released);
     }
 
     /** Returns the released names in a file. */
