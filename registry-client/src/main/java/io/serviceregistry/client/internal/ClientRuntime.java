@@ -13,7 +13,6 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.internal.call.BackgroundLoop;
-import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.call.RpcCounters;
@@ -101,8 +100,7 @@ public final class ClientRuntime implements AutoCloseable {
         router = new HomeRouter(connections, shared, this::refreshHomes);
         renewals = new ManualRenewals(router, registrations);
         sessions = new SessionKeeper(router, scheduler, callbacks, config.closeTimeout());
-        loops = new BackgroundLoop.Group(
-                callbacks, new Backoff(ClusterConnection.BACKGROUND_BACKOFF, ClusterConnection.RANDOM));
+        loops = new BackgroundLoop.Group(callbacks, ClusterConnection.BACKGROUND_BACKOFF);
         exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), BlockingCalls::await);
         // TLS reloads get their own thread too, in case the disk hangs. It starts with its first task.
         tlsReloader = new DaemonScheduler(config.name() + "-roots");

@@ -248,7 +248,7 @@ class ExceptionRecoveryTest {
     }
 
     private static Backoff backoff(RandomGenerator random) {
-        return new Backoff(new Backoff.Bounds(Duration.ofMillis(200), Duration.ofSeconds(5)), random);
+        return new Backoff(Duration.ofMillis(200), Duration.ofSeconds(5), random);
     }
 
     @SuppressWarnings("unchecked")

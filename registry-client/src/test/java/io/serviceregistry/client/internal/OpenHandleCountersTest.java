@@ -46,7 +46,7 @@ class OpenHandleCountersTest {
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private final SplittableRandom random = new SplittableRandom(ClientTestSeeds.seed());
-    private final Backoff backoff = new Backoff(new Backoff.Bounds(Duration.ofMillis(200), INTERVAL), random);
+    private final Backoff backoff = new Backoff(Duration.ofMillis(200), INTERVAL, random);
     private final ListenerNotifier notifier = new ListenerNotifier(Runnable::run, Runnable::run);
 
     @Test

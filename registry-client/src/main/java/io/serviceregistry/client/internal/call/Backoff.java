@@ -9,33 +9,11 @@ import java.util.random.RandomGenerator;
  * not retry together.
  *
  * <p>Thread-safe if its random generator is.
+ *
+ * @param base the upper bound of the first delay, which is positive
+ * @param max the upper bound of all delays
  */
-public final class Backoff {
-
-    /**
-     * The range of the backoff.
-     *
-     * @param base the upper bound of the first delay
-     * @param max the upper bound of all delays
-     */
-    public record Bounds(Duration base, Duration max) {
-        public Bounds {
-            if (base.isNegative() || base.isZero() || max.compareTo(base) < 0) {
-                throw new IllegalArgumentException("base: " + base + ", max: " + max + " (expected: 0 < base <= max)");
-            }
-        }
-    }
-
-    private final long baseNanos;
-    private final long maxNanos;
-    private final RandomGenerator random;
-
-    public Backoff(Bounds bounds, RandomGenerator random) {
-        this.baseNanos = bounds.base().toNanos();
-        this.maxNanos = bounds.max().toNanos();
-        this.random = random;
-    }
-
+public record Backoff(Duration base, Duration max, RandomGenerator random) {
     /** Returns the retry delay after the given number of failures, which is at least 1. */
     public long delayNanos(int failures) {
         return withinNanos(boundNanos(failures));
@@ -53,6 +31,6 @@ public final class Backoff {
 
     /** Returns the upper bound of the delay after the given number of failures. */
     long boundNanos(int failures) {
-        return ExponentialDelay.nanos(baseNanos, failures - 1, maxNanos);
+        return ExponentialDelay.nanos(base.toNanos(), failures - 1, max.toNanos());
     }
 }

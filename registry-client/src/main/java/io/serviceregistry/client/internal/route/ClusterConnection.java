@@ -38,15 +38,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterConnection implements AutoCloseable {
 
-    /** The backoff of work that is retried indefinitely. */
-    public static final Backoff.Bounds BACKGROUND_BACKOFF =
-            new Backoff.Bounds(Duration.ofMillis(200), Duration.ofSeconds(5));
-
     /** Looks {@link ThreadLocalRandom} up on each use, because it must not be shared between threads. */
     public static final RandomGenerator RANDOM =
             () -> ThreadLocalRandom.current().nextLong();
 
-    private static final Backoff.Bounds CALL_BACKOFF = new Backoff.Bounds(Duration.ofMillis(50), Duration.ofSeconds(1));
+    /** The backoff of work that is retried indefinitely. */
+    public static final Backoff BACKGROUND_BACKOFF = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(5), RANDOM);
+
+    private static final Backoff CALL_BACKOFF = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1), RANDOM);
 
     private final ClientResources shared;
     private final String name;
@@ -78,7 +77,7 @@ public final class ClusterConnection implements AutoCloseable {
                 selector,
                 scheduler,
                 callbacks,
-                new Backoff(CALL_BACKOFF, RANDOM),
+                CALL_BACKOFF,
                 registryTime,
                 shared.calls(),
                 shared.observers());
@@ -94,7 +93,7 @@ public final class ClusterConnection implements AutoCloseable {
         });
         LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, selector::ring, RANDOM, shared.leases());
         streams.deliverTo(renewer);
-        Backoff backoff = new Backoff(BACKGROUND_BACKOFF, RANDOM);
+        Backoff backoff = BACKGROUND_BACKOFF;
         InstantSource wallClock = InstantSource.system();
         registrations = new RegistrationDependencies(scheduler, calls, renewer, backoff, wallClock, shared.notifier());
         var watchStreams = new CountingWatchStreams(

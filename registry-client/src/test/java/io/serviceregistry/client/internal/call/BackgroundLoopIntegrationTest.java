@@ -34,8 +34,7 @@ class BackgroundLoopIntegrationTest {
         private ExitingApplication() {}
 
         public static void main(String[] args) {
-            Backoff backoff =
-                    new Backoff(new Backoff.Bounds(Duration.ofSeconds(1), Duration.ofSeconds(1)), new Random(0));
+            Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(1), new Random(0));
             BackgroundLoop loop = new BackgroundLoop.Group(Runnable::run, backoff).newLoop("the election");
             Runtime.getRuntime().addShutdownHook(new Thread(loop::close));
             loop.start(() -> loop.notifyListener(() -> Runtime.getRuntime().exit(EXIT_CODE)), error -> {});

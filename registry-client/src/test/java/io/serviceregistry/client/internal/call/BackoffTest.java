@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class BackoffTest {
 
-    private final Backoff.Bounds bounds = new Backoff.Bounds(Duration.ofMillis(50), Duration.ofSeconds(1));
-    private final Backoff backoff = new Backoff(bounds, new SplittableRandom(ClientTestSeeds.seed()));
+    private final Backoff backoff =
+            new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1), new SplittableRandom(ClientTestSeeds.seed()));
 
     @Test
     void boundDoublesUpToTheMaximum() {

@@ -38,9 +38,8 @@ class RpcCountersTest {
     private final FakeNodeTransport nodes = new FakeNodeTransport(scheduler);
     private final NodeSelector selector = new NodeSelector(List.of("a:1", "b:1"), new Random(ClientTestSeeds.seed()));
     private final RegistryTimeTracker registryTime = new RegistryTimeTracker();
-    private final Backoff backoff = new Backoff(
-            new Backoff.Bounds(Duration.ofMillis(50), Duration.ofSeconds(1)),
-            new SplittableRandom(ClientTestSeeds.seed()));
+    private final Backoff backoff =
+            new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1), new SplittableRandom(ClientTestSeeds.seed()));
     private final CallExecutor caller =
             new CallExecutor(nodes, selector, scheduler, Runnable::run, backoff, registryTime);
     private final RegistryRpcs calls =

@@ -61,7 +61,7 @@ class AutoRenewedRegistrationTest {
             scheduler,
             registry,
             renewer,
-            new Backoff(new Backoff.Bounds(Duration.ofMillis(200), Duration.ofSeconds(5)), random),
+            new Backoff(Duration.ofMillis(200), Duration.ofSeconds(5), random),
             () -> Instant.EPOCH,
             new ListenerNotifier(Runnable::run, Runnable::run));
 

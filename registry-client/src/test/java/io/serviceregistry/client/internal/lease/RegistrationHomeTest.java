@@ -82,7 +82,7 @@ class RegistrationHomeTest {
         FakeRenewalStreams streams = new FakeRenewalStreams(scheduler);
         LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, () -> List.of("a"), random);
         streams.deliverTo(renewer);
-        Backoff backoff = new Backoff(new Backoff.Bounds(Duration.ofMillis(200), Duration.ofSeconds(5)), random);
+        Backoff backoff = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(5), random);
         return new RegistrationDependencies(
                 scheduler,
                 calls,

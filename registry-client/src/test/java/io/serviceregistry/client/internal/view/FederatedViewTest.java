@@ -128,8 +128,7 @@ class FederatedViewTest {
 
     private LiveServiceView open(ViewQuery query, ClusterChoice cluster) {
         Backoff backoff = new Backoff(
-                new Backoff.Bounds(Duration.ofMillis(200), Duration.ofSeconds(5)),
-                new SplittableRandom(ClientTestSeeds.seed()));
+                Duration.ofMillis(200), Duration.ofSeconds(5), new SplittableRandom(ClientTestSeeds.seed()));
         WatchDependencies watches =
                 new WatchDependencies(scheduler, streams, nodes, backoff, InstantSource.system(), ended -> {}, () -> 0);
         var environment = new LiveServiceView.Environment(

@@ -381,9 +381,7 @@ class LiveServiceViewTest {
                 scheduler,
                 streams,
                 new NodeSelector(List.of("a", "b", "c"), new Random(ClientTestSeeds.seed())),
-                new Backoff(
-                        new Backoff.Bounds(Duration.ofMillis(200), MAX_BACKOFF),
-                        new SplittableRandom(ClientTestSeeds.seed())),
+                new Backoff(Duration.ofMillis(200), MAX_BACKOFF, new SplittableRandom(ClientTestSeeds.seed())),
                 () -> wallClock,
                 ended -> {},
                 () -> 0);

@@ -40,9 +40,7 @@ class CountingWatchStreamsTest {
                     scheduler,
                     counted,
                     new NodeSelector(List.of("a", "b"), new Random(ClientTestSeeds.seed())),
-                    new Backoff(
-                            new Backoff.Bounds(Duration.ofMillis(200), MAX_BACKOFF),
-                            new SplittableRandom(ClientTestSeeds.seed())),
+                    new Backoff(Duration.ofMillis(200), MAX_BACKOFF, new SplittableRandom(ClientTestSeeds.seed())),
                     InstantSource.system(),
                     ended -> {},
                     () -> 0));

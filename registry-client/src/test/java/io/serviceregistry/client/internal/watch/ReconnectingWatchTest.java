@@ -329,9 +329,7 @@ class ReconnectingWatchTest {
                 scheduler,
                 streams,
                 selector,
-                new Backoff(
-                        new Backoff.Bounds(Duration.ofMillis(200), MAX_BACKOFF),
-                        new SplittableRandom(ClientTestSeeds.seed())),
+                new Backoff(Duration.ofMillis(200), MAX_BACKOFF, new SplittableRandom(ClientTestSeeds.seed())),
                 InstantSource.system(),
                 ended::add,
                 () -> 0);
