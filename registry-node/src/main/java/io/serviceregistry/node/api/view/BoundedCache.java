@@ -1,5 +1,8 @@
 package io.serviceregistry.node.api.view;
 
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.time.SystemClock;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BoundedCache<K, V> {
 
+    /** Longer than the polling interval of any usual client. */
+    static final Duration SWEEP_INTERVAL = Duration.ofMinutes(5);
+
     private static final class Entry<V> {
         final V value;
         final @Nullable Object version;
@@ -29,6 +35,9 @@ public final class BoundedCache<K, V> {
 
         /** Whether the entry was read recently. Not synchronized, because a lost update only changes the order of eviction. */
         boolean used;
+
+        /** Whether the entry was not read since the last sweep. A lost update only causes a cache miss. */
+        boolean idle;
 
         Entry(V value, @Nullable Object version, long weight) {
             this.value = value;
@@ -41,12 +50,28 @@ public final class BoundedCache<K, V> {
     private final ToLongBiFunction<K, V> weigher;
     private final Map<K, Entry<V>> entries = new ConcurrentHashMap<>();
     private final Queue<K> evictionOrder = new ArrayDeque<>();
+    private final @Nullable Clock clock;
+    private long sweptAtNanos;
     private long weight;
 
     /** Creates an empty cache. The caller chooses the unit of weight, such as bytes. A value above {@code maxWeight} is not cached. */
     public BoundedCache(long maxWeight, ToLongBiFunction<K, V> weigher) {
+        this(maxWeight, weigher, null);
+    }
+
+    BoundedCache(long maxWeight, ToLongBiFunction<K, V> weigher, @Nullable Clock clock) {
         this.maxWeight = maxWeight;
         this.weigher = weigher;
+        this.clock = clock;
+        this.sweptAtNanos = clock == null ? 0 : clock.monotonicNanos();
+    }
+
+    /**
+     * Creates a cache whose writes also remove the entries that were not read for five to ten minutes. Use it if keys become obsolete, as
+     * instance ids do in every deployment. They would otherwise fill the cache to its limit.
+     */
+    public static <K, V> BoundedCache<K, V> expiring(long maxWeight, ToLongBiFunction<K, V> weigher) {
+        return new BoundedCache<>(maxWeight, weigher, new SystemClock());
     }
 
     /** Returns the cached value if it satisfies {@code isCurrent}. Otherwise loads and caches a value, without holding a lock. */
@@ -78,8 +103,9 @@ public final class BoundedCache<K, V> {
 
     private @Nullable Entry<V> read(K key) {
         Entry<V> entry = entries.get(key);
-        if (entry != null && !entry.used) {
+        if (entry != null && (!entry.used || entry.idle)) {
             entry.used = true;
+            entry.idle = false;
         }
         return entry;
     }
@@ -92,7 +118,25 @@ public final class BoundedCache<K, V> {
         return value;
     }
 
+    private void sweep() {
+        for (int remaining = evictionOrder.size(); remaining > 0; remaining--) {
+            K key = evictionOrder.remove();
+            Entry<V> entry = Objects.requireNonNull(entries.get(key));
+            if (entry.idle) {
+                entries.remove(key);
+                weight -= entry.weight;
+            } else {
+                entry.idle = true;
+                evictionOrder.add(key);
+            }
+        }
+    }
+
     private synchronized void add(K key, Entry<V> entry) {
+        if (clock != null && clock.monotonicNanos() - sweptAtNanos >= SWEEP_INTERVAL.toNanos()) {
+            sweptAtNanos = clock.monotonicNanos();
+            sweep();
+        }
         Entry<V> replaced = entries.put(key, entry);
         if (replaced == null) {
             evictionOrder.add(key);

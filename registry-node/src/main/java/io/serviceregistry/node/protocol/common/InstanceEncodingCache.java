@@ -48,7 +48,8 @@ public final class InstanceEncodingCache<K, V> {
     private BoundedCache<K, Entry<V>> cache() {
         BoundedCache<K, Entry<V>> cache = entries.get();
         if (cache == null) {
-            cache = new BoundedCache<>(maxBytes, (key, entry) -> (long) bytes.applyAsInt(entry.value()) + ENTRY_BYTES);
+            cache = BoundedCache.expiring(
+                    maxBytes, (key, entry) -> (long) bytes.applyAsInt(entry.value()) + ENTRY_BYTES);
             entries = new SoftReference<>(cache);
         }
         return cache;

@@ -52,11 +52,11 @@ final class EurekaListEncoder {
     private final BoundedCache<SectionKey, Section> sections;
 
     EurekaListEncoder(long maxBytes) {
-        this.chunks = new BoundedCache<>(
+        this.chunks = BoundedCache.expiring(
                 maxBytes / 2,
                 (key, chunk) ->
                         chunk.bytes() + (long) VERSION_BYTES * key.instances().size());
-        this.sections = new BoundedCache<>(maxBytes / 2, (key, section) -> section.bytes());
+        this.sections = BoundedCache.expiring(maxBytes / 2, (key, section) -> section.bytes());
     }
 
     /** Returns the compressed chunks of a response, or an empty list if the requested application or instance does not exist. */

@@ -147,10 +147,10 @@ final class LookupJsonCache {
 
     private final ResponseJsonPrinter printer;
     private final long maxBytes = Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
-    private final BoundedCache<String, Tagged> tags = new BoundedCache<>(
+    private final BoundedCache<String, Tagged> tags = BoundedCache.expiring(
             maxBytes / 4,
             (query, tagged) -> 2L * ENTRY_BYTES + query.length() + tagged.list().capacity());
-    private final BoundedCache<Key, Printed> instances = new BoundedCache<>(
+    private final BoundedCache<Key, Printed> instances = BoundedCache.expiring(
             maxBytes,
             (key, printed) ->
                     ENTRY_BYTES + key.instance().length() + 2L * printed.encoded.length + printed.json.length);

@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.testkit.ManualClock;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +30,21 @@ class BoundedCacheTest {
 
         assertThat(cache.find("unread")).isEmpty();
         assertThat(cache.size()).isEqualTo(2);
+    }
+
+    @Test
+    void obsoleteKeysExpireAndFreeTheirWeight() {
+        ManualClock clock = new ManualClock();
+        BoundedCache<String, Integer> expiring = new BoundedCache<>(10, (key, value) -> value, clock);
+        expiring.put("read", 1);
+
+        for (int deployment = 0; deployment < 20; deployment++) {
+            clock.advance(BoundedCache.SWEEP_INTERVAL);
+            expiring.put("instance-" + deployment, 1);
+            assertThat(expiring.find("read")).isPresent();
+        }
+
+        assertThat(expiring.size()).isEqualTo(3);
     }
 
     @Test
