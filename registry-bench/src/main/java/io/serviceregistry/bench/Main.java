@@ -17,6 +17,7 @@ import io.serviceregistry.bench.benchmark.watch.WatchBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.watch.XdsBenchmarkCommand;
 import io.serviceregistry.bench.robustness.checker.CheckHistoryCommand;
 import io.serviceregistry.bench.robustness.scenario.FaultsCommand;
+import io.serviceregistry.bench.soak.SoakCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -30,6 +31,7 @@ import picocli.CommandLine.Command;
             CompareCommand.class,
             ProfileCommand.class,
             FaultsCommand.class,
+            SoakCommand.class,
             WatchBenchmarkCommand.class,
             XdsBenchmarkCommand.class,
             VisibilityCommand.class,

@@ -27,6 +27,11 @@ public record Jcmd(Path javaHome, long pid) {
         return heapBytesInUse(run("GC.heap_info"));
     }
 
+    /** Runs a full garbage collection, and returns the live objects by class, largest first. The last line has the totals. */
+    public String classHistogram() {
+        return run("GC.class_histogram");
+    }
+
     /** Returns the current size of the heap in bytes, without a garbage collection. */
     public long committedHeapBytes() {
         return bytes(HEAP_COMMITTED, run("GC.heap_info"));

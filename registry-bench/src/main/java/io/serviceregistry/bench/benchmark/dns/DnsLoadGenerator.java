@@ -2,6 +2,8 @@ package io.serviceregistry.bench.benchmark.dns;
 
 import io.serviceregistry.bench.report.LatencyHistogram;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
 public record DnsLoadGenerator(InetSocketAddress node, List<String> services, int records) {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final int IDS = 1 << 16;
+    private static final int ANSWER_COUNT_OFFSET = 6;
     private static final short A = 1;
     private static final short SRV = 33;
 
@@ -55,7 +58,10 @@ public record DnsLoadGenerator(InetSocketAddress node, List<String> services, in
                 long nextNanos = startNanos + sent * SECOND_NANOS / rate;
                 if (socket.read(response.clear()) > 0) {
                     latency.record(System.nanoTime() - dueNanos[response.getChar(0)]);
-                    if (response.getChar(2) == (response.getChar(6) == records ? GOOD_FLAGS : GOOD_FLAGS | TRUNCATED)) {
+                    if (response.getChar(2)
+                            == (response.getChar(ANSWER_COUNT_OFFSET) == records
+                                    ? GOOD_FLAGS
+                                    : GOOD_FLAGS | TRUNCATED)) {
                         correct++;
                     } else {
                         wrong++;
@@ -73,9 +79,19 @@ public record DnsLoadGenerator(InetSocketAddress node, List<String> services, in
         }
     }
 
-    /** Encodes a query for the SRV records of a service. */
-    public static ByteBuffer srvQuery(String service) {
-        return query(service, SRV);
+    /** Queries the SRV records of a service on a connected socket, and returns the size of the response. Throws if it has no records. */
+    public static int resolve(DatagramSocket socket, String service) throws IOException {
+        ByteBuffer encoded = query(service, SRV);
+        byte[] query = new byte[encoded.remaining()];
+        encoded.get(query);
+        socket.send(new DatagramPacket(query, query.length));
+        byte[] buffer = new byte[2_048];
+        DatagramPacket response = new DatagramPacket(buffer, buffer.length);
+        socket.receive(response);
+        if (ByteBuffer.wrap(buffer).getChar(ANSWER_COUNT_OFFSET) == 0) {
+            throw new IOException("the DNS response for " + service + " has no records");
+        }
+        return response.getLength();
     }
 
     /** Encodes a DNS query that advertises a UDP payload size of 1232 bytes with EDNS. */

@@ -16,10 +16,7 @@ import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.testkit.Unchecked;
-import java.io.IOException;
-import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +35,6 @@ record GrowthReaders(HttpClientConnection http, DatagramSocket dns, ChangingServ
     private static final String CONSUL = "/v1/health/service/%s?passing";
     private static final String EUREKA = "/eureka/apps/%s";
     private static final Map<String, String> GZIP = Map.of("accept-encoding", "gzip");
-    private static final int DNS_ANSWER_COUNT_OFFSET = 6;
     private static final MethodDescriptor<DiscoverRequest, byte[]> DISCOVER =
             DiscoveryServiceGrpc.getDiscoverMethod().toBuilder(
                             DiscoveryServiceGrpc.getDiscoverMethod().getRequestMarshaller(), new ByteArrayMarshaller())
@@ -58,7 +54,10 @@ record GrowthReaders(HttpClientConnection http, DatagramSocket dns, ChangingServ
         all.put("gRPC selector, one match", grpc(DiscoverRequest.newBuilder().setSelector("metadata.shard=s0")));
         all.put("REST 304, no change", (service, channel) -> notModified(service));
         all.put("/discover, limit 1", http("/discover/%s?limit=1&order=weighted", Map.of()));
-        all.put("DNS SRV", (service, channel) -> afterChange(service, () -> Unchecked.get(() -> resolve(service))));
+        all.put(
+                "DNS SRV",
+                (service, channel) ->
+                        afterChange(service, () -> Unchecked.get(() -> DnsLoadGenerator.resolve(dns, service.name()))));
         all.put("Consul filter, one match", http(CONSUL + "&filter=Service.Meta.shard%%3D%%3Ds0", Map.of()));
         all.put("Eureka, one instance", http(EUREKA + "/i-0", GZIP));
         all.put("gRPC", grpc(DiscoverRequest.newBuilder()));
@@ -107,20 +106,6 @@ record GrowthReaders(HttpClientConnection http, DatagramSocket dns, ChangingServ
 
     private CompletableFuture<Response> get(String path, ChangingService service, Map<String, String> headers) {
         return http.send(new Request("GET", path.formatted(service.name()), "", headers));
-    }
-
-    private int resolve(ChangingService service) throws IOException {
-        ByteBuffer encoded = DnsLoadGenerator.srvQuery(service.name());
-        byte[] query = new byte[encoded.remaining()];
-        encoded.get(query);
-        dns.send(new DatagramPacket(query, query.length));
-        byte[] buffer = new byte[2_048];
-        DatagramPacket response = new DatagramPacket(buffer, buffer.length);
-        dns.receive(response);
-        if (ByteBuffer.wrap(buffer).getChar(DNS_ANSWER_COUNT_OFFSET) == 0) {
-            throw new IOException("the DNS response for " + service.name() + " has no records");
-        }
-        return response.getLength();
     }
 
     private static LongSupplier watch(ChangingService service, Channel channel) {

@@ -7,7 +7,7 @@ import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
 
 /** An HTTP server that simulates all health-checked services, each at the path {@code /<number>}, and counts the probes. Thread-safe. */
-final class ProbeTargetServer implements AutoCloseable {
+public final class ProbeTargetServer implements AutoCloseable {
     private static final int BACKLOG = 4_096;
 
     private final HttpServer server;
@@ -15,7 +15,7 @@ final class ProbeTargetServer implements AutoCloseable {
     private long probes;
     private volatile CompletableFuture<Boolean> responsive = CompletableFuture.completedFuture(true);
 
-    ProbeTargetServer() throws IOException {
+    public ProbeTargetServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), BACKLOG);
         server.createContext("/", exchange -> {
             responsive.join();
@@ -26,11 +26,11 @@ final class ProbeTargetServer implements AutoCloseable {
         server.start();
     }
 
-    String endpoint() {
+    public String endpoint() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    synchronized long probes() {
+    public synchronized long probes() {
         return probes;
     }
 

@@ -45,7 +45,8 @@ public class MonitoredCluster implements AutoCloseable {
         this(planned, SLOW_POLL);
     }
 
-    MonitoredCluster(RegistryCluster planned, Duration pollInterval) {
+    /** Monitors a cluster at an interval, which must be below the 500 ms after which a status is outdated. */
+    public MonitoredCluster(RegistryCluster planned, Duration pollInterval) {
         cluster = planned;
         this.pollInterval = pollInterval;
         poller = newPoller(planned.ids());

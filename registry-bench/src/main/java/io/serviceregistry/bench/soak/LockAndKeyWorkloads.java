@@ -1,0 +1,96 @@
+package io.serviceregistry.bench.soak;
+
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.lock.DistributedLock;
+import io.serviceregistry.client.lock.LockSpec;
+import io.serviceregistry.testkit.Polling;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Writes and deletes keys, increments a counter under a contended lock, and holds another lock for the whole run. Thread-safe. */
+final class LockAndKeyWorkloads {
+    /** At one key per second, each key lives through at least one fault before it is verified and deleted. */
+    private static final int RETAINED_KEYS = 300;
+
+    private static final String COUNTER = "counter";
+    private static final String PREFIX = "config/";
+
+    private final RegistryClient client;
+    private final SoakVerdict verdict;
+    private final DistributedLock permanentLock;
+    private final Deque<String> acknowledgedKeys = new ArrayDeque<>(); // guarded by this
+    private final AtomicLong acknowledgedIncrements = new AtomicLong();
+
+    LockAndKeyWorkloads(RegistryCluster cluster, PacedWorkloads workloads, SoakVerdict verdict) {
+        this.client = workloads.connect(cluster.client());
+        this.verdict = verdict;
+        this.permanentLock = client.locks()
+                .tryAcquire(LockSpec.of("permanent"), Polling.TIMEOUT)
+                .orElseThrow();
+        AtomicLong watchedChanges = new AtomicLong();
+        client.kv().watch(PREFIX, (written, deleted) -> watchedChanges.incrementAndGet());
+        workloads.start("keys", 1, this::rotateKeys);
+        workloads.track("key watch", watchedChanges::get);
+        for (int i = 1; i <= 2; i++) {
+            RegistryClient contender = workloads.connect(cluster.client());
+            workloads.start("lock contender " + i, 4, number -> increment(contender));
+        }
+    }
+
+    synchronized void verifyAll() {
+        acknowledgedKeys.forEach(this::verifyKey);
+        readAndVerifyCounter();
+        if (client.locks().findHolder(permanentLock.name()).isEmpty()) {
+            verdict.fail("expired live lease: the session of the lock " + permanentLock.name());
+        }
+    }
+
+    private synchronized void rotateKeys(int number) {
+        String key = PREFIX + number;
+        client.kv().put(key, valueOf(key));
+        acknowledgedKeys.add(key);
+        while (acknowledgedKeys.size() > RETAINED_KEYS) {
+            verifyKey(acknowledgedKeys.element());
+            client.kv().delete(acknowledgedKeys.remove());
+        }
+    }
+
+    private void verifyKey(String key) {
+        if (client.kv()
+                .get(key)
+                .filter(stored -> stored.text().equals(valueOf(key)))
+                .isEmpty()) {
+            verdict.fail("lost write: the key " + key + " does not have its acknowledged value");
+        }
+    }
+
+    private static String valueOf(String key) {
+        return key.repeat(50);
+    }
+
+    private void increment(RegistryClient contender) {
+        try (DistributedLock lock = contender.locks().acquire(LockSpec.of(COUNTER))) {
+            contender
+                    .kv()
+                    .transaction()
+                    .ifHeld(lock)
+                    .put(COUNTER, Long.toString(readAndVerifyCounter() + 1))
+                    .commit();
+            acknowledgedIncrements.incrementAndGet();
+        }
+    }
+
+    /** Returns the counter. Indeterminate increments can make it higher than the number of acknowledged ones, but never lower. */
+    private long readAndVerifyCounter() {
+        long acknowledged = acknowledgedIncrements.get();
+        long stored =
+                client.kv().get(COUNTER).map(key -> Long.valueOf(key.text())).orElse(0L);
+        if (stored < acknowledged) {
+            verdict.fail(
+                    "lost write: the counter is " + stored + " after " + acknowledged + " acknowledged increments");
+        }
+        return stored;
+    }
+}

@@ -1,0 +1,75 @@
+package io.serviceregistry.bench.soak;
+
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.testkit.ServerProcess;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Measures the resources of one node. Linux only. Not thread-safe. */
+final class NodeResourceSampler {
+    private static final double MEBIBYTE = 1 << 20;
+    /** A complete histogram has thousands of classes, nearly all of them insignificant. */
+    private static final int MAX_HISTOGRAM_LINES = 300;
+
+    private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+
+    private final RegistryCluster cluster;
+    private final String node;
+    private final Path backups;
+    private final SecureNodeHttpClient http;
+
+    NodeResourceSampler(SoakClusters clusters, String node) {
+        this.cluster = clusters.local().cluster();
+        this.node = node;
+        this.backups = clusters.backupDirectory(node);
+        this.http = new SecureNodeHttpClient(cluster.member(node).http(), cluster.operator());
+    }
+
+    String node() {
+        return node;
+    }
+
+    /** Runs a full garbage collection, saves the largest classes of the live heap to a file, and returns all resources. */
+    Map<NodeResource, Double> sample(Path histogramFile) throws IOException, InterruptedException {
+        ServerProcess process = cluster.process(node);
+        Map<NodeResource, Double> values = new EnumMap<>(NodeResource.class);
+        // These come first, because the collection shrinks the heap, and its pause can cause an election.
+        values.put(NodeResource.RESIDENT_MEMORY, process.residentBytes() / MEBIBYTE);
+        values.put(NodeResource.THREADS, countEntries(process, "task"));
+        values.put(NodeResource.FILE_DESCRIPTORS, countEntries(process, "fd"));
+        values.put(
+                NodeResource.DISK, (bytes(cluster.dataDirectory(node).toFile()) + bytes(backups.toFile())) / MEBIBYTE);
+
+        // Unlike the used heap after a collection, the histogram excludes what the load has allocated since.
+        String histogram = cluster.jcmd(node).classHistogram();
+        Files.write(histogramFile, histogram.lines().limit(MAX_HISTOGRAM_LINES).toList());
+        Matcher total = HISTOGRAM_TOTAL.matcher(histogram);
+        if (!total.find()) {
+            throw new IOException("the class histogram has no total: see " + histogramFile);
+        }
+        values.put(NodeResource.HEAP, Long.parseLong(total.group(1)) / MEBIBYTE);
+        values.put(NodeResource.DIRECT_MEMORY, http.metric("jvm_buffer_memory_used_bytes{id=\"direct\"}") / MEBIBYTE);
+        return values;
+    }
+
+    private static double countEntries(ServerProcess process, String directory) throws IOException {
+        try (Stream<Path> entries = Files.list(Path.of("/proc/" + process.pid(), directory))) {
+            return (double) entries.count();
+        }
+    }
+
+    /** Returns the size of a file tree. Unlike {@link Files#walk}, it tolerates files that the node deletes meanwhile. */
+    private static long bytes(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(NodeResourceSampler::bytes).sum();
+    }
+}
