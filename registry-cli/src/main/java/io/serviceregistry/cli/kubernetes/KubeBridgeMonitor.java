@@ -76,13 +76,16 @@ public final class KubeBridgeMonitor {
         return gauge("in_sync", "1 if the copies are current, otherwise 0.", each -> each.inSync() ? 1 : 0)
                 + gauge(
                         "originals",
-                        "Instances to import, or endpoints to export.",
+                        "Instances to import, endpoints to export, or ServiceEntries plus their endpoints.",
                         CopyDirectionLoop.Status::originals)
                 + gauge(
                         "deferred_removals",
                         "Copies that the protection against mass deletion keeps.",
                         CopyDirectionLoop.Status::deferredRemovals)
-                + gauge("problems", "Skipped objects and rejected writes.", CopyDirectionLoop.Status::problems);
+                + gauge(
+                        "problems",
+                        "Skipped objects, invalid annotations and rejected writes. Their copies can be stale even while in sync.",
+                        CopyDirectionLoop.Status::problems);
     }
 
     private String gauge(String suffix, String help, ToIntFunction<CopyDirectionLoop.Status> value) {

@@ -1,12 +1,14 @@
 package io.serviceregistry.client.metrics;
 
-/** The names and descriptions of all client metrics. {@code docs/guides/client.md} lists them. */
+/** The names and descriptions of all client metrics. {@code docs/reference/metrics.md} is generated from them and their comments. */
 enum ClientMetric {
     CALLS("registry.client.calls", "Count and duration of calls to the registry, by method and outcome"),
     ATTEMPTS("registry.client.call.attempts", "Call attempts, including retries, by method"),
     RETRIES("registry.client.call.retries", "Attempts after the first one of a call, by method"),
     LEASES("registry.client.leases", "Leases being renewed automatically"),
+    /** A request that renews ten leases counts as ten. */
     RENEWALS_SENT("registry.client.renewals.sent", "Renewals sent, counted by lease and attempt"),
+    /** If a response arrives late, the renewal is counted twice: first as {@code unanswered}, and then under its actual outcome. */
     RENEWALS("registry.client.renewals", "Renewal results, counted by lease and attempt"),
     REGISTRATIONS("registry.client.registrations", "Active registrations, by state"),
     REGISTRATIONS_ENDED("registry.client.registrations.ended", "Registrations that stopped, by final state"),

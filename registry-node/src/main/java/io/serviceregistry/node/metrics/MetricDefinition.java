@@ -1,140 +1,191 @@
 package io.serviceregistry.node.metrics;
 
-/** The name, type and help text of every metric of a node. {@code docs/reference/metrics.md} documents them. */
+/**
+ * The name, type and help text of every metric of a node. {@code docs/reference/metrics.md} is generated from the constants. There, a
+ * constant's comment continues its help text, and the part after "Labels:" fills a column.
+ */
 public enum MetricDefinition {
-    VERSION("registry.node.version", Kind.GAUGE, "Always 1; the label is the version of this node"),
-    READY("registry.node.ready", Kind.GAUGE, "1 if the node has caught up and has a leader, 0 otherwise"),
+    /** The version includes the commit. Labels: {@code version}. */
+    VERSION("registry_node_version", "Always 1; the label is the version of this node"),
+    /** Matches {@code /readyz}. */
+    READY("registry_node_ready", "1 if the node has caught up and has a leader, 0 otherwise"),
 
-    FEATURE_LEVEL("registry.feature.level", Kind.GAUGE, "Feature level of the replicated state"),
-    FEATURE_LEVEL_SUPPORTED(
-            "registry.feature.level.supported", Kind.GAUGE, "Highest feature level that the node supports"),
+    /** See docs/operations/upgrade.md#feature-levels. */
+    FEATURE_LEVEL("registry_feature_level", "Feature level of the replicated state"),
+    FEATURE_LEVEL_SUPPORTED("registry_feature_level_supported", "Highest feature level that the node supports"),
 
-    RAFT_ROLE("registry.raft.role", Kind.GAUGE, "1 for the node's current Raft role, 0 for the others"),
-    RAFT_TERM("registry.raft.term", Kind.GAUGE, "Current Raft term"),
-    RAFT_LEADER_KNOWN("registry.raft.leader.known", Kind.GAUGE, "1 if the node has a leader, 0 otherwise"),
-    RAFT_COMMIT_INDEX("registry.raft.commit.index", Kind.GAUGE, "Highest log index known to be committed"),
-    RAFT_APPLIED_INDEX("registry.raft.applied.index", Kind.GAUGE, "Highest log index applied"),
-    RAFT_APPLY_LAG("registry.raft.apply.lag", Kind.GAUGE, "Log entries committed but not yet applied"),
+    /** Labels: {@code role} (leader, follower, candidate, not_serving). */
+    RAFT_ROLE("registry_raft_role", "1 for the node's current Raft role, 0 for the others"),
+    RAFT_TERM("registry_raft_term", "Current Raft term"),
+    RAFT_LEADER_KNOWN("registry_raft_leader_known", "1 if the node has a leader, 0 otherwise"),
+    RAFT_COMMIT_INDEX("registry_raft_commit_index", "Highest log index known to be committed"),
+    RAFT_APPLIED_INDEX("registry_raft_applied_index", "Highest log index applied"),
+    RAFT_APPLY_LAG("registry_raft_apply_lag", "Log entries committed but not yet applied"),
 
-    REVISION("registry.state.revision", Kind.GAUGE, "Current revision of the catalog"),
-    REGISTRY_TIME("registry.state.time", Kind.SECONDS, "Replicated registry time; paused without a leader"),
-    INSTANCES("registry.instances", Kind.GAUGE, "Registered instances in any status"),
-    LEASES("registry.leases", Kind.GAUGE, "Leases, including expired ones not yet removed"),
-    SESSIONS("registry.sessions", Kind.GAUGE, "Open sessions"),
-    LOCK_CLAIMS("registry.lock.claims", Kind.GAUGE, "Holders and waiters of all locks"),
-    KV_KEYS("registry.kv.keys", Kind.GAUGE, "Keys in the key-value store"),
-    KV_KEYS_LIMIT("registry.kv.max.keys", Kind.GAUGE, "Maximum number of keys"),
-    KV_BYTES("registry.kv.size.bytes", Kind.GAUGE, "Size of all keys and values"),
-    KV_BYTES_LIMIT("registry.kv.max.size.bytes", Kind.GAUGE, "Maximum size of all keys and values"),
-    LONG_POLLS("registry.long.polls", Kind.GAUGE, "Requests that wait on this node for a lock, session or key"),
+    REVISION("registry_state_revision", "Current revision of the catalog"),
+    REGISTRY_TIME("registry_state_time_seconds", "Replicated registry time; paused without a leader"),
+    INSTANCES("registry_instances", "Registered instances in any status"),
+    /** Both instances and sessions have leases. */
+    LEASES("registry_leases", "Leases, including expired ones not yet removed"),
+    SESSIONS("registry_sessions", "Open sessions"),
+    LOCK_CLAIMS("registry_lock_claims", "Holders and waiters of all locks"),
+    KV_KEYS("registry_kv_keys", "Keys in the key-value store"),
+    KV_KEYS_LIMIT("registry_kv_max_keys", "Maximum number of keys"),
+    KV_BYTES("registry_kv_size_bytes", "Size of all keys and values"),
+    KV_BYTES_LIMIT("registry_kv_max_size_bytes", "Maximum size of all keys and values"),
+    LONG_POLLS("registry_long_polls", "Requests that wait on this node for a lock, session or key"),
     LONG_POLL_WAKEUPS(
-            "registry.long.poll.wakeups", Kind.COUNTER, "Requests for a lock, session or key that a change has woken"),
-    SERVICES("registry.services", Kind.GAUGE, "Services with at least one instance"),
-    SERVICES_HELD("registry.services.held", Kind.GAUGE, "Services in self-preservation"),
-    SERVICES_UNAVAILABLE("registry.services.unavailable", Kind.GAUGE, "Services without a healthy instance"),
-    SERVICE_UNAVAILABLE("registry.service.unavailable", Kind.GAUGE, "1 for a service without a healthy instance"),
+            "registry_long_poll_wakeups_total", "Requests for a lock, session or key that a change has woken"),
+    SERVICES("registry_services", "Services with at least one instance"),
+    SERVICES_HELD("registry_services_held", "Services in self-preservation"),
+    /**
+     * See docs/operations/incidents.md#alert-on-a-service-without-a-healthy-instance. Labels: {@code cause} (unhealthy, removed,
+     * maintenance).
+     */
+    SERVICES_UNAVAILABLE("registry_services_unavailable", "Services without a healthy instance"),
+    /** Covers up to 100 services that the scraper may discover. Labels: {@code cause}, {@code service_namespace}, {@code service_name}. */
+    SERVICE_UNAVAILABLE("registry_service_unavailable", "1 for a service without a healthy instance"),
 
-    AGREED_INDEX(
-            "registry.agreement.agreed.index",
-            Kind.GAUGE,
-            "Last log index at which the state passed the consistency check"),
-    COMPARED_INDEX(
-            "registry.agreement.compared.index", Kind.GAUGE, "Last log index at which state digests were compared"),
-    DIVERGED("registry.agreement.diverged", Kind.GAUGE, "1 if the node's state has diverged, 0 otherwise"),
+    AGREED_INDEX("registry_agreement_agreed_index", "Last log index at which the state passed the consistency check"),
+    COMPARED_INDEX("registry_agreement_compared_index", "Last log index at which state digests were compared"),
+    /** See docs/operations/runbooks.md#a-nodes-state-differs. */
+    DIVERGED("registry_agreement_diverged", "1 if the node's state has diverged, 0 otherwise"),
 
+    /** See docs/operations/security.md#renew. */
     CERTIFICATE_EXPIRES(
-            "registry.certificate.expires",
-            Kind.SECONDS,
+            "registry_certificate_expires_seconds",
             "Time until the node's certificate or its CA expires; NaN without TLS"),
-    TLS_FAILURES("registry.tls.failures", Kind.COUNTER, "Failed TLS handshakes and rejected plaintext connections"),
+    TLS_FAILURES("registry_tls_failures_total", "Failed TLS handshakes and rejected plaintext connections"),
     TLS_PLAINTEXT(
-            "registry.tls.plaintext.connections",
-            Kind.COUNTER,
+            "registry_tls_plaintext_connections_total",
             "Plaintext connections accepted while tls.mode allows both TLS and plaintext"),
-    PORT_CONNECTIONS("registry.port.connections", Kind.GAUGE, "Open connections, by port"),
-    PORT_CAPACITY("registry.port.capacity", Kind.GAUGE, "Maximum number of connections, by port"),
-    PORT_REFUSALS("registry.port.refusals", Kind.COUNTER, "Connections and requests rejected by a port limit"),
-    ACCESS_CLOSED("registry.access.closed", Kind.GAUGE, "1 if access control is enforced, 0 otherwise"),
-    ANONYMOUS_CALLS("registry.anonymous.calls", Kind.COUNTER, "Requests without a token or client certificate"),
-    AUDIT_LOST("registry.audit.lost.lines", Kind.COUNTER, "Audit log lines that could not be written"),
+    /** Labels: {@code port} (clients, peer, raft). */
+    PORT_CONNECTIONS("registry_port_connections", "Open connections, by port"),
+    /** Labels: {@code port}. */
+    PORT_CAPACITY("registry_port_capacity", "Maximum number of connections, by port"),
+    /** See docs/operations/sizing.md#ports. Labels: {@code port}, {@code limit}. */
+    PORT_REFUSALS("registry_port_refusals_total", "Connections and requests rejected by a port limit"),
+    ACCESS_CLOSED("registry_access_closed", "1 if access control is enforced, 0 otherwise"),
+    ANONYMOUS_CALLS("registry_anonymous_calls_total", "Requests without a token or client certificate"),
+    AUDIT_LOST("registry_audit_lost_lines_total", "Audit log lines that could not be written"),
 
+    /** See docs/operations/runbooks.md#a-node-runs-on-the-wrong-data-directory. */
     REJECTED_NODES(
-            "registry.cluster.rejected.nodes",
-            Kind.GAUGE,
-            "Running nodes that are rejected because of their data directory"),
-    STORAGE_REPAIRING(
-            "registry.storage.repairing", Kind.GAUGE, "1 while the node restores a damaged log from the leader"),
-    STORAGE_REPAIRS("registry.storage.repairs", Kind.COUNTER, "Repairs of the data directory at startup"),
-    DISK_SLOW("registry.disk.slow", Kind.SECONDS, "Time since the disk became slow; 0 if it is not slow"),
-    SNAPSHOT_INDEX("registry.snapshot.index", Kind.GAUGE, "Log index of the latest durable snapshot; 0 if none"),
+            "registry_cluster_rejected_nodes", "Running nodes that are rejected because of their data directory"),
+    /** See docs/operations/runbooks.md#a-node-repairs-its-storage. */
+    STORAGE_REPAIRING("registry_storage_repairing", "1 while the node restores a damaged log from the leader"),
+    /** Labels: {@code kind} (torn_write, log, metadata). */
+    STORAGE_REPAIRS("registry_storage_repairs_total", "Repairs of the data directory at startup"),
+    /** See docs/operations/runbooks.md#a-disk-is-slow-or-fails. */
+    DISK_SLOW("registry_disk_slow_seconds", "Time since the disk became slow; 0 if it is not slow"),
+    SNAPSHOT_INDEX("registry_snapshot_index", "Log index of the latest durable snapshot; 0 if none"),
     SNAPSHOT_AGE(
-            "registry.snapshot.age",
-            Kind.SECONDS,
+            "registry_snapshot_age_seconds",
             "Registry time since the latest durable snapshot; the total registry time if none"),
-    SNAPSHOT_DURATION("registry.snapshot.duration", Kind.SECONDS, "Time taken to write the last snapshot; 0 if none"),
+    SNAPSHOT_DURATION("registry_snapshot_duration_seconds", "Time taken to write the last snapshot; 0 if none"),
 
-    BACKUP_AGE("registry.backup.age", Kind.SECONDS, "Age of the last verified scheduled backup; +Inf if none"),
-    BACKUP_INTERVAL("registry.backup.interval", Kind.SECONDS, "Configured time between scheduled backups"),
-    BACKUP_FAILURES(
-            "registry.backup.failures", Kind.COUNTER, "Failures to write a scheduled backup or delete an old one"),
-    LANE_DEPTH("registry.lane.depth", Kind.GAUGE, "Pending writes, by write queue"),
-    LANE_SHED("registry.lane.shed", Kind.COUNTER, "Writes rejected because their write queue was full"),
-    ENTRIES_PROPOSED("registry.entries.proposed", Kind.COUNTER, "Log entries that this node proposed as leader"),
-    COMMANDS_PROPOSED("registry.commands.proposed", Kind.COUNTER, "Commands that this node proposed as leader"),
-    CHANGES("registry.changes", Kind.COUNTER, "Instance changes that this node applied, by reason"),
+    /** The backup metrics exist only if scheduled backups are enabled; see docs/operations/backup.md#scheduled-backups. */
+    BACKUP_AGE("registry_backup_age_seconds", "Age of the last verified scheduled backup; +Inf if none"),
+    BACKUP_INTERVAL("registry_backup_interval_seconds", "Configured time between scheduled backups"),
+    BACKUP_FAILURES("registry_backup_failures_total", "Failures to write a scheduled backup or delete an old one"),
+    /**
+     * The queue {@code leave} holds deregistrations, draining and operator commands, {@code read} the log entries that linearizable reads
+     * need, and {@code duty} the leader's internal tasks, mainly lease expiry. Labels: {@code lane} (renewal, leave, read, registration,
+     * duty, key_value).
+     */
+    LANE_DEPTH("registry_lane_depth", "Pending writes, by write queue"),
+    /**
+     * Includes key writes above their rate limit. Under overload, the node rejects {@code key_value} first and {@code renewal} last; see
+     * docs/operations/sizing.md#limits. Labels: {@code lane}.
+     */
+    LANE_SHED("registry_lane_shed_total", "Writes rejected because their write queue was full"),
+    /** Even an idle leader proposes at least one entry per second, to advance the registry time. */
+    ENTRIES_PROPOSED("registry_entries_proposed_total", "Log entries that this node proposed as leader"),
+    COMMANDS_PROPOSED("registry_commands_proposed_total", "Commands that this node proposed as leader"),
+    /**
+     * All nodes apply the same changes, so query one node. Changes that are replayed at startup are counted again. Labels: {@code reason}
+     * (registered, replaced, updated, lapsed, recovered, deregistered, expired, overridden, held).
+     */
+    CHANGES("registry_changes_total", "Instance changes that this node applied, by reason"),
 
-    RENEWALS("registry.renewals", Kind.COUNTER, "Lease renewals that this node accepted"),
-    RENEWAL_BATCHES("registry.renewal.batches", Kind.COUNTER, "Batches of lease renewals that this node submitted"),
-    RENEWALS_SHED("registry.renewals.shed", Kind.COUNTER, "Lease renewals rejected because too many were pending"),
+    RENEWALS("registry_renewals_total", "Lease renewals that this node accepted"),
+    RENEWAL_BATCHES("registry_renewal_batches_total", "Batches of lease renewals that this node submitted"),
+    RENEWALS_SHED("registry_renewals_shed_total", "Lease renewals rejected because too many were pending"),
 
-    CHECKS("registry.checks", Kind.GAUGE, "Health checks of all instances, by status"),
-    CHECKS_OWNED("registry.checks.owned", Kind.GAUGE, "Health checks that this node runs"),
-    CHECK_PROBES("registry.check.probes", Kind.COUNTER, "Health check probes that this node started"),
+    /** Labels: {@code status}. */
+    CHECKS("registry_checks", "Health checks of all instances, by status"),
+    CHECKS_OWNED("registry_checks_owned", "Health checks that this node runs"),
+    CHECK_PROBES("registry_check_probes_total", "Health check probes that this node started"),
+    /** Labels: {@code outcome} (confirmed, overruled, unanswered). */
     CHECK_OPINIONS(
-            "registry.check.opinions",
-            Kind.COUNTER,
+            "registry_check_opinions_total",
             "Critical check results sent to a second node for confirmation, by outcome"),
 
-    READS("registry.reads", Kind.COUNTER, "Reads, by requested consistency"),
-    READS_WAITING("registry.reads.waiting", Kind.GAUGE, "Reads waiting for a read barrier or a revision"),
-    READ_BARRIERS("registry.read.barriers", Kind.COUNTER, "Read barriers that a majority confirmed"),
-    READ_BARRIER_DOUBTS("registry.read.barrier.doubts", Kind.COUNTER, "Read barrier attempts that had to be retried"),
+    /** The start of a watch counts as a read. Labels: {@code consistency} (linearizable, at_least, local). */
+    READS("registry_reads_total", "Reads, by requested consistency"),
+    /** A read barrier is the leader's confirmation with a quorum that precedes a linearizable read. */
+    READS_WAITING("registry_reads_waiting", "Reads waiting for a read barrier or a revision"),
+    /** Concurrent reads share a barrier. */
+    READ_BARRIERS("registry_read_barriers_total", "Read barriers that a majority confirmed"),
+    /** Rises quickly while there is no leader. */
+    READ_BARRIER_DOUBTS("registry_read_barrier_doubts_total", "Read barrier attempts that had to be retried"),
     READ_AGE(
-            "registry.read.age",
-            Kind.SECONDS,
+            "registry_read_age_seconds",
             "Maximum staleness of local reads: time since the last read barrier; NaN before the first"),
 
-    RESPONSE_MEMORY(
-            "registry.response.memory.bytes",
-            Kind.GAUGE,
-            "Memory used by responses that are being built or are unread"),
-    RESPONSES_WAITING("registry.responses.waiting", Kind.GAUGE, "Calls that wait for response memory"),
-    RESPONSE_DISCONNECTS(
-            "registry.response.disconnects", Kind.COUNTER, "Slow readers disconnected to free response memory"),
-    WATCH_STREAMS("registry.watch.streams", Kind.GAUGE, "Open watch streams"),
-    WATCH_LAG("registry.watch.lag.revisions", Kind.GAUGE, "Revisions that the slowest watch is behind"),
-    WATCH_RESPONSES("registry.watch.responses", Kind.COUNTER, "Responses sent to watches"),
-    WATCH_CUT("registry.watch.cut", Kind.COUNTER, "Watches cancelled because the client read too slowly"),
-    WATCH_RESYNCS("registry.watch.resyncs", Kind.COUNTER, "Watches that were resynced with a full snapshot, by reason"),
+    /** See docs/operations/sizing.md#response-memory. */
+    RESPONSE_MEMORY("registry_response_memory_bytes", "Memory used by responses that are being built or are unread"),
+    RESPONSES_WAITING("registry_responses_waiting", "Calls that wait for response memory"),
+    RESPONSE_DISCONNECTS("registry_response_disconnects_total", "Slow readers disconnected to free response memory"),
+    WATCH_STREAMS("registry_watch_streams", "Open watch streams"),
+    /** A watch of a mirror counts the remote's revisions. */
+    WATCH_LAG("registry_watch_lag_revisions", "Revisions that the slowest watch is behind"),
+    WATCH_RESPONSES("registry_watch_responses_total", "Responses sent to watches"),
+    WATCH_CUT("registry_watch_cut_total", "Watches cancelled because the client read too slowly"),
+    /** Labels: {@code reason} (history_gone, state_replaced, other_cluster, failover). */
+    WATCH_RESYNCS("registry_watch_resyncs_total", "Watches that were resynced with a full snapshot, by reason"),
 
-    XDS_STREAMS("registry.xds.streams", Kind.GAUGE, "Open xDS streams"),
-    XDS_PENDING("registry.xds.pending.responses", Kind.GAUGE, "xDS responses that wait for the rate limit"),
-    XDS_RESPONSES("registry.xds.responses", Kind.COUNTER, "Responses sent to xDS clients"),
-    XDS_BYTES("registry.xds.sent.bytes", Kind.COUNTER, "Size of the responses sent to xDS clients"),
-    XDS_NACKS("registry.xds.nacks", Kind.COUNTER, "Responses that an xDS client rejected"),
-    XDS_OMISSIONS("registry.xds.omissions", Kind.COUNTER, "Names and instances omitted from xDS responses, by reason"),
+    /** They also count as watch streams. The xDS metrics exist only if {@code xds.enabled} is set. */
+    XDS_STREAMS("registry_xds_streams", "Open xDS streams"),
+    /** The limit is {@code xds.max-push-size-per-second}. */
+    XDS_PENDING("registry_xds_pending_responses", "xDS responses that wait for the rate limit"),
+    XDS_RESPONSES("registry_xds_responses_total", "Responses sent to xDS clients"),
+    XDS_BYTES("registry_xds_sent_bytes_total", "Size of the responses sent to xDS clients"),
+    /** The log has the client's reason. */
+    XDS_NACKS("registry_xds_nacks_total", "Responses that an xDS client rejected"),
+    /**
+     * An instance is counted each time the endpoint list of its service is built. See docs/reference/xds.md#omissions. Labels:
+     * {@code reason} (invalid_name, denied_name, not_mirrored, not_synchronized, too_many_services, no_endpoint, no_ip_address,
+     * duplicate_address, too_many_instances).
+     */
+    XDS_OMISSIONS("registry_xds_omissions_total", "Names and instances omitted from xDS responses, by reason"),
 
-    MIRROR_AGE("registry.mirror.age", Kind.SECONDS, "Upper bound on the age of a mirror, by remote and namespace"),
-    MIRROR_STALE("registry.mirror.stale", Kind.GAUGE, "1 if a mirror is stale or has never been synchronized"),
-    MIRROR_INSTANCES("registry.mirror.instances", Kind.GAUGE, "Instances in a mirror"),
-    MIRROR_CONNECTED("registry.mirror.connected", Kind.GAUGE, "1 if a mirror follows a node of its remote"),
-    MIRROR_SNAPSHOTS("registry.mirror.snapshots", Kind.COUNTER, "Complete snapshots that a mirror has received"),
-    FEDERATION_LIMIT_USAGE(
-            "registry.federation.limit.usage", Kind.GAUGE, "Highest used fraction of a limit on mirrored instances"),
+    /**
+     * NaN if unknown, as after a restart. The mirror metrics exist only while the mirror does. Labels: {@code remote}, {@code namespace}.
+     */
+    MIRROR_AGE("registry_mirror_age_seconds", "Upper bound on the age of a mirror, by remote and namespace"),
+    /** A mirror is stale if its age is unknown or above {@code federation.stale-after}. Labels: {@code remote}, {@code namespace}. */
+    MIRROR_STALE("registry_mirror_stale", "1 if a mirror is stale or has never been synchronized"),
+    /** Labels: {@code remote}, {@code namespace}. */
+    MIRROR_INSTANCES("registry_mirror_instances", "Instances in a mirror"),
+    /** Labels: {@code remote}, {@code namespace}. */
+    MIRROR_CONNECTED("registry_mirror_connected", "1 if a mirror follows a node of its remote"),
+    /** A link that resumes needs none. Labels: {@code remote}, {@code namespace}. */
+    MIRROR_SNAPSHOTS("registry_mirror_snapshots_total", "Complete snapshots that a mirror has received"),
+    /** Covers {@code federation.max-instances} and each remote's limit. It is 1 while any limit, even one in bytes, stops a mirror. */
+    FEDERATION_LIMIT_USAGE("registry_federation_limit_usage", "Highest used fraction of a limit on mirrored instances"),
 
-    REQUESTS("registry.requests", Kind.COUNTER, "Completed requests, by protocol (door), operation and outcome"),
+    /**
+     * The operation is the gRPC method, or the HTTP method and route. The outcome is {@code OK}, the error reason, {@code CANCELLED} if the
+     * caller cancelled, or otherwise the gRPC or HTTP status. Labels: {@code door} (grpc, http, dns), {@code operation}, {@code outcome}.
+     */
+    REQUESTS("registry_requests_total", "Completed requests, by protocol (door), operation and outcome"),
+    /**
+     * Excludes the long polls {@code AcquireLock}, {@code WatchLock} and {@code WatchKeys}. The series with the suffix {@code _max} is the
+     * duration of the slowest request in the last few minutes. Labels: {@code door}, {@code operation}.
+     */
     REQUEST_TIME(
-            "registry.request.duration",
+            "registry_request_duration_seconds",
             Kind.TIMER,
             "Duration of non-streaming requests, by protocol (door) and operation");
 
@@ -160,8 +211,16 @@ public enum MetricDefinition {
     private final Kind kind;
     private final String description;
 
-    MetricDefinition(String meter, Kind kind, String description) {
-        this.meter = meter;
+    /** Declares a counter or a gauge, depending on the suffix of its Prometheus name. */
+    MetricDefinition(String name, String help) {
+        this(
+                name,
+                name.endsWith("_total") ? Kind.COUNTER : name.endsWith("_seconds") ? Kind.SECONDS : Kind.GAUGE,
+                help);
+    }
+
+    MetricDefinition(String name, Kind kind, String description) {
+        this.meter = name.substring(0, name.length() - kind.suffix.length()).replace('_', '.');
         this.kind = kind;
         this.description = description;
     }

@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.metrics.ScrapeResponse.Format;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,15 +15,6 @@ class NodeMetricsTest {
     @AfterEach
     void close() {
         metrics.close();
-    }
-
-    @Test
-    void everyMetricIsInTheDocumentation() throws IOException {
-        List<String> page = Files.readAllLines(Path.of("../docs/reference/metrics.md"));
-        assertThat(MetricDefinition.values())
-                .allSatisfy(metric -> assertThat(page)
-                        .as(metric.exposedName())
-                        .anyMatch(line -> line.startsWith("| `" + metric.exposedName() + "` |")));
     }
 
     @Test
