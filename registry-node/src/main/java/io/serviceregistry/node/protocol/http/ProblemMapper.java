@@ -65,7 +65,7 @@ public final class ProblemMapper {
     }
 
     /** Returns the HTTP status for a gRPC code, as documented in {@code google.rpc.Code}. */
-    static HttpStatus status(Code code) {
+    public static HttpStatus status(Code code) {
         return switch (code) {
             case OK -> HttpStatus.OK;
             case CANCELLED -> HttpStatus.valueOf(CLIENT_CLOSED_REQUEST);
