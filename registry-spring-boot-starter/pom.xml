@@ -150,6 +150,11 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.serviceregistry</groupId>
+          <artifactId>registry-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-starter-actuator</artifactId>
           <scope>test</scope>

@@ -12,8 +12,8 @@ import org.springframework.boot.convert.DurationUnit;
  *
  * @param enabled Whether the application takes part in a leader election.
  * @param name Name of the election's lock. Defaults to 'spring.application.name'.
- * @param value Text that others can read while this instance is the leader. Defaults to 'serviceregistry.instance.id', or else the IP
- *     address of this machine.
+ * @param value Text that others can read from the lock while this instance is the leader. Defaults to 'serviceregistry.instance.id', or
+ *     else the IP address of this machine.
  * @param ttl Time after which a leader that has crashed or is cut off is replaced (1s to 24h).
  */
 @ConfigurationProperties("serviceregistry.election")

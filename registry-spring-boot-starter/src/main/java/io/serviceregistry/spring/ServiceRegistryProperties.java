@@ -13,15 +13,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 
 /**
- * The {@code serviceregistry} configuration properties. IDEs show the parameter descriptions as help, so they must be plain text.
+ * The {@code serviceregistry} configuration properties. IDEs and the reference show the parameter descriptions, so they must be plain text.
  *
  * @param enabled Whether to enable the service registry integration.
- * @param addresses Addresses (host:port) of the registry nodes. One is enough, because the other nodes are discovered from the cluster.
+ * @param addresses The gRPC addresses (host:port) of the registry nodes. One is enough, because the other nodes are discovered from the
+ *     cluster. The default matches the local cluster.
  * @param ca PEM file with the CA certificates that verify the registry nodes. Setting it enables TLS.
  * @param cert PEM file with the client certificate for mutual TLS. Requires 'serviceregistry.ca'.
  * @param key PEM file with the private key of the client certificate. Defaults to the file in 'serviceregistry.cert'.
  * @param token Registry token or JWT to authenticate with. Without TLS, it is sent only to loopback addresses.
- * @param tokenFile File that contains the token, as an alternative to 'serviceregistry.token'. Changes apply without a restart.
+ * @param tokenFile File that contains the token. Changes apply without a restart. Do not set it together with 'serviceregistry.token'.
  * @param namespace Namespace in which the application registers and discovers other services.
  * @param registration Settings for registering the application.
  * @param instance Description of this instance, as other services discover it.
@@ -84,17 +85,17 @@ record ServiceRegistryProperties(
     /**
      * The {@code serviceregistry.instance} properties, which describe this instance to other services.
      *
-     * @param id Id of the instance, unique within its service. Defaults to host:port.
-     * @param host Host name or IP address to register. Defaults to the address that the server is bound to, or else the first non-loopback
-     *     address of this machine.
-     * @param port Port to register. Defaults to the port of the web server or gRPC server.
+     * @param id Id of the instance, unique within its service. Defaults to host:port. An unresolved '${...}' placeholder is an error.
+     * @param host Host name or IP address to register, without a scheme or a port. Defaults to the address that the server is bound to, or
+     *     else the first non-loopback address of this machine.
+     * @param port Port to register (1 to 65535). Defaults to the port of the web server or gRPC server.
      * @param scheme URI scheme to register. Defaults to 'https' if the web server uses SSL, 'http' if it does not, and 'grpc' if there is
      *     only a gRPC server.
-     * @param managementUrl Base URL of the Actuator endpoints. Detected automatically if not set.
-     * @param zone Zone (failure domain) of the instance. Also the default of 'spring.cloud.loadbalancer.zone'.
+     * @param managementUrl Base URL of the Actuator endpoints, registered as the endpoint 'management'. Detected if not set.
+     * @param zone Availability zone: up to 64 characters from 'A-Z a-z 0-9 . _ -'. Also the default of 'spring.cloud.loadbalancer.zone'.
      * @param weight Weight of the instance relative to others of the service (1 to 1000000), for callers that use weighted load balancing.
-     * @param tags Tags to register with the instance.
-     * @param metadata Key-value pairs to register with the instance.
+     * @param tags List of tags to register with the instance.
+     * @param metadata Key-value pairs to register with the instance, each written as 'metadata.KEY'.
      * @param ttl Time to live of the lease (1s to 24h). If the registry receives no heartbeat for this long, callers stop using the
      *     instance.
      */
@@ -118,13 +119,14 @@ record ServiceRegistryProperties(
      * @param enabled Whether to discover other services through the registry.
      * @param cacheDirectory Directory in which to cache discovered instances, so that they are available if the application starts while
      *     the registry is unreachable. If not set, nothing is cached on disk.
-     * @param heartbeatInterval Interval between Spring Cloud heartbeat events, which make gateways check for new services. Set to 0 to
-     *     disable them.
+     * @param heartbeatInterval Interval between Spring Cloud 'HeartbeatEvent' events, which make gateways check for new services. Set to
+     *     0 to disable them.
      * @param cluster Remote cluster in which to discover services. If not set, the local cluster is used.
      * @param failover Whether to use the instances of a remote cluster while a service has too few healthy local ones. Do not set it
      *     together with 'serviceregistry.discovery.cluster'.
      * @param minHealthy Number of healthy instances that a cluster needs in order to be chosen by failover (1 to 100000).
-     * @param services Choice of cluster for individual services, by service name.
+     * @param services Choice of cluster for individual services, by service name. Defaults to the general settings. Setting 'cluster' or
+     *     'failover' replaces both general values. Write a name that contains a dot as 'services[a.b]'.
      */
     record DiscoveryProperties(
             @DefaultValue("true") boolean enabled,
@@ -139,7 +141,7 @@ record ServiceRegistryProperties(
             @DefaultValue Map<String, ServiceProperties> services) {}
 
     /**
-     * The {@code serviceregistry.discovery.services.NAME} properties. Setting 'cluster' or 'failover' replaces both general settings.
+     * The {@code serviceregistry.discovery.services.NAME} properties.
      *
      * @param cluster Remote cluster in which to discover this service.
      * @param failover Whether to use the instances of a remote cluster while this service has too few healthy local ones.
@@ -153,7 +155,7 @@ record ServiceRegistryProperties(
     /**
      * The TLS settings and the token for one cluster, such as the {@code serviceregistry.clusters.NAME} properties.
      *
-     * @param ca PEM file with the CA certificates that verify the nodes of the cluster.
+     * @param ca PEM file with the CA certificates that verify the nodes of the cluster. Setting it also replaces 'cert' and 'key'.
      * @param cert PEM file with the client certificate for mutual TLS. Requires 'ca'.
      * @param key PEM file with the private key of the client certificate. Defaults to the file in 'cert'.
      * @param token Registry token or JWT to authenticate with.
