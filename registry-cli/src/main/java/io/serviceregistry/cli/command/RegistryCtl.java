@@ -58,6 +58,7 @@ import io.serviceregistry.cli.command.option.DurationConverter;
 import io.serviceregistry.cli.command.xds.XdsBootstrapCommand;
 import io.serviceregistry.cli.command.xds.XdsCommand;
 import io.serviceregistry.cli.outcome.CliErrorReport;
+import io.serviceregistry.cli.outcome.CliExitCode;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -79,18 +80,7 @@ import picocli.CommandLine.ScopeType;
         versionProvider = RegistryCtl.Version.class,
         sortOptions = false,
         description = "Command-line client for the service registry. Also runs a local cluster.",
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:success",
-            "1:general failure",
-            "2:invalid command line, or a value that the registry rejects",
-            "3:not found",
-            "4:unavailable; the change was not applied",
-            "5:outcome unknown; the change may have been applied",
-            "6:fenced; a newer registration has replaced the lease, or the lock was lost",
-            "7:access denied; no valid token, or a missing permission",
-            "8:another session holds the lock"
-        })
+        exitCodeListHeading = "%nExit codes:%n")
 public final class RegistryCtl extends CommandGroup {
     private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
@@ -108,6 +98,7 @@ public final class RegistryCtl extends CommandGroup {
         RegistryCtl root = new RegistryCtl();
         CliInvocationContext session = new CliInvocationContext(root.options, context);
         CommandLine program = new CommandLine(root);
+        program.getCommandSpec().usageMessage().exitCodeList(CliExitCode.meanings());
         LazySubcommand.neededFor(args, program, subcommands()).forEach(command -> command.addTo(program, session));
         program.registerConverter(Duration.class, new DurationConverter())
                 .setCaseInsensitiveEnumValuesAllowed(true)

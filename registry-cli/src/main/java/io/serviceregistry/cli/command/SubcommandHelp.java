@@ -35,7 +35,7 @@ final class SubcommandHelp extends Help {
         return "See 'registryctl --help' for global options (--address, -o) and exit codes." + System.lineSeparator();
     }
 
-    private static List<OptionSpec> withoutGlobal(List<OptionSpec> options) {
+    static List<OptionSpec> withoutGlobal(List<OptionSpec> options) {
         return options.stream()
                 .filter(option -> !option.inherited() && !option.usageHelp() && !option.versionHelp())
                 .toList();

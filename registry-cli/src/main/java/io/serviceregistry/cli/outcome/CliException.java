@@ -11,7 +11,7 @@ public final class CliException extends RuntimeException {
      * Creates an exception.
      *
      * @param exitCode the exit code of the process
-     * @param reason a stable error code in the style of the server's, such as {@code NO_ADDRESS}
+     * @param reason a stable error code in the style of the server's, such as {@code NO_ADDRESS}; write a literal, so that the reference lists it
      * @param message one line that states the cause and the remedy
      */
     public CliException(CliExitCode exitCode, String reason, String message) {

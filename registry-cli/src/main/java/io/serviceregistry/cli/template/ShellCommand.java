@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -53,7 +52,7 @@ public record ShellCommand(String option, String command, Duration timeout, Opti
     private CliException failed(String how) {
         return new CliException(
                 CliExitCode.FAILED,
-                option.toUpperCase(Locale.ROOT) + "_FAILED",
+                option.equals("check") ? "CHECK_FAILED" : "RELOAD_FAILED",
                 "the command of --" + option + ' ' + how);
     }
 }

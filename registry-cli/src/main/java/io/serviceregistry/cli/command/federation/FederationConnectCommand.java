@@ -48,7 +48,8 @@ public final class FederationConnectCommand extends CliCommand {
     @Option(
             names = "--invitation",
             paramLabel = "FILE",
-            description = "File from 'federation invite', or - for standard input.")
+            description =
+                    "File from 'federation invite', or - for standard input. Sets the addresses, TLS, CA, token and namespaces.")
     private @Nullable String invitationFile;
 
     @Mixin

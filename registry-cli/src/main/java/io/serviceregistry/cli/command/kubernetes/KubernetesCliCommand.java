@@ -25,7 +25,8 @@ public final class KubernetesCliCommand extends CliCommand {
             names = "--cluster",
             required = true,
             paramLabel = "NAME",
-            description = "Name of the Kubernetes cluster in instance ids and metadata. Run one bridge for each name.")
+            description = "Name of the Kubernetes cluster in instance ids and metadata: up to 63 letters, digits,"
+                    + " '.', '_' or '-'. Run one bridge for each name.")
     String cluster = "";
 
     @Option(
@@ -34,7 +35,11 @@ public final class KubernetesCliCommand extends CliCommand {
             description = "Take the name from the Kubernetes cluster with this id, and deregister its pods.")
     String takeOver = "";
 
-    @Option(names = "--kube-api", paramLabel = "URL", description = "URL of the API server. Default: that of the pod.")
+    @Option(
+            names = "--kube-api",
+            paramLabel = "URL",
+            description = "URL of the API server. With http://, a token is allowed only for a loopback address."
+                    + " Default: KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT.")
     @Nullable
     String api;
 
@@ -42,7 +47,7 @@ public final class KubernetesCliCommand extends CliCommand {
             names = "--kube-ca",
             paramLabel = "FILE",
             description =
-                    "PEM file with the CA of the API server. Default: that of the pod; with --kube-api, the JVM's trust store.")
+                    "PEM file with the CA of the API server, read at startup. Default: the pod's ca.crt; with --kube-api, the JVM's trust store.")
     @Nullable
     Path ca;
 
@@ -96,7 +101,7 @@ public final class KubernetesCliCommand extends CliCommand {
             names = "--istio-domain",
             paramLabel = "DOMAIN",
             description = "Write an Istio ServiceEntry with the host SERVICE.NAMESPACE.DOMAIN for each exported Service"
-                    + " with serviceregistry.io/service-entry=true. Default: disabled.")
+                    + " with serviceregistry.io/service-entry=true. Needs --allow-cidr. Default: disabled.")
     @Nullable
     String istioDomain;
 
