@@ -47,8 +47,6 @@ import java.util.stream.Stream;
 class ArchitectureTest {
 
     private static final String NODE = "io.serviceregistry.node.";
-    private static final String HTTP_APIS =
-            "protocol.http protocol.rest protocol.simple protocol.prometheus protocol.ui";
 
     /** Each top-level package, and all others that it may use. Every package may use {@code time}, and {@code boot} may use all. */
     private static final String ALLOWED_DEPENDENCIES = """
@@ -80,7 +78,7 @@ class ArchitectureTest {
         datadir:     core codec config fault identity membership net peer raft replication storage
         protocol:    core feed api auth codec config mapper metrics mirror net replication watch
         federation:  core api config mapper mirror net protocol.grpc storage
-        migration:   core feed api config net.listener protocol
+        migration:   core feed api config net.listener protocol replication
         """;
 
     /** Each package of the core, and all others that it may use. The kernel uses no domain, and only {@code state} assembles them. */
@@ -261,15 +259,14 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule nettyStaysInTransports =
-            onlyIn("net.listener net.http peer federation protocol.grpc protocol.dns " + HTTP_APIS, "io.netty..");
+            onlyIn("net.listener net.http peer federation protocol", "io.netty..");
 
     @ArchTest
-    static final ArchRule armeriaStaysInHttp =
-            onlyIn("boot net.http protocol.consul protocol.eureka " + HTTP_APIS, "com.linecorp.armeria..");
+    static final ArchRule armeriaStaysInHttp = onlyIn("boot net.http protocol", "com.linecorp.armeria..");
 
     @ArchTest
     static final ArchRule protobufStaysInCodecAndTransports = onlyIn(
-                    "codec mapper peer federation net.listener protocol.common protocol.grpc protocol.xds " + HTTP_APIS,
+                    "codec mapper peer federation net.listener protocol",
                     "com.google.protobuf..",
                     "com.google.rpc..",
                     "io.serviceregistry.proto..")

@@ -3,32 +3,16 @@ package io.serviceregistry.node.boot;
 import io.grpc.BindableService;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.operation.AdminOperations;
-import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.config.cluster.ClusterTopology;
-import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.metrics.MetricHistory;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.metrics.RequestMetrics;
-import io.serviceregistry.node.migration.bridge.BridgeRegistryAccess;
-import io.serviceregistry.node.migration.bridge.BridgeThread;
-import io.serviceregistry.node.migration.consul.ConsulBridge;
-import io.serviceregistry.node.migration.eureka.EurekaBridge;
-import io.serviceregistry.node.mirror.MirrorSet;
-import io.serviceregistry.node.net.limits.PortQuotas;
-import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.listener.ProtocolServer;
-import io.serviceregistry.node.net.tls.NodeTls;
-import io.serviceregistry.node.protocol.consul.ConsulApiServer;
-import io.serviceregistry.node.protocol.dns.DnsCatalogs;
-import io.serviceregistry.node.protocol.dns.DnsServer;
-import io.serviceregistry.node.protocol.eureka.EurekaApiServer;
-import io.serviceregistry.node.protocol.eureka.EurekaContext;
-import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import io.serviceregistry.node.protocol.common.ProtocolContext;
 import io.serviceregistry.node.protocol.grpc.CallExecutorSelector;
 import io.serviceregistry.node.protocol.grpc.GrpcServer;
 import io.serviceregistry.node.protocol.grpc.InProcessGrpcInvoker;
@@ -46,31 +30,15 @@ import io.serviceregistry.node.protocol.rest.RestRoutes;
 import io.serviceregistry.node.protocol.simple.SimpleApiRoutes;
 import io.serviceregistry.node.protocol.ui.UiDataRoutes;
 import io.serviceregistry.node.protocol.ui.UiRoutes;
-import io.serviceregistry.node.replication.ConsensusView;
-import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
-/** Builds a node's protocol servers for clients, which all call the same API operations. Add a new protocol in {@link #startAll}. */
-record ClientProtocolServers(
-        NodeConfig config,
-        NodeTls tls,
-        PortQuotas quotas,
-        ClusterTopology cluster,
-        ConsensusView consensus,
-        ApiOperations operations,
-        AdmissionControl admission,
-        MirrorSet mirrors,
-        ResponseMemoryPool responses,
-        NodeMetrics metrics,
-        Clock clock,
-        NodeThreads threads) {
+/** Builds a node's servers for clients: gRPC, HTTP and each enabled {@link OptionalProtocol}. All call the same API operations. */
+record ClientProtocolServers(NodeComponents node, ApiOperations operations, NodeMetrics metrics) {
     private static final int REST_HEAP_DIVISOR = 64;
 
     /** Starts a server, and registers it to be stopped with the node. */
@@ -80,146 +48,96 @@ record ClientProtocolServers(
 
     /** Builds and starts the enabled servers. The gRPC port is listening before any class of the HTTP server is loaded. */
     void startAll(ServerStarter starter) throws IOException, PortInUseException {
+        NodeConfig config = node.config;
         RequestMetrics calls = new RequestMetrics(metrics);
-        MetricsScraper scraper = new MetricsScraper(metrics, admission::view, clock);
+        MetricsScraper scraper = new MetricsScraper(metrics, node.admission::view, node.clock);
         DiagnosticOperations diagnostics = new DiagnosticOperations(
-                admission,
-                new DiagnosticReports(config, cluster, admission::view, scraper, threads.scrapes())::collect);
+                node.admission,
+                new DiagnosticReports(config, node.roster, node.admission::view, scraper, node.threads.scrapes())
+                        ::collect);
         List<BindableService> api = PublicGrpcServices.of(
-                operations, diagnostics, admission, cluster, consensus, threads.backups(), threads.rpc());
+                operations,
+                diagnostics,
+                node.admission,
+                node.roster,
+                node.raft.consensus(),
+                node.threads.backups(),
+                node.threads.rpc());
         List<BindableService> services = new ArrayList<>(api);
-        if (config.xds().enabled()) {
-            services.add(XdsWiring.start(
-                    config.xds(),
-                    operations,
-                    admission,
-                    mirrors,
-                    config.cluster().id(),
-                    metrics,
-                    clock,
-                    threads.xds()));
+        for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnGrpc.class)) {
+            services.add(protocol.serving().apply(this));
         }
         starter.open(new GrpcServer(
-                ListenerSettings.forClients(config, tls, quotas),
+                ListenerSettings.forClients(config, node.tls, node.quotas),
                 services.stream()
-                        .<BindableService>map(service -> new InstrumentedGrpcService(service, calls, clock))
+                        .<BindableService>map(service -> new InstrumentedGrpcService(service, calls, node.clock))
                         .toList(),
                 config.limits(),
-                admission,
-                responses,
+                node.admission,
+                node.responses,
                 new CallExecutorSelector(
-                        threads.rpcRenewals(), threads.rpc(), operations.registrations()::pendingWrites)));
+                        node.threads.rpcRenewals(), node.threads.rpc(), operations.registrations()::pendingWrites)));
         List<ProtocolServer> servers = new ArrayList<>();
-        HttpServersBuilder http = new HttpServersBuilder(config, tls, quotas);
-        http.add(() -> routes(api, new MetricsRoutes(diagnostics, scraper, threads.scrapes())));
-        http.add(config.consul().protocol(), () -> {
-            ConsulApiServer consul = consul();
-            servers.add(consul);
-            config.consul().bridge().ifPresent(url -> {
-                ConsulBridge bridge = new ConsulBridge(url, consul.catalogs(), localRegistry());
-                servers.add(new BridgeThread(threadsNamed("consul-bridge"), ConsulBridge.INTERVAL, bridge::runRound));
-            });
-            return consul.routes();
-        });
-        if (config.eureka().protocol().enabled()) {
-            EurekaApiServer eureka = eureka();
-            servers.add(eureka);
-            Consumer<EurekaListEntry> forwardToPeers = addEurekaBridges(servers);
-            http.add(config.eureka().protocol(), () -> eureka.routes(forwardToPeers, threads.rpc()));
+        HttpServersBuilder http = new HttpServersBuilder(config, node.tls, node.quotas);
+        http.add(() -> routes(api, new MetricsRoutes(diagnostics, scraper, node.threads.scrapes())));
+        for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class)) {
+            http.add(protocol.api(), protocol.routes().apply(context(calls), servers::add));
         }
         servers.addAll(http.build(
-                List.of(new CrossOriginPolicy(cluster, tls.mode(), config.ui()), new MemoryLimitedResponses(responses)),
+                List.of(
+                        new CrossOriginPolicy(node.roster, node.tls.mode(), config.ui()),
+                        new MemoryLimitedResponses(node.responses)),
                 calls));
-        if (config.dns().protocol().enabled()) {
-            servers.add(dns(calls));
+        for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnSocket.class)) {
+            ListenerSettings port = ListenerSettings.forProtocol(config, protocol.api(), node.tls, node.quotas);
+            servers.add(protocol.serving().apply(port, context(calls)));
         }
         for (ProtocolServer server : servers) {
             starter.open(server);
         }
     }
 
-    private ProtocolServer dns(RequestMetrics calls) {
-        return new DnsServer(
-                ListenerSettings.forProtocol(config, config.dns().protocol(), tls, quotas),
-                responses,
-                config.dns(),
-                config.self().http().orElse(config.self().grpc()).host(),
-                new DnsCatalogs(operations.discovery().catalog(), operations.federation(), cluster.configuredId()),
-                cluster::members,
+    private ProtocolContext context(RequestMetrics calls) {
+        return new ProtocolContext(
+                operations,
+                node.admission,
+                node.roster,
+                node.raft.consensus(),
+                node.responses,
                 calls,
-                clock,
-                new Random(new SecureRandom().nextLong()),
-                new SecureRandom(),
-                threads.scrapes());
+                node.clock,
+                task -> NodeThreads.named(node.config.node().id() + '-' + task),
+                node.threads.rpc(),
+                node.threads.scrapes(),
+                new Random(new SecureRandom().nextLong()));
     }
 
     private List<HttpRoutes> routes(List<BindableService> api, MetricsRoutes metricsRoutes) {
         return List.of(
                 new NodeHealthRoutes(operations.administration()::self),
                 metricsRoutes,
-                new ScrapeTargetRoutes(operations.discovery(), threads.scrapes()),
+                new ScrapeTargetRoutes(operations.discovery(), node.threads.scrapes()),
                 new RestRoutes(
                         new InProcessGrpcInvoker(api, maxRestResponseBytes()),
-                        cluster.id(),
-                        threads.rpc(),
+                        node.roster.id(),
+                        node.threads.rpc(),
                         new SecureRandom()),
                 new SimpleApiRoutes(
                         operations.registrations(),
                         operations.discovery(),
                         operations.administration()::self,
                         new Random(new SecureRandom().nextLong())),
-                new UiRoutes(cluster, tls.mode()),
-                new UiDataRoutes(operations.discovery().catalog(), threads.searches(), clock),
+                new UiRoutes(node.roster, node.tls.mode()),
+                new UiDataRoutes(operations.discovery().catalog(), node.threads.searches(), node.clock),
                 metricHistory());
     }
 
     private HttpRoutes metricHistory() {
         AdminOperations admin = operations.administration();
         MetricHistory history = new MetricHistory(
-                metrics, () -> admin.self().ready(), () -> admin.self().instances(), clock);
-        var unused = threads.timer().scheduleWithFixedDelay(history::tick, 0, 1, TimeUnit.SECONDS);
+                metrics, () -> admin.self().ready(), () -> admin.self().instances(), node.clock);
+        var unused = node.threads.timer().scheduleWithFixedDelay(history::tick, 0, 1, TimeUnit.SECONDS);
         return new MetricHistoryRoutes(admin, history);
-    }
-
-    private ConsulApiServer consul() {
-        return new ConsulApiServer(
-                config.consul(),
-                config.watch().maxWatches(),
-                new ConsulApiServer.Dependencies(
-                        operations,
-                        admission,
-                        cluster,
-                        consensus,
-                        clock,
-                        this::threadsNamed,
-                        new Random(new SecureRandom().nextLong())));
-    }
-
-    private EurekaApiServer eureka() {
-        String namespace = config.eureka().protocol().namespace();
-        return new EurekaApiServer(
-                new EurekaContext(cluster.configuredId(), namespace, operations, clock), threadsNamed("eureka"));
-    }
-
-    /** Adds a bridge for each Eureka peer, and returns a consumer that forwards an instance to all of them. */
-    private Consumer<EurekaListEntry> addEurekaBridges(List<ProtocolServer> servers) {
-        Consumer<EurekaListEntry> forward = instance -> {};
-        for (ServerUrl url : config.eureka().peers()) {
-            EurekaBridge bridge =
-                    new EurekaBridge(url, config.eureka().protocol().namespace(), localRegistry());
-            servers.add(new BridgeThread(threadsNamed("eureka"), EurekaBridge.INTERVAL, bridge::runRound));
-            forward = forward.andThen(bridge::forward);
-        }
-        return forward;
-    }
-
-    private BridgeRegistryAccess localRegistry() {
-        return new BridgeRegistryAccess(
-                cluster.configuredId(), operations, () -> consensus.isLeaderReady() ? consensus.readyTerm() : 0, clock);
-    }
-
-    private ThreadFactory threadsNamed(String task) {
-        return NodeThreads.named(config.node().id() + '-' + task);
     }
 
     /**

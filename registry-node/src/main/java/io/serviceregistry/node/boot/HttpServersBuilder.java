@@ -37,13 +37,12 @@ final class HttpServersBuilder {
                 .ifPresent(listener -> routesOn(listener).addAll(routes.get()));
     }
 
-    /** Adds the routes of an API if it is enabled: to its own port if it has one, otherwise to the main HTTP port. */
-    void add(CompatApiConfig protocol, Supplier<HttpRoutes> routes) {
-        if (protocol.enabled() && protocol.hasOwnPort()) {
-            routesOn(ListenerSettings.forProtocol(config, protocol, tls, quotas))
-                    .add(routes.get());
-        } else if (protocol.enabled()) {
-            add(() -> List.of(routes.get()));
+    /** Adds the routes of an API to its own port if it has one, and otherwise to the main HTTP port. */
+    void add(CompatApiConfig api, HttpRoutes routes) {
+        if (api.hasOwnPort()) {
+            routesOn(ListenerSettings.forProtocol(config, api, tls, quotas)).add(routes);
+        } else {
+            add(() -> List.of(routes));
         }
     }
 

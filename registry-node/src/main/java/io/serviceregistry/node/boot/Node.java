@@ -95,19 +95,7 @@ public final class Node {
         NodeMetrics bound = new NodeMetrics();
         metrics = bound;
         new NodeMetricsBinder(bound).bind(components);
-        return new ClientProtocolServers(
-                config,
-                components.tls,
-                components.quotas,
-                components.roster,
-                components.raft.consensus(),
-                operations,
-                components.admission,
-                components.mirrors,
-                components.responses,
-                bound,
-                components.clock,
-                threads);
+        return new ClientProtocolServers(components, operations, bound);
     }
 
     private void open(ProtocolServer server) throws IOException, PortInUseException {

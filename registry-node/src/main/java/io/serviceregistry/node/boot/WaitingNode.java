@@ -7,6 +7,7 @@ import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
@@ -16,7 +17,6 @@ import io.serviceregistry.node.peer.MembershipGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.OriginSource;
 import io.serviceregistry.node.peer.PeerServer;
-import io.serviceregistry.node.protocol.dns.DnsServer;
 import io.serviceregistry.node.protocol.grpc.NotReadyGrpcServer;
 import io.serviceregistry.node.protocol.http.NodeHealthRoutes;
 import io.serviceregistry.node.protocol.http.NotReadyRoutes;
@@ -137,18 +137,20 @@ final class WaitingNode {
     private List<ProtocolServer> clientServers(PortQuotas quotas) {
         HttpServersBuilder http = new HttpServersBuilder(config, tls, quotas);
         http.add(() -> List.of(new NodeHealthRoutes(this::status)));
-        http.add(config.consul().protocol(), () -> server -> {});
-        http.add(config.eureka().protocol(), () -> server -> {});
+        for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class)) {
+            http.add(protocol.api(), server -> {});
+        }
         List<ProtocolServer> clientServers = new ArrayList<>();
         clientServers.add(new NotReadyGrpcServer(
                 ListenerSettings.forClients(config, tls, quotas),
                 this::notReady,
-                config.xds().enabled() ? List.of(XdsWiring.rejecting(this::notReady)) : List.of()));
-        if (config.dns().protocol().enabled()) {
-            clientServers.add(new DnsServer(
-                    ListenerSettings.forProtocol(config, config.dns().protocol(), tls, quotas),
-                    ComponentSettingsMapper.responseBudget(Runnable::run, clock),
-                    config.dns()));
+                OptionalProtocol.enabledIn(config, OptionalProtocol.OnGrpc.class).stream()
+                        .map(protocol -> protocol.waiting().apply(this::notReady))
+                        .toList()));
+        for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnSocket.class)) {
+            ListenerSettings port = ListenerSettings.forProtocol(config, protocol.api(), tls, quotas);
+            ResponseMemoryPool responses = ComponentSettingsMapper.responseBudget(Runnable::run, clock);
+            clientServers.add(protocol.waiting().apply(port, responses));
         }
         clientServers.addAll(http.build(List.of(new NotReadyRoutes(this::notReady)), CallMetricsRecorder.NONE));
         return clientServers;

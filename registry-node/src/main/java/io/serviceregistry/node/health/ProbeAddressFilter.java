@@ -45,14 +45,11 @@ final class ProbeAddressFilter implements AddressFilter {
     private final List<Integer> protocolPorts;
     private final Map<String, Set<String>> machines = new ConcurrentHashMap<>();
 
-    /** Creates the filter. Assumes that the Eureka, Consul and DNS APIs use the same ports on all nodes. */
+    /** Creates the filter. Assumes that the optional protocols use the same ports on all nodes. */
     ProbeAddressFilter(NodeConfig config, ClusterTopology cluster) {
         this.allowed = config.checks().allowed();
         this.cluster = cluster;
-        this.protocolPorts = Stream.of(
-                        config.eureka().protocol(),
-                        config.consul().protocol(),
-                        config.dns().protocol())
+        this.protocolPorts = config.compatApis().stream()
                 .filter(CompatApiConfig::enabled)
                 .map(CompatApiConfig::port)
                 .toList();

@@ -27,9 +27,9 @@ class DisabledProtocolsClusterTest {
 
         assertThat(Files.readAllLines(loaded))
                 .anyMatch(line -> line.startsWith(HttpServer.class.getName()))
-                .filteredOn(line -> line.matches(
-                        "(io.serviceregistry.node.(protocol.|migration.)?(consul|eureka|dns|xds)|com.nimbusds)\\..*"))
-                .as("Consul, Eureka, DNS, xDS and JWT are off")
+                .filteredOn(line -> line.matches("(io.serviceregistry.node.(protocol|migration)|com.nimbusds)\\..*"))
+                .filteredOn(line -> !line.matches("\\S*protocol.(common|grpc|http|prometheus|rest|simple|ui)\\..*"))
+                .as("the optional protocols and JWT are off")
                 .isEmpty();
     }
 }

@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.common.ProtocolContext;
+import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.util.Iterator;
@@ -25,6 +27,12 @@ import java.util.function.LongSupplier;
 public record BridgeRegistryAccess(String clusterId, ApiOperations operations, LongSupplier leaderTerm, Clock clock) {
     /** Maximum number of concurrent registry writes: enough to be batched into one log entry, but too few to fill a write queue. */
     private static final int MAX_CONCURRENT_WRITES = 64;
+
+    public static BridgeRegistryAccess of(ProtocolContext node) {
+        ConsensusView consensus = node.consensus();
+        LongSupplier leaderTerm = () -> consensus.isLeaderReady() ? consensus.readyTerm() : 0;
+        return new BridgeRegistryAccess(node.cluster().configuredId(), node.operations(), leaderTerm, node.clock());
+    }
 
     /** Waits for a future like {@code join}, but can be interrupted when the node stops. */
     public static <T> T await(CompletableFuture<T> call) {

@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.protocol.common.ExternalHttpClient;
-import io.serviceregistry.node.protocol.eureka.EurekaApiServer;
+import io.serviceregistry.node.protocol.eureka.EurekaRoutes;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +40,7 @@ record EurekaPeerClient(ExternalHttpClient http) {
 
     static EurekaPeerClient of(ServerUrl url) {
         Map<String, String> headers = new HashMap<>(Map.of("Accept", "application/json", "Accept-Encoding", "gzip"));
-        headers.put(EurekaApiServer.REPLICATION_HEADER, "true");
+        headers.put(EurekaRoutes.REPLICATION_HEADER, "true");
         if (!url.userInfo().isEmpty()) {
             headers.put(
                     "Authorization",

@@ -62,10 +62,7 @@ public record ListenerSettings(
         all.add(forPeers(config, tls, quotas));
         all.add(forClients(config, tls, quotas));
         forHttp(config, tls, quotas).ifPresent(all::add);
-        for (CompatApiConfig protocol : List.of(
-                config.consul().protocol(),
-                config.eureka().protocol(),
-                config.dns().protocol())) {
+        for (CompatApiConfig protocol : config.compatApis()) {
             if (protocol.enabled() && protocol.hasOwnPort()) {
                 all.add(forProtocol(config, protocol, tls, quotas));
             }

@@ -9,7 +9,7 @@ import java.time.Duration;
  */
 public interface ProtocolServer {
     /** Starts listening for connections. */
-    void start() throws PortInUseException, IOException;
+    default void start() throws PortInUseException, IOException {}
 
     /** Sets the serving status that the server reports to health checks. May be called repeatedly. */
     default void setServing(boolean serving) {}

@@ -1,14 +1,12 @@
 package io.serviceregistry.node.protocol.consul;
 
 import com.linecorp.armeria.common.HttpResponse;
-import io.serviceregistry.node.api.ApiOperations;
-import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
-import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.net.listener.ProtocolServer;
+import io.serviceregistry.node.protocol.common.ProtocolContext;
 import io.serviceregistry.node.protocol.common.RateLimitedLog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryNotifier;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
@@ -20,8 +18,6 @@ import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeSynchronizer;
 import io.serviceregistry.node.protocol.consul.kv.ConsulKvStore;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
-import io.serviceregistry.node.replication.ConsensusView;
-import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,12 +29,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,28 +43,13 @@ public final class ConsulApiServer implements ProtocolServer {
     /** Queue capacity of each response thread, in addition to one slot per blocking query, since these may all be woken at once. */
     private static final int MAX_QUEUED_RESPONSES = 10_000;
 
-    /**
-     * The node components that the Consul API depends on.
-     *
-     * @param threads returns a thread factory for a given thread name
-     * @param random must be thread-safe
-     */
-    public record Dependencies(
-            ApiOperations operations,
-            AdmissionControl admission,
-            ClusterTopology cluster,
-            ConsensusView consensus,
-            Clock clock,
-            Function<String, ThreadFactory> threads,
-            RandomGenerator random) {}
-
     /** A read of the catalog of one datacenter. */
     private interface CatalogRead {
         CompletableFuture<HttpResponse> serve(ConsulCatalogQueries queries, ConsulRequest call);
     }
 
     private final ConsulConfig config;
-    private final Dependencies node;
+    private final ProtocolContext node;
     private final List<ExecutorService> threads = new ArrayList<>();
     private final ScheduledExecutorService index;
     private final ConsulCatalogCache catalogs;
@@ -83,7 +61,7 @@ public final class ConsulApiServer implements ProtocolServer {
     private final ConsulRoutes routes;
 
     /** Creates the server without starting it. */
-    public ConsulApiServer(ConsulConfig config, int maxWaiting, Dependencies node) {
+    public ConsulApiServer(ConsulConfig config, int maxWaiting, ProtocolContext node) {
         this.config = config;
         this.node = node;
         this.index = scheduler("consul-index");

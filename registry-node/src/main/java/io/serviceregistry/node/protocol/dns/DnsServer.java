@@ -13,23 +13,21 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ConnectionAcceptor;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.listener.ProtocolServer;
-import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.protocol.common.ProtocolContext;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
 import java.util.Random;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The DNS server, on one port for UDP and TCP. It has a single dedicated thread, so a query flood uses at most one processor. */
@@ -42,44 +40,37 @@ public final class DnsServer implements ProtocolServer {
     private final Function<EventLoopGroup, DnsMessageHandler> handlerFactory;
     private @Nullable EventLoopGroup thread;
 
-    /**
-     * Creates a server that does not listen yet.
-     *
-     * @param ownHost the advertised host of this node
-     * @param queryIds generates the ids of queries to the recursors; must be unpredictable
-     * @param background runs work that grows with the catalog; may reject tasks
-     */
-    public DnsServer(
+    DnsServer(
             ListenerSettings listener,
             ResponseMemoryPool budget,
-            DnsConfig config,
-            String ownHost,
-            DnsCatalogs catalogs,
-            Supplier<List<ClusterMember>> members,
-            CallMetricsRecorder calls,
-            Clock clock,
-            Random random,
-            Random queryIds,
-            Executor background) {
+            Function<EventLoopGroup, DnsMessageHandler> handlers) {
         this.listener = listener;
         this.budget = budget;
-        DnsZone zone = new DnsZone(config, ownHost, random);
-        this.handlerFactory = loop -> new DnsQueryHandler(
-                config,
-                zone,
-                new DnsCatalogLookup(config, zone, catalogs, members, loop, background),
-                config.recursion().recursors().isEmpty()
-                        ? UpstreamResolver.NONE
-                        : new RecursorClient(config.recursion().recursors(), loop, queryIds, RecursorClient.TIMEOUT),
-                calls,
-                clock);
+        this.handlerFactory = handlers;
+    }
+
+    /** Creates the server of a running node. It does not listen yet. */
+    public static DnsServer serving(ListenerSettings listener, NodeConfig config, ProtocolContext node) {
+        DnsConfig dns = config.dns();
+        ClusterMember self = config.self();
+        DnsZone zone = new DnsZone(dns, self.http().orElse(self.grpc()).host(), node.random());
+        DnsCatalogs catalogs = new DnsCatalogs(
+                node.operations().discovery().catalog(),
+                node.operations().federation(),
+                node.cluster().configuredId());
+        Random queryIds = new SecureRandom(); // the ids of queries to the recursors must be unpredictable
+        return new DnsServer(listener, node.responses(), loop -> {
+            var lookup = new DnsCatalogLookup(dns, zone, catalogs, node.cluster()::members, loop, node.background());
+            UpstreamResolver upstream = dns.recursion().recursors().isEmpty()
+                    ? UpstreamResolver.NONE
+                    : new RecursorClient(dns.recursion().recursors(), loop, queryIds, RecursorClient.TIMEOUT);
+            return new DnsQueryHandler(dns, zone, lookup, upstream, node.calls(), node.clock());
+        });
     }
 
     /** Creates the server of a node that waits for its cluster. It responds with SERVFAIL. */
-    public DnsServer(ListenerSettings listener, ResponseMemoryPool budget, DnsConfig config) {
-        this.listener = listener;
-        this.budget = budget;
-        this.handlerFactory = loop -> new NotReadyDnsHandler(config);
+    public static DnsServer waiting(ListenerSettings listener, DnsConfig config, ResponseMemoryPool budget) {
+        return new DnsServer(listener, budget, loop -> new NotReadyDnsHandler(config));
     }
 
     @Override

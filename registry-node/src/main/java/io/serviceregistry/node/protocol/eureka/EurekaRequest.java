@@ -52,7 +52,7 @@ record EurekaRequest(ApiCaller caller, RequestHeaders headers, Map<String, Strin
     }
 
     boolean isFromPeer() {
-        return Boolean.parseBoolean(headers.get(EurekaApiServer.REPLICATION_HEADER));
+        return Boolean.parseBoolean(headers.get(EurekaRoutes.REPLICATION_HEADER));
     }
 
     boolean acceptsGzip() {

@@ -39,7 +39,10 @@ import java.util.stream.Stream;
  * Routes Eureka's REST operations. Reads are served from this node's local state, so they work without a quorum. A node that has not caught
  * up returns 503, because clients would accept an empty list as the truth.
  */
-final class EurekaRoutes implements HttpRoutes {
+public final class EurekaRoutes implements HttpRoutes {
+    /** The header that marks a request as replication. A Eureka server does not replicate such a request further. */
+    public static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
+
     private static final List<String> BASES = List.of("/eureka", "/eureka/v2", "/v2");
     private static final String INSTANCE = "/apps/:app/:id";
 
@@ -56,7 +59,7 @@ final class EurekaRoutes implements HttpRoutes {
     private final EurekaHeartbeatBatcher heartbeats;
 
     /** Creates the routes. Request bodies are parsed on {@code bodyExecutor}, and responses are encoded on {@code encoderThread}, a dedicated thread. */
-    EurekaRoutes(
+    public EurekaRoutes(
             EurekaContext context,
             Consumer<EurekaListEntry> forwardToPeers,
             Executor bodyExecutor,

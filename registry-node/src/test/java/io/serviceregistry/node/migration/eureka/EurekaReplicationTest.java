@@ -12,7 +12,7 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.migration.bridge.BridgeRegistryAccess;
 import io.serviceregistry.node.protocol.eureka.EurekaApiFixture;
-import io.serviceregistry.node.protocol.eureka.EurekaApiServer;
+import io.serviceregistry.node.protocol.eureka.EurekaRoutes;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient.Response;
 import io.serviceregistry.node.replication.NoQuorumException;
@@ -234,7 +234,7 @@ class EurekaReplicationTest {
 
     @Test
     void acceptsOnlyMetadataFromAnEchoedRecord() {
-        EurekaTestClient peer = client.with(EurekaApiServer.REPLICATION_HEADER, "true");
+        EurekaTestClient peer = client.with(EurekaRoutes.REPLICATION_HEADER, "true");
         String echo = "'overriddenStatus': 'DOWN', 'metadata': {'registry.cluster': 'local', 'k': 'v'}";
         client.register("ORDERS/a", "");
         peer.register("ORDERS/a", echo);

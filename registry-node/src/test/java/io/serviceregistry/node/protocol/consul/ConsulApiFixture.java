@@ -15,6 +15,8 @@ import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.protocol.common.ProtocolContext;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.HttpServerFixture;
@@ -58,13 +60,17 @@ public final class ConsulApiFixture implements AutoCloseable {
                 NodeConfigs.with("consul: {enabled: true, bridge: '" + bridge.orElse("") + "'}")
                         .consul(),
                 MAX_WAITING,
-                new ConsulApiServer.Dependencies(
+                new ProtocolContext(
                         node.useCases,
                         node.admission,
                         GrpcApiFixture.CLUSTER,
                         node.consensus,
+                        node.responseMemory,
+                        CallMetricsRecorder.NONE,
                         node.clock,
                         name -> Executors.defaultThreadFactory(),
+                        Runnable::run,
+                        Runnable::run,
                         new Random(1)));
         http = HttpServerFixture.open(node.responseMemory, any -> server -> {
             new CrossOriginPolicy(GrpcApiFixture.CLUSTER, PlaintextFixtures.TLS.mode(), WebUiConfig.DEFAULT)

@@ -164,18 +164,11 @@ class DnsServerTest {
                 address,
                 PlaintextFixtures.TLS,
                 PortQuotas.of(limits, limits, clock).clients());
-        DnsServer server = new DnsServer(
-                listener,
-                ResponseMemoryFixtures.ample(),
-                zone.config,
-                "n1",
-                zone.catalogs,
-                List::of,
-                zone,
-                clock,
-                new Random(1),
-                new Random(2),
-                Runnable::run);
+        DnsZone names = new DnsZone(zone.config, "n1", new Random(1));
+        DnsServer server = new DnsServer(listener, ResponseMemoryFixtures.ample(), loop -> {
+            var lookup = new DnsCatalogLookup(zone.config, names, zone.catalogs, List::of, loop, Runnable::run);
+            return new DnsQueryHandler(zone.config, names, lookup, UpstreamResolver.NONE, zone, clock);
+        });
         servers.add(server);
         server.start();
     }
