@@ -40,7 +40,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 
 /** Checks the dependencies between the packages of the node. If a rule blocks a better design, change it and give the reason. */
 @AnalyzeClasses(packages = "io.serviceregistry.node", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -74,8 +73,8 @@ class ArchitectureTest {
         health:      core feed api config consistency net replica replication
         membership:  core api config identity replication
         mapper:      core api config net replication
-        peer:        core api codec config health identity mapper membership net replication
-        datadir:     core codec config fault identity membership net peer raft replication storage
+        peer:        core api codec config fault health identity mapper membership net replication
+        datadir:     core codec config fault identity membership raft replication storage
         protocol:    core feed api auth codec config mapper metrics mirror net replication watch
         federation:  core api config mapper mirror net protocol.grpc storage
         migration:   core feed api config net.listener protocol replication
@@ -100,25 +99,19 @@ class ArchitectureTest {
         """;
 
     @ArchTest
+    static void packagesUseOnlyTheirAllowedDependencies(JavaClasses node) {
+        String listed = checkDependencies(node, ALLOWED_DEPENDENCIES.replace("\n", " time\n"));
+        classes().should().resideInAnyPackage(packages(listed + " boot")).check(node);
+    }
+
+    @ArchTest
     static void corePackagesUseOnlyTheirAllowedDependencies(JavaClasses node) {
-        Stream.Builder<String> known = Stream.builder();
-        for (String line : CORE_DEPENDENCIES.lines().toList()) {
-            String[] allowed = Arrays.stream(line.split("[: ]+"))
-                    .map(name -> NODE + "core." + name + "..")
-                    .toArray(String[]::new);
-            known.add(allowed[0]);
-            noClasses()
-                    .that()
-                    .resideInAPackage(allowed[0])
-                    .should()
-                    .dependOnClassesThat(resideInAnyPackage(NODE + ".").and(not(resideInAnyPackage(allowed))))
-                    .check(node);
-        }
+        String[] listed = packages(checkDependencies(node, CORE_DEPENDENCIES.replaceAll("\\w+", "core.$0")));
         classes()
                 .that()
                 .resideInAPackage(NODE + "core.*..")
                 .should()
-                .resideInAnyPackage(known.build().toArray(String[]::new))
+                .resideInAnyPackage(listed)
                 .check(node);
     }
 
@@ -130,26 +123,6 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage(NODE + "core..")
                     .and(nameMatching(".*(Domain|Table|Handlers?|ApplyContext|FingerprintedMap)")))
             .because("only apply changes the state; all other code reads an immutable image");
-
-    @ArchTest
-    static void packagesUseOnlyTheirAllowedDependencies(JavaClasses node) {
-        Stream.Builder<String> known = Stream.<String>builder().add("boot");
-        for (String line : ALLOWED_DEPENDENCIES.lines().toList()) {
-            String[] names = line.split("[: ]+");
-            known.add(names[0]);
-            noClasses()
-                    .that()
-                    .resideInAPackage(NODE + names[0] + "..")
-                    .should()
-                    .dependOnClassesThat(resideInAnyPackage(NODE + ".")
-                            .and(not(resideInAnyPackage(packages(String.join(" ", names) + " time")))))
-                    .check(node);
-        }
-        classes()
-                .should()
-                .resideInAnyPackage(packages(String.join(" ", known.build().toList())))
-                .check(node);
-    }
 
     @ArchTest
     static final ArchRule protocolsAreIndependent = slices().matching(NODE + "protocol.(*)..")
@@ -362,6 +335,20 @@ class ArchitectureTest {
     static final ArchRule classNamesAreSpecific =
             noClasses().should().haveNameMatching(".*(Manager|Utils?|Helper|Impl)");
 
+    /** Checks each line of a table of dependencies, and returns the names in its first column. */
+    private static String checkDependencies(JavaClasses node, String table) {
+        for (String line : table.lines().toList()) {
+            String[] allowed = packages(line);
+            noClasses()
+                    .that()
+                    .resideInAPackage(allowed[0])
+                    .should()
+                    .dependOnClassesThat(resideInAnyPackage(NODE + ".").and(not(resideInAnyPackage(allowed))))
+                    .check(node);
+        }
+        return table.replaceAll(":.*\n", " ");
+    }
+
     /** Returns a rule that allows the given libraries only in the given packages of the node. */
     private static ArchRule onlyIn(String packageNames, String... libraries) {
         return noClasses()
@@ -373,7 +360,9 @@ class ArchitectureTest {
     }
 
     private static String[] packages(String names) {
-        return Arrays.stream(names.split(" ")).map(name -> NODE + name + "..").toArray(String[]::new);
+        return Arrays.stream(names.split("[: ]+"))
+                .map(name -> NODE + name + "..")
+                .toArray(String[]::new);
     }
 
     private static boolean hasCaller(JavaMethod method) {

@@ -12,6 +12,7 @@ import io.serviceregistry.node.datadir.LogExporter;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.peer.OldClusterDetector;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -86,9 +87,10 @@ record OfflineCommands(NodeConfig config, NodeArguments arguments) {
     }
 
     private void restore(Path backup) throws StartException {
+        BackupRestore.OldClusterProbe probe = OldClusterDetector::findEvidence;
         System.out.println(
                 arguments.mode() == NodeArguments.Mode.RECOVER
-                        ? ClusterRecovery.run(config, backup, arguments.restore(), System.out::println)
-                        : BackupRestore.run(config, backup, arguments.restore(), System.out::println));
+                        ? ClusterRecovery.run(config, backup, arguments.restore(), probe, System.out::println)
+                        : BackupRestore.run(config, backup, arguments.restore(), probe, System.out::println));
     }
 }

@@ -10,10 +10,7 @@ import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
-import io.serviceregistry.node.net.tls.NodeTls;
-import io.serviceregistry.node.peer.OldClusterDetector;
 import io.serviceregistry.node.raft.storage.RestoredStorageWriter;
-import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -28,6 +25,13 @@ import java.util.stream.Collectors;
  * <p>After an interrupted restore, no node starts on the directory, and the restore can be repeated.
  */
 public final class BackupRestore {
+    /** Looks on the network for the cluster from which a backup was taken. Blocks. */
+    public interface OldClusterProbe {
+        /** Returns why that cluster counts as running, or empty. With {@code besideOld}, only a member that responds counts. */
+        Optional<String> findEvidence(String clusterId, Set<HostPort> peers, NodeConfig config, boolean besideOld)
+                throws StartException;
+    }
+
     private BackupRestore() {}
 
     /**
@@ -36,7 +40,8 @@ public final class BackupRestore {
      * @param progress receives progress messages
      * @throws StartException if the restore fails; nothing has changed unless the cause is a disk error
      */
-    public static String run(NodeConfig config, Path file, RestoreOptions options, Consumer<String> progress)
+    public static String run(
+            NodeConfig config, Path file, RestoreOptions options, OldClusterProbe probe, Consumer<String> progress)
             throws StartException {
         progress.accept("reading " + file);
         BackupContents backup = read(file);
@@ -49,7 +54,7 @@ public final class BackupRestore {
                             + " --recover keeps the configuration)");
         }
         if (!options.besideOld()) {
-            requireOldClusterStopped(backup, peersOf(backup), config, progress);
+            requireOldClusterStopped(backup.clusterId(), peersOf(backup), config, false, probe, progress);
         }
         return write(config, clusterId, backup, options, DataDirectory::startRestore, progress);
     }
@@ -89,17 +94,25 @@ public final class BackupRestore {
         return "";
     }
 
+    /** Rejects a new cluster beside the old one, because clients could reach both. */
     static void requireOldClusterStopped(
-            BackupContents backup, Set<HostPort> peers, NodeConfig config, Consumer<String> progress)
+            String clusterId,
+            Set<HostPort> peers,
+            NodeConfig config,
+            boolean besideOld,
+            OldClusterProbe probe,
+            Consumer<String> progress)
             throws StartException {
-        progress.accept("looking for members of cluster " + backup.clusterId());
-        Optional<String> evidence = OldClusterDetector.findEvidence(
-                backup.clusterId(), peers, config, new NodeTls(config, new SystemClock()));
+        if (!besideOld) {
+            progress.accept("looking for members of cluster " + clusterId);
+        }
+        Optional<String> evidence = probe.findEvidence(clusterId, peers, config, besideOld);
         if (evidence.isPresent()) {
-            throw new StartException(
-                    ExitCode.OLD_CLUSTER_RUNS,
-                    "the cluster of the backup " + evidence.get()
-                            + " (expected: all its members permanently stopped; --beside-old accepts lost machines)");
+            String remedy = besideOld
+                    ? " (stop that node; to join its cluster, start this node with an empty directory;"
+                            + " to test a backup, restore it with another cluster.id)"
+                    : " (expected: all its members permanently stopped; --beside-old accepts lost machines)";
+            throw new StartException(ExitCode.OLD_CLUSTER_RUNS, "the cluster of the backup " + evidence.get() + remedy);
         }
     }
 
@@ -107,20 +120,6 @@ public final class BackupRestore {
         return backup.peerAddresses().stream()
                 .map(text -> HostPort.parse("peer_addresses of the backup", text))
                 .collect(Collectors.toSet());
-    }
-
-    /** Rejects a recovery beside a member that responds, because clients could reach both clusters. */
-    static void requireMembersStopped(BackupContents backup, Set<HostPort> peers, NodeConfig config)
-            throws StartException {
-        Optional<String> evidence = OldClusterDetector.findRunningMember(
-                backup.clusterId(), peers, config, new NodeTls(config, new SystemClock()));
-        if (evidence.isPresent()) {
-            throw new StartException(
-                    ExitCode.OLD_CLUSTER_RUNS,
-                    "the cluster of the backup " + evidence.get()
-                            + " (stop that node; to join its cluster, start this node with an empty directory;"
-                            + " to test a backup, restore it with another cluster.id)");
-        }
     }
 
     static BackupContents read(Path file) throws StartException {

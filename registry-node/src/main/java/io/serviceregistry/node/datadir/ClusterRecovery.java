@@ -7,6 +7,7 @@ import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.NodeIdentityFile;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.datadir.BackupRestore.OldClusterProbe;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.raft.storage.LogSalvage;
@@ -47,7 +48,8 @@ public final class ClusterRecovery {
      * @param progress receives progress messages
      * @return a summary in one line
      */
-    public static String run(NodeConfig config, Path file, RestoreOptions options, Consumer<String> progress)
+    public static String run(
+            NodeConfig config, Path file, RestoreOptions options, OldClusterProbe probe, Consumer<String> progress)
             throws StartException {
         progress.accept("reading " + file);
         BackupContents backup = BackupRestore.read(file);
@@ -79,11 +81,8 @@ public final class ClusterRecovery {
         Set<HostPort> predecessors = new HashSet<>(BackupRestore.peersOf(backup));
         predecessors.addAll(AddressBookFile.knownPeers(config));
         predecessors.addAll(new PredecessorsFile(dataDir).readIfIntact());
-        if (options.besideOld()) {
-            BackupRestore.requireMembersStopped(backup, predecessors, config);
-        } else {
-            BackupRestore.requireOldClusterStopped(backup, predecessors, config, progress);
-        }
+        BackupRestore.requireOldClusterStopped(
+                backup.clusterId(), predecessors, config, options.besideOld(), probe, progress);
         ClusterRecovery recovery = new ClusterRecovery();
         DataDirectory.Preparation prepare = root -> {
             recovery.checkLaterWrites(backup, cluster, root);

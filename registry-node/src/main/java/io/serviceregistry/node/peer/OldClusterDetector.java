@@ -5,6 +5,7 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.membership.MembershipInfo;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.net.tls.NodeTls;
@@ -53,19 +54,17 @@ public final class OldClusterDetector {
     }
 
     /** Returns why the old cluster counts as running, as a phrase that follows "the cluster of the backup", or empty if it is stopped. */
-    public static Optional<String> findEvidence(String clusterId, Set<HostPort> peers, NodeConfig config, NodeTls tls) {
-        return findEvidence(clusterId, peers, config, tls, DEFAULT_TIMEOUT);
+    public static Optional<String> findEvidence(
+            String clusterId, Set<HostPort> peers, NodeConfig config, boolean onlyResponding) throws StartException {
+        NodeTls tls = new NodeTls(config, new SystemClock());
+        return onlyResponding
+                ? search(clusterId, config, targets(peers, config), tls, SHORT_TIMEOUT, false)
+                : findEvidence(clusterId, peers, config, tls, DEFAULT_TIMEOUT);
     }
 
     static Optional<String> findEvidence(
             String clusterId, Set<HostPort> peers, NodeConfig config, NodeTls tls, Duration timeout) {
         return search(clusterId, config, targets(peers, config), tls, timeout, true);
-    }
-
-    /** Like {@link #findEvidence}, but only a member that responds counts. */
-    public static Optional<String> findRunningMember(
-            String clusterId, Set<HostPort> peers, NodeConfig config, NodeTls tls) {
-        return search(clusterId, config, targets(peers, config), tls, SHORT_TIMEOUT, false);
     }
 
     private static Optional<String> search(

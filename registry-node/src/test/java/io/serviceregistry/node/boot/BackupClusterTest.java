@@ -17,6 +17,7 @@ import io.serviceregistry.node.datadir.BackupRestore;
 import io.serviceregistry.node.datadir.RestoreOptions;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.peer.OldClusterDetector;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
@@ -186,7 +187,12 @@ class BackupClusterTest {
                 ExitCode.OLD_CLUSTER_RUNS,
                 "the cluster of the backup is still running: n1 of cluster test runs at 127.0.0.1:");
         assertThat(beside.config("n1").node().dataDir()).doesNotExist();
-        assertThat(BackupRestore.run(beside.config("n1"), file, new RestoreOptions(true, null), step -> {}))
+        assertThat(BackupRestore.run(
+                        beside.config("n1"),
+                        file,
+                        new RestoreOptions(true, null),
+                        OldClusterDetector::findEvidence,
+                        step -> {}))
                 .startsWith("restored 1 instances");
         old.close();
 
@@ -268,7 +274,8 @@ class BackupClusterTest {
     }
 
     private static void restore(InProcessCluster cluster, Path file) throws StartException {
-        BackupRestore.run(cluster.config("n1"), file, RestoreOptions.DEFAULT, step -> {});
+        BackupRestore.run(
+                cluster.config("n1"), file, RestoreOptions.DEFAULT, OldClusterDetector::findEvidence, step -> {});
     }
 
     private static byte[] flipped(byte[] bytes) {

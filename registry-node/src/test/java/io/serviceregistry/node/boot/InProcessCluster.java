@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.datadir.BackupRestore;
 import io.serviceregistry.node.datadir.RestoreOptions;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.peer.OldClusterDetector;
 import io.serviceregistry.node.protocol.http.HttpServer;
 import io.serviceregistry.node.raft.RaftDependencies;
 import io.serviceregistry.node.raft.RaftSettings;
@@ -134,7 +135,8 @@ final class InProcessCluster implements AutoCloseable {
         }
         if (backup.isPresent()) {
             for (String id : ids) {
-                BackupRestore.run(config(id), backup.get(), RestoreOptions.DEFAULT, step -> {});
+                BackupRestore.run(
+                        config(id), backup.get(), RestoreOptions.DEFAULT, OldClusterDetector::findEvidence, step -> {});
             }
         }
         startTogether();

@@ -8,6 +8,7 @@ import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.datadir.ClusterRecovery;
 import io.serviceregistry.node.datadir.DataDirectorySalvage;
 import io.serviceregistry.node.datadir.RestoreOptions;
+import io.serviceregistry.node.peer.OldClusterDetector;
 import io.serviceregistry.proto.v1.AcquireLockRequest;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
@@ -43,7 +44,8 @@ class RecoveredLocksClusterTest {
             Path newer = salvage(east, "newer");
 
             Files.move(east.config("n1").node().dataDir(), directory.resolve("lost"));
-            ClusterRecovery.run(east.config("n1"), older, RestoreOptions.DEFAULT, step -> {});
+            ClusterRecovery.run(
+                    east.config("n1"), older, RestoreOptions.DEFAULT, OldClusterDetector::findEvidence, step -> {});
             east.start("n1");
 
             await().atMost(TIMEOUT).untilAsserted(() -> {
@@ -62,7 +64,11 @@ class RecoveredLocksClusterTest {
             assertThatThrownBy(() -> tryLock(east, "jobs")).hasMessageContaining("the home of the namespace jobs");
             for (boolean besideOld : List.of(false, true)) {
                 assertThatThrownBy(() -> ClusterRecovery.run(
-                                east.config("n1"), newer, new RestoreOptions(besideOld, null), step -> {}))
+                                east.config("n1"),
+                                newer,
+                                new RestoreOptions(besideOld, null),
+                                OldClusterDetector::findEvidence,
+                                step -> {}))
                         .hasMessageContaining("is still running: n1 of cluster east-r");
             }
         }

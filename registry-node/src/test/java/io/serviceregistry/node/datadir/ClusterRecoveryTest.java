@@ -14,6 +14,7 @@ import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.peer.OldClusterDetector;
 import io.serviceregistry.node.raft.storage.LogSalvage;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,8 +124,7 @@ class ClusterRecoveryTest {
         Path backup = backupOf("prod");
         assertThat(recover("n1", backup)).contains("lock wait 180 s");
 
-        assertThat(ClusterRecovery.run(config("n1"), backup, new RestoreOptions(true, Duration.ZERO), step -> {}))
-                .contains("lock wait 0 s");
+        assertThat(recover(config("n1"), backup, Duration.ZERO)).contains("lock wait 0 s");
     }
 
     @Test
@@ -132,12 +133,10 @@ class ClusterRecoveryTest {
         recover("n1", backup);
         NodeConfig held = config("n1", Map.of("REGISTRY_UPGRADE_AUTO_FINALIZE", "false"));
 
-        assertThatThrownBy(() ->
-                        ClusterRecovery.run(held, backup, new RestoreOptions(true, Duration.ofMinutes(1)), step -> {}))
+        assertThatThrownBy(() -> recover(held, backup, Duration.ofMinutes(1)))
                 .hasMessageContaining("cannot wait for earlier lock holders");
-        assertThatThrownBy(() -> ClusterRecovery.run(held, backup, new RestoreOptions(true, null), step -> {}))
-                .hasMessageContaining("add --lock-wait 0s");
-        ClusterRecovery.run(held, backup, new RestoreOptions(true, Duration.ZERO), step -> {});
+        assertThatThrownBy(() -> recover(held, backup, null)).hasMessageContaining("add --lock-wait 0s");
+        recover(held, backup, Duration.ZERO);
 
         StateImage stored =
                 LogSalvage.of(directory.resolve("n1/raft"), held.cluster().id()).image();
@@ -164,7 +163,12 @@ class ClusterRecoveryTest {
     }
 
     private String recover(String node, Path backup) throws StartException {
-        return ClusterRecovery.run(config(node), backup, new RestoreOptions(true, null), step -> {});
+        return recover(config(node), backup, null);
+    }
+
+    private static String recover(NodeConfig config, Path backup, @Nullable Duration lockWait) throws StartException {
+        RestoreOptions options = new RestoreOptions(true, lockWait);
+        return ClusterRecovery.run(config, backup, options, OldClusterDetector::findEvidence, step -> {});
     }
 
     private NodeConfig config(String node) {
