@@ -259,4 +259,5 @@ def trial() -> None:
         consumer.after_kill()
 
 
-perform(trial)
+if __name__ == "__main__":
+    perform(trial)

@@ -103,4 +103,5 @@ def trial() -> None:
     say(f"Terraform: saved and unlocked a state of 2 MiB through each node, while all {locks} other locks succeeded")
 
 
-perform(trial)
+if __name__ == "__main__":
+    perform(trial)
