@@ -19,19 +19,21 @@ final class SoakVerdict {
     static final int UNDECIDED = 3;
 
     /** A mass expiry would otherwise print one line for each instance. */
-    private static final int MAX_PRINTED_FAILURES = 50;
+    private static final int MAX_PRINTED_PER_KIND = 20;
 
     private final Consumer<String> out;
     private final Map<String, Map<NodeResource, ResourceSeries>> nodes = new LinkedHashMap<>();
+    private final Map<String, Integer> failuresByKind = new LinkedHashMap<>();
     private long failures;
 
     SoakVerdict(Consumer<String> out) {
         this.out = out;
     }
 
-    /** Fails the run, and prints the reason immediately. */
+    /** Fails the run, and prints the reason immediately. The text before its first colon is the kind of failure. */
     synchronized void fail(String reason) {
-        if (++failures <= MAX_PRINTED_FAILURES) {
+        failures++;
+        if (failuresByKind.merge(reason.split(":", 2)[0], 1, Integer::sum) <= MAX_PRINTED_PER_KIND) {
             out.accept("FAILURE: " + reason);
         }
     }

@@ -84,6 +84,15 @@ class SoakVerdictTest {
         assertThat(verdict.conclude()).isEqualTo(SoakVerdict.FAILED);
     }
 
+    @Test
+    void massExpiryDoesNotHideALostWrite() {
+        for (int i = 0; i < 1_000; i++) {
+            verdict.fail("expired live lease: " + i);
+        }
+        verdict.fail("lost write: key");
+        assertThat(printed).hasSize(21).endsWith("FAILURE: lost write: key");
+    }
+
     private int judgeHeap(int minutes, IntToDoubleFunction value) {
         sample("n1", NodeResource.HEAP, minutes, value);
         return verdict.conclude();
