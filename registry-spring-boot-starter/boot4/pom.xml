@@ -100,7 +100,7 @@
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <configuration>
-            <testExcludes>**/Generated*Test.java</testExcludes>
+            <testExcludes>**/Generated*Test.java,**/ReleasedApiTest.java</testExcludes>
           </configuration>
         </plugin>
         <plugin>
