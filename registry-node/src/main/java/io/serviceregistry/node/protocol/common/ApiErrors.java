@@ -324,7 +324,24 @@ public final class ApiErrors {
             case CONDITION_FAILED -> "condition";
             case FEATURE_LEVEL_TOO_LOW -> "required_level";
             case DEADLINE_PASSED -> "not_after_millis";
-            default -> "";
+            case INSTANCE_NOT_FOUND,
+                    LEASE_UNKNOWN,
+                    REQUEST_TOO_OLD,
+                    REQUEST_ID_REUSED,
+                    OVERRIDE_NOT_FOUND,
+                    SERVICE_NOT_HELD,
+                    UNAUTHENTICATED,
+                    PERMISSION_DENIED,
+                    PERMISSION_CHANGED,
+                    GRANT_NOT_FOUND,
+                    CHECK_NOT_FOUND,
+                    PROBE_REFUSED,
+                    LOCK_NOT_HELD,
+                    INVALID_FIELD,
+                    UNKNOWN_CLUSTER,
+                    WRONG_CLUSTER,
+                    NAMESPACE_IN_USE,
+                    TOKEN_EXISTS -> "";
         };
         if (!detail.isEmpty()) {
             metadata.put(detail, Long.toString(rejected.detail()));
