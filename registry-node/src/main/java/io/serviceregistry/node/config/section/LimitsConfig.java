@@ -25,7 +25,8 @@ public record LimitsConfig(
                         writes."""),
                 section.size("limits.lane-size", "32MB", "1MB..4GB", "The capacity of each write queue in bytes."),
                 // A request becomes one command, which must fit into a log entry of 1 MB together with its envelope.
-                section.intSize("limits.max-request-size", "1MB", "16KB..1MB", "The maximum size of a client request."),
+                (int) section.size(
+                        "limits.max-request-size", "1MB", "16KB..1MB", "The maximum size of a client request."),
                 section.number("limits.max-calls-per-connection", 1_000, "1..1_000_000", """
                         The maximum number of concurrent calls and streams per connection."""),
                 section.number("limits.max-connections", 0, "0..10_000_000", """

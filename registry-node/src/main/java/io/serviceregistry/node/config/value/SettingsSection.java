@@ -50,12 +50,7 @@ public record SettingsSection(String name, String title, String introduction, Ty
 
     /** Declares the port of a {@code CompatApiConfig}. 0 means the HTTP port, and is allowed only if it is the default. */
     public int port(String key, int byDefault, String description) {
-        Setting setting = declare(key, Type.PORT, byDefault, byDefault == 0 ? "0..65535" : "1..65535", description);
-        int port = values.number(key);
-        if (port < 0 || port > 65_535) {
-            throw new ConfigException(key, port, "0..65535");
-        }
-        return readNumber(setting);
+        return readNumber(declare(key, Type.PORT, byDefault, byDefault == 0 ? "0..65535" : "1..65535", description));
     }
 
     public Duration duration(String key, String byDefault, String range, String description) {
@@ -72,12 +67,14 @@ public record SettingsSection(String name, String title, String introduction, Ty
     }
 
     public long size(String key, String byDefault, String range, String description) {
-        return readSize(declare(key, Type.SIZE, byDefault, range, description), Long.MAX_VALUE);
-    }
-
-    /** Declares a size whose range ends below 2GB. */
-    public int intSize(String key, String byDefault, String range, String description) {
-        return (int) readSize(declare(key, Type.SIZE, byDefault, range, description), Integer.MAX_VALUE);
+        Setting setting = declare(key, Type.SIZE, byDefault, range, description);
+        long bytes = ByteSizeFormat.parse(key, values.text(key));
+        if (values.isSet(key)
+                && (bytes < ByteSizeFormat.parse(key, setting.min())
+                        || bytes > ByteSizeFormat.parse(key, setting.max()))) {
+            throw setting.outOfRange(ByteSizeFormat.format(bytes));
+        }
+        return bytes;
     }
 
     /** Declares a key whose value is the name of an enum constant, in any case. */
@@ -107,17 +104,6 @@ public record SettingsSection(String name, String title, String introduction, Ty
             throw setting.outOfRange(value);
         }
         return value;
-    }
-
-    private long readSize(Setting setting, long maxOfType) {
-        String key = setting.key();
-        long bytes = Math.min(ByteSizeFormat.parse(key, values.text(key)), maxOfType);
-        if (values.isSet(key)
-                && (bytes < ByteSizeFormat.parse(key, setting.min())
-                        || bytes > ByteSizeFormat.parse(key, setting.max()))) {
-            throw setting.outOfRange(ByteSizeFormat.format(bytes));
-        }
-        return bytes;
     }
 
     private Setting declare(String key, Type type, Object byDefault, String range, String description) {

@@ -19,7 +19,6 @@ public record CallerIdentity(List<String> names, String token, String tokenHash,
     // Prefixes of principal names. The authentication method determines the prefix; a caller cannot choose it.
     public static final String OPERATOR_PREFIX = "operator:";
     public static final String TOKEN_PREFIX = "token:";
-    public static final String CERTIFICATE_PREFIX = "spiffe://";
     public static final String JWT_PREFIX = "jwt:";
 
     public static final int MAX_NAME_BYTES = 255;
