@@ -100,6 +100,9 @@
     <!-- C1 only: C2 would occupy a processor for code that runs for seconds. For Maven's own JVM, see
          .mvn/jvm.config. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <!-- The limit of a unit test, and in seconds that of its JVM, for a test that ignores the interrupt. -->
+    <test.timeout>5m</test.timeout>
+    <surefire.timeout>1200</surefire.timeout>
     <test.jvm.args>${test.jvm.heap} ${test.jvm.compiler} ${test.jvm.access} -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.jvm.args>
   </properties>
 
@@ -581,9 +584,7 @@
           <configuration>
             <!-- Simulations are single-threaded and allocate heavily; the serial collector saves a third of their
                  time. -->
-            <argLine>${test.jvm.args} -XX:+UseSerialGC -Xms1g -Djunit.jupiter.execution.timeout.default=5m</argLine>
-            <!-- Ends a test that hangs and ignores the interrupt of JUnit's timeout. -->
-            <forkedProcessTimeoutInSeconds>1200</forkedProcessTimeoutInSeconds>
+            <argLine>${test.jvm.args} -XX:+UseSerialGC -Xms1g -Djunit.jupiter.execution.timeout.default=${test.timeout}</argLine>
             <forkCount>2</forkCount>
             <includes>
               <include>**/*Test.java</include>
