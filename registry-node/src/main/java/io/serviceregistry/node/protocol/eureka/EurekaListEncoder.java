@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * list and the delta, or the lists of callers with different permissions.
  *
  * <p>The full list is first divided in the same way into sections of whole applications. A section in which no service has changed is
- * reused without reading its instances.
+ * reused without reading its instances. Its chunks then expire, so the first change after several minutes encodes the whole section.
  */
 final class EurekaListEncoder {
     /** Base-2 logarithm of the average chunk size: 64 instances or 50 KB, which exceeds the deflate window. */
