@@ -35,7 +35,10 @@ public enum IdentityConflict {
             case BEFORE_RECOVERY ->
                 "This directory may have writes that the recovered cluster lacks. If clients use that cluster, stop this process, and run "
                         + nodeId + " on its recovered directory. If it has none, " + replace;
-            case SUPERSEDED, OUTDATED_COPY, FORKED ->
+            case FORKED ->
+                "Each side may have writes that the other lacks. Check node.data-dir and the volume of every node, and restart those that run on a copy. If the other nodes have the right data, "
+                        + replace;
+            case SUPERSEDED, OUTDATED_COPY ->
                 "Stop this process, and run " + nodeId + " on its current directory. If that is lost, " + replace;
             case RECOVERED_BESIDE_CLUSTER ->
                 "That cluster may have writes that the backup lacks. If it is ready, join it: " + replace

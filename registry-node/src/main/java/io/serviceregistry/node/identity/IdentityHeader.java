@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param address the sender's peer address
  * @param recipient the latest version of the recipient's directory that the sender knows, or null if it knows none
  * @param firstReadyMillis see {@link KnownVoters}
+ * @param hasQuorum whether the sender is a ready voter, and not the only one
  */
 public record IdentityHeader(
         String bootstrap,
@@ -21,7 +22,8 @@ public record IdentityHeader(
         String address,
         DirectoryVersion sender,
         @Nullable DirectoryVersion recipient,
-        long firstReadyMillis) {
+        long firstReadyMillis,
+        boolean hasQuorum) {
     private static final String UNKNOWN = "-";
     private static final int MAX_LENGTH = 1024; // parts of a header are stored
 
@@ -38,7 +40,8 @@ public record IdentityHeader(
                     parts[2],
                     DirectoryVersion.parse(parts[3]),
                     parts[4].equals(UNKNOWN) ? null : DirectoryVersion.parse(parts[4]),
-                    Long.parseLong(parts[5])));
+                    Long.parseLong(parts[5]),
+                    parts.length > 6 && Boolean.parseBoolean(parts[6])));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -65,6 +68,8 @@ public record IdentityHeader(
                 + ' '
                 + (recipient == null ? UNKNOWN : recipient)
                 + ' '
-                + firstReadyMillis;
+                + firstReadyMillis
+                + ' '
+                + hasQuorum;
     }
 }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -24,8 +25,9 @@ import org.slf4j.LoggerFactory;
  * nodes apart; this class determines which side is the stray one, so that it serves no stale or foreign data and tells its operator.
  *
  * <p>A node that this node rejects cannot stop it alone. Nodes of another bootstrap stop it only if they have taken the place of most of its
- * voters, or if they outnumber its whole cluster. A member of a later recovery keeps it from becoming ready, but never stops it
- * afterwards. A recovered directory does not become ready for the first time while another history is running. Thread-safe.
+ * voters, or if they outnumber its whole cluster. A member of a later recovery, or a quorum on other copies of the directories, keeps it
+ * from becoming ready, but never stops it afterwards. A recovered directory does not become ready for the first time while
+ * another history is running. Thread-safe.
  */
 public final class IdentityMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityMonitor.class);
@@ -36,9 +38,9 @@ public final class IdentityMonitor implements AutoCloseable {
     /** An address that has responded is queried in every fourth poll, and any other in every poll. */
     private static final int POLLS_PER_REFRESH = 4;
 
-    /** The latest response from an address, and why its sender is rejected, if it is. */
+    /** The latest response from an address, why its sender is rejected, if it is, and whether it shows that this directory is outdated. */
     private record Observation(
-            IdentityProbeClient.Response response, @Nullable IdentityConflict conflict) {}
+            IdentityProbeClient.Response response, @Nullable IdentityConflict conflict, boolean provesOutdated) {}
 
     private final MemberIdentity identity;
     private final IdentityProbeClient client;
@@ -49,7 +51,7 @@ public final class IdentityMonitor implements AutoCloseable {
     private long polls;
     private volatile boolean running;
 
-    /** Set once, because an outdated directory does not become current when the node that reported it stops. */
+    /** Set once, because a superseded or cloned directory does not become current when the node that reported it stops. */
     private volatile @Nullable String permanentRefusal;
 
     /** @param predecessors the peer addresses of the cluster that this directory's recovery has replaced; empty without a recovery */
@@ -98,15 +100,17 @@ public final class IdentityMonitor implements AutoCloseable {
         }
         IdentityHeader header = response.header();
         IdentityConflict conflict = conflictWith(response);
-        Observation before = observations.put(address, new Observation(response, conflict));
+        IdentityConflict own =
+                conflict == null && header != null ? identity.checkSelf(header).orElse(null) : null;
+        Observation before =
+                observations.put(address, new Observation(response, conflict, own == IdentityConflict.OUTDATED_COPY));
         List<String> reporter = List.of(response.nodeId() + " at " + address);
         if (conflict == IdentityConflict.CLONE && !running && !response.waiting()) {
             permanentRefusal = conflict.explain(identity.nodeId(), reporter);
-        } else if (conflict == null && header != null && permanentRefusal == null) {
-            identity.checkSelf(header)
-                    .ifPresentOrElse(
-                            own -> permanentRefusal = own.explain(identity.nodeId(), reporter),
-                            () -> identity.conflictingCallers().remove(address));
+        } else if (own == IdentityConflict.SUPERSEDED && permanentRefusal == null) {
+            permanentRefusal = own.explain(identity.nodeId(), reporter);
+        } else if (conflict == null && header != null && own == null) {
+            identity.conflictingCallers().remove(address);
         } else if (conflict != null && running && (before == null || before.conflict() != conflict)) {
             LOG.warn("Rejecting the node at {}: {}", address, conflict.describe(response.nodeId()));
         }
@@ -148,9 +152,24 @@ public final class IdentityMonitor implements AutoCloseable {
         return !response.waiting() && (response.lineage() != Lineage.SAME || identity.isForeign(response.bootstrap()));
     }
 
-    private List<String> nodesThat(Predicate<IdentityProbeClient.Response> condition) {
+    /** Returns true if a node with an earlier directory has a quorum, and will not stop because it does not know this node's version. */
+    private boolean servesFork(Observation seen) {
+        IdentityHeader header = seen.response().header();
+        return (seen.conflict() == IdentityConflict.OUTDATED_COPY || seen.conflict() == IdentityConflict.SUPERSEDED)
+                && header != null
+                && header.hasQuorum()
+                && !Objects.equals(header.recipient(), identity.known(identity.nodeId()));
+    }
+
+    private Stream<IdentityHeader> acceptedHeaders() {
+        return observations.values().stream()
+                .filter(each -> each.conflict() == null)
+                .flatMap(each -> Stream.ofNullable(each.response().header()));
+    }
+
+    private List<String> nodesThat(Predicate<Observation> condition) {
         return observations.entrySet().stream()
-                .filter(seen -> condition.test(seen.getValue().response()))
+                .filter(seen -> condition.test(seen.getValue()))
                 .map(seen -> seen.getValue().response().nodeId() + " at " + seen.getKey())
                 .sorted()
                 .toList();
@@ -160,10 +179,7 @@ public final class IdentityMonitor implements AutoCloseable {
     public boolean isNewRecovery() {
         return !predecessors.isEmpty()
                 && identity.firstReadyMillis() == 0
-                && observations.values().stream()
-                        .filter(seen -> seen.conflict() == null)
-                        .flatMap(seen -> Stream.ofNullable(seen.response().header()))
-                        .allMatch(header -> header.firstReadyMillis() == 0);
+                && acceptedHeaders().allMatch(header -> header.firstReadyMillis() == 0);
     }
 
     /** Records that this node starts Raft. From now on, another process on a copy of its directory is the clone. */
@@ -176,9 +192,9 @@ public final class IdentityMonitor implements AutoCloseable {
         if (permanentRefusal != null) {
             return Optional.of(permanentRefusal);
         }
-        Optional<String> ofRecovery = identity.hasBeenReady() ? Optional.empty() : findRecoveryRefusal();
-        if (ofRecovery.isPresent()) {
-            return ofRecovery;
+        Optional<String> stored = findStoredRefusal();
+        if (stored.isPresent()) {
+            return stored;
         }
         Set<String> foreignVoters = new TreeSet<>();
         Set<String> unknownNodes = new TreeSet<>();
@@ -203,17 +219,26 @@ public final class IdentityMonitor implements AutoCloseable {
     }
 
     /** The refusal is stored, because the nodes of the other history do not respond while they restart. */
-    private Optional<String> findRecoveryRefusal() throws IOException {
+    private Optional<String> findStoredRefusal() throws IOException {
+        List<String> newer = nodesThat(Observation::provesOutdated);
+        if (newer.isEmpty() && identity.hasBeenReady()) {
+            return Optional.empty();
+        }
         Optional<String> stored = refusals.find();
         if (stored.isPresent()) {
             return stored;
         }
-        List<String> rivals = isNewRecovery() ? nodesThat(this::runsOtherHistory) : List.of();
-        List<String> later = nodesThat(this::isLaterRecovery);
-        if (!rivals.isEmpty()) {
+        List<String> rivals = isNewRecovery() ? nodesThat(seen -> runsOtherHistory(seen.response())) : List.of();
+        List<String> later = nodesThat(seen -> isLaterRecovery(seen.response()));
+        List<String> forks = nodesThat(this::servesFork);
+        if (!newer.isEmpty()) {
+            refusals.write(IdentityConflict.OUTDATED_COPY.explain(identity.nodeId(), newer));
+        } else if (!rivals.isEmpty()) {
             refusals.write(IdentityConflict.RECOVERED_BESIDE_CLUSTER.explain(identity.nodeId(), rivals));
         } else if (!later.isEmpty()) {
             refusals.write(IdentityConflict.BEFORE_RECOVERY.explain(identity.nodeId(), later));
+        } else if (!forks.isEmpty() && acceptedHeaders().noneMatch(IdentityHeader::hasQuorum)) {
+            refusals.write(IdentityConflict.FORKED.explain(identity.nodeId(), forks));
         }
         return refusals.find();
     }

@@ -58,7 +58,8 @@ public final class MemberIdentity implements IdentityCheck {
 
     @Override
     public String headerFor(String recipient) {
-        return new IdentityHeader(bootstrap, process, address, own, known(recipient), firstReadyMillis()).toString();
+        return new IdentityHeader(bootstrap, process, address, own, known(recipient), firstReadyMillis(), hasQuorum())
+                .toString();
     }
 
     @Override
@@ -99,7 +100,7 @@ public final class MemberIdentity implements IdentityCheck {
         }
         if (checkSelf(header).isPresent()) {
             // A node that appears with an unknown version cannot stop a member that has a quorum.
-            if (ready && stored.members().size() > 1 && !header.sender().equals(known(sender))) {
+            if (hasQuorum() && !header.sender().equals(known(sender))) {
                 return Optional.of(IdentityConflict.FORKED);
             }
         } else if (remember && header.sender().generation() > 0) { // otherwise it may never become a voter
@@ -172,6 +173,10 @@ public final class MemberIdentity implements IdentityCheck {
     /** Returns the node ids of the voters when this node was last ready, or an empty set if they are unknown. */
     public Set<String> lastMembers() {
         return stored.members();
+    }
+
+    private boolean hasQuorum() {
+        return ready && stored.members().size() > 1;
     }
 
     long firstReadyMillis() {

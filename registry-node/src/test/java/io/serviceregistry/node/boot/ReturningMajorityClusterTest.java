@@ -7,21 +7,27 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.identity.DirectoryVersion;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.SystemCommand;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the return of the lost members after their cluster has been recovered without them. */
+/** Tests the return of a majority on earlier directories: from before a recovery, or from volume snapshots. */
 @LongForm
 class ReturningMajorityClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -114,6 +120,67 @@ class ReturningMajorityClusterTest {
             nodes.start("n3");
             register(nodes.address("n3"));
         }
+    }
+
+    @Test
+    void copiesOfAMajorityNeverServeBesideTheMemberThatHasLaterWrites() throws Exception {
+        try (NodeProcesses nodes = NodeProcesses.started(3, directory)) {
+            awaitVoters(nodes);
+            nodes.ids().forEach(nodes::kill);
+            for (String id : LOST) {
+                SystemCommand.run(List.of(
+                        "cp",
+                        "-a",
+                        nodes.dataDirectory(id).toString(),
+                        directory.resolve("copy-" + id).toString()));
+            }
+            Map<String, Long> copied = nodes.ids().stream()
+                    .collect(Collectors.toMap(id -> id, id -> generation(nodes.dataDirectory(id), id)));
+            nodes.startAndAwait();
+            await().atMost(TIMEOUT)
+                    .until(() -> nodes.ids().stream()
+                            .allMatch(id -> generation(nodes.dataDirectory("n3"), id) > copied.get(id)));
+
+            swap(nodes, "current-", "copy-");
+            LOST.forEach(nodes::start);
+            for (String id : LOST) {
+                awaitRefusal(nodes, id, "is an outdated copy");
+            }
+
+            // The operator decides for the copies, and then starts the third member by mistake.
+            nodes.ids().forEach(nodes::kill);
+            for (String id : LOST) {
+                Files.delete(nodes.dataDirectory(id).resolve("start.refused"));
+                nodes.start(id);
+            }
+            register(nodes.address("n1"));
+            nodes.start("n3");
+            awaitRefusal(nodes, "n3", "has run with other copies");
+
+            swap(nodes, "copy-", "current-");
+            LOST.forEach(nodes::start);
+            register(nodes.address("n1"));
+            Files.delete(nodes.dataDirectory("n3").resolve("start.refused"));
+            awaitVoters(nodes);
+        }
+    }
+
+    private static long generation(Path data, String id) {
+        try (var file = Files.newInputStream(data.resolve("voters.properties"))) {
+            Properties voters = new Properties();
+            voters.load(file);
+            return DirectoryVersion.parse(voters.getProperty("directory." + id, "0,,0,0"))
+                    .generation();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void awaitRefusal(NodeProcesses nodes, String id, String cause) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(nodes.dataDirectory(id).resolve("start.refused"))
+                        .content()
+                        .contains(cause));
     }
 
     private static void register(String address) {

@@ -190,6 +190,39 @@ class IdentityMonitorTest {
     }
 
     @Test
+    void anOutdatedCopyStaysRefusedAfterARestartUntilTheOperatorClearsIt() throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE);
+        SimNode snapshot = founder("n2", "real").ready(THREE).stop();
+        assertThat(n1.accepts(snapshot.startCopy().ready(THREE).stop())).isTrue();
+        SimNode copy = snapshot.startCopy();
+        assertThat(copy.refusal(THREE)).contains("outdated copy");
+
+        n1.stop();
+        SimNode restarted = copy.stop().startCopy();
+
+        assertThat(restarted.refusal(THREE)).contains("outdated copy");
+        restarted.refused = Optional.empty();
+        assertThat(restarted.refusal(THREE)).isEmpty();
+    }
+
+    @Test
+    void aNodeDoesNotStartBesideAQuorumOfCopiesUnlessItsOwnClusterServes() throws IOException {
+        SimNode snapshot = founder("n2", "real").ready(THREE).stop();
+        SimNode n1 = founder("n1", "real").ready(THREE).stop();
+        assertThat(n1.accepts(snapshot.startCopy().ready(THREE).stop())).isTrue();
+        n1.ready(THREE);
+        SimNode fork = snapshot.startCopy().ready(THREE);
+
+        SimNode starting = n1.startCopy();
+        assertThat(starting.refusal(THREE)).contains("has run with other copies", "Each side may have writes");
+        assertThat(fork.refusal(THREE)).isEmpty();
+
+        starting.stop();
+        founder("n3", "real").ready(THREE);
+        assertThat(n1.startCopy().refusal(THREE)).isEmpty();
+    }
+
+    @Test
     void aDelayedMessageOfTheCurrentProcessIsAccepted() throws IOException {
         SimNode n1 = founder("n1", "real").ready(THREE);
         SimNode n2 = founder("n2", "real");
@@ -272,7 +305,9 @@ class IdentityMonitorTest {
         }
 
         SimNode startCopy() {
-            return new SimNode(voter, bootstrap, disk);
+            SimNode copy = new SimNode(voter, bootstrap, disk);
+            copy.refused = refused;
+            return copy;
         }
 
         boolean accepts(SimNode sender) {
