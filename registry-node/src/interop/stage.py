@@ -18,6 +18,10 @@ SILENT_SECONDS = 12
 LOG_LINES = 60
 BEGAN = time.monotonic()
 
+# Outside the namespaces of `run`, the trials' addresses may belong to other machines.
+if "INTEROP_ISOLATED" not in os.environ:
+    sys.exit(f"start the trials with {HERE / 'run'}")
+
 
 class Failure(Exception):
     """An expectation is not met, possibly only temporarily."""
