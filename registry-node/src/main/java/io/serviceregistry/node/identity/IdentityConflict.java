@@ -39,7 +39,8 @@ public enum IdentityConflict {
                 "Each side may have writes that the other lacks. Check node.data-dir and the volume of every node, and restart those that run on a copy. If the other nodes have the right data, "
                         + replace;
             case SUPERSEDED, OUTDATED_COPY ->
-                "Stop this process, and run " + nodeId + " on its current directory. If that is lost, " + replace;
+                "If it has served since then, it may have writes that the other nodes lack. Otherwise, stop this process, and run "
+                        + nodeId + " on its current directory. If that is lost, " + replace;
             case RECOVERED_BESIDE_CLUSTER ->
                 "That cluster may have writes that the backup lacks. If it is ready, join it: " + replace
                         + " (members add, if it is no member there)";

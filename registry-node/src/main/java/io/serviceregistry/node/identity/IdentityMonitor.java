@@ -38,9 +38,11 @@ public final class IdentityMonitor implements AutoCloseable {
     /** An address that has responded is queried in every fourth poll, and any other in every poll. */
     private static final int POLLS_PER_REFRESH = 4;
 
-    /** The latest response from an address, why its sender is rejected, if it is, and whether it shows that this directory is outdated. */
+    /** The latest response from an address, with the conflict of its sender, or the one that it reports of this node. */
     private record Observation(
-            IdentityProbeClient.Response response, @Nullable IdentityConflict conflict, boolean provesOutdated) {}
+            IdentityProbeClient.Response response,
+            @Nullable IdentityConflict conflict,
+            @Nullable IdentityConflict own) {}
 
     private final MemberIdentity identity;
     private final IdentityProbeClient client;
@@ -51,7 +53,7 @@ public final class IdentityMonitor implements AutoCloseable {
     private long polls;
     private volatile boolean running;
 
-    /** Set once, because a superseded or cloned directory does not become current when the node that reported it stops. */
+    /** Set once, because a cloned directory does not become current when the node that reported it stops. */
     private volatile @Nullable String permanentRefusal;
 
     /** @param predecessors the peer addresses of the cluster that this directory's recovery has replaced; empty without a recovery */
@@ -102,13 +104,11 @@ public final class IdentityMonitor implements AutoCloseable {
         IdentityConflict conflict = conflictWith(response);
         IdentityConflict own =
                 conflict == null && header != null ? identity.checkSelf(header).orElse(null) : null;
-        Observation before =
-                observations.put(address, new Observation(response, conflict, own == IdentityConflict.OUTDATED_COPY));
+        Observation before = observations.put(address, new Observation(response, conflict, own));
         List<String> reporter = List.of(response.nodeId() + " at " + address);
         if (conflict == IdentityConflict.CLONE && !running && !response.waiting()) {
             permanentRefusal = conflict.explain(identity.nodeId(), reporter);
-        } else if (own == IdentityConflict.SUPERSEDED && permanentRefusal == null) {
-            permanentRefusal = own.explain(identity.nodeId(), reporter);
+
         } else if (conflict == null && header != null && own == null) {
             identity.conflictingCallers().remove(address);
         } else if (conflict != null && running && (before == null || before.conflict() != conflict)) {
@@ -170,9 +170,13 @@ public final class IdentityMonitor implements AutoCloseable {
     private List<String> nodesThat(Predicate<Observation> condition) {
         return observations.entrySet().stream()
                 .filter(seen -> condition.test(seen.getValue()))
-                .map(seen -> seen.getValue().response().nodeId() + " at " + seen.getKey())
+                .map(IdentityMonitor::describe)
                 .sorted()
                 .toList();
+    }
+
+    private static String describe(Map.Entry<HostPort, Observation> seen) {
+        return seen.getValue().response().nodeId() + " at " + seen.getKey();
     }
 
     /** Returns true if this directory was recovered, and no member of its cluster is known to have been ready. */
@@ -220,7 +224,10 @@ public final class IdentityMonitor implements AutoCloseable {
 
     /** The refusal is stored, because the nodes of the other history do not respond while they restart. */
     private Optional<String> findStoredRefusal() throws IOException {
-        List<String> newer = nodesThat(Observation::provesOutdated);
+        Optional<String> newer = observations.entrySet().stream()
+                .flatMap(seen -> Stream.ofNullable(seen.getValue().own())
+                        .map(own -> own.explain(identity.nodeId(), List.of(describe(seen)))))
+                .findFirst();
         if (newer.isEmpty() && identity.hasBeenReady()) {
             return Optional.empty();
         }
@@ -231,8 +238,8 @@ public final class IdentityMonitor implements AutoCloseable {
         List<String> rivals = isNewRecovery() ? nodesThat(seen -> runsOtherHistory(seen.response())) : List.of();
         List<String> later = nodesThat(seen -> isLaterRecovery(seen.response()));
         List<String> forks = nodesThat(this::servesFork);
-        if (!newer.isEmpty()) {
-            refusals.write(IdentityConflict.OUTDATED_COPY.explain(identity.nodeId(), newer));
+        if (newer.isPresent()) {
+            refusals.write(newer.get());
         } else if (!rivals.isEmpty()) {
             refusals.write(IdentityConflict.RECOVERED_BESIDE_CLUSTER.explain(identity.nodeId(), rivals));
         } else if (!later.isEmpty()) {

@@ -141,6 +141,9 @@ class WrongDirectoryClusterTest {
         awaitResponse("n1", "/metrics", "registry_cluster_rejected_nodes 1");
         nodes.others("n2").forEach(this::awaitReady);
         nodes.stopWaitingNodes();
+        assertThat(Files.deleteIfExists(directory.resolve("n2/start.refused")))
+                .as("the refusal is stored")
+                .isEqualTo(cause.equals("superseded"));
         assertThat(checksums()).isEqualTo(before);
 
         swapDirectories();

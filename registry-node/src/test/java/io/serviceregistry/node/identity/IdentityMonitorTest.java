@@ -132,6 +132,9 @@ class IdentityMonitorTest {
         assertThat(old.accepts(n1)).isFalse();
         assertThat(old.refusal(THREE)).contains("superseded");
         assertThat(invited.refusal(THREE)).isEmpty();
+
+        network.clear();
+        assertThat(old.startCopy().refusal(THREE)).as("after a restart").contains("superseded");
     }
 
     @Test
