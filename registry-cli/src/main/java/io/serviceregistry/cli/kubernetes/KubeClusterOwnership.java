@@ -3,6 +3,7 @@ package io.serviceregistry.cli.kubernetes;
 import io.netty.util.NetUtil;
 import io.serviceregistry.cli.kubernetes.api.KubeApiClient;
 import io.serviceregistry.cli.kubernetes.api.KubeResource;
+import io.serviceregistry.cli.kubernetes.api.KubeStatusException;
 import io.serviceregistry.cli.kubernetes.model.KubeEndpointSlice;
 import io.serviceregistry.cli.kubernetes.model.KubeService;
 import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
@@ -135,7 +136,10 @@ public record KubeClusterOwnership(
         List<KubeService> services = list(api, KubeResource.SERVICES, KubeService.class, unread);
         try {
             return KubeClusterIdentity.of(api.namespaceUid("kube-system"), services);
-        } catch (IOException e) {
+        } catch (KubeStatusException e) {
+            if (e.code() != KubeStatusException.FORBIDDEN && e.code() != KubeStatusException.NOT_FOUND) {
+                throw e;
+            }
             return KubeClusterIdentity.of("", services); // the permission is optional
         }
     }

@@ -11,6 +11,8 @@ public final class KubeStatusException extends IOException {
     static final int GONE = 410;
 
     private static final long serialVersionUID = 1L;
+
+    public static final int FORBIDDEN = 403;
     private static final int MAX_MESSAGE_LENGTH = 500;
     private static final Set<Integer> SERVER_WIDE_CODES = Set.of(401, 429, 502, 503, 504);
 

@@ -261,6 +261,20 @@ class KubeBridgeClusterTest {
     }
 
     @Test
+    void aFailedReadOfTheClusterUidKeepsTheStoredOne() {
+        importOnePodAndStop();
+        kube.fail(new FakeKubeApiServer.Fault(uri -> uri.endsWith("kube-system"), 503, "{'message':'overloaded'}"));
+
+        try (RunningCommand bridge = fixture.bridge()) {
+            awaitLog(bridge, "overloaded");
+            assertThat(fixture.instances("kubernetes-bridge").get(0).spec().metadata())
+                    .containsEntry("kubernetes.cluster-uid", "first");
+            kube.fail(null);
+            awaitLog(bridge, "In sync");
+        }
+    }
+
+    @Test
     void aPurgeWithoutKubernetesRequiresAStoppedBridge() {
         FakeKubeApiServer none = null;
         kube.put(KubeFixtures.slice("web-a", "web", KubeFixtures.readyPods(1)));
