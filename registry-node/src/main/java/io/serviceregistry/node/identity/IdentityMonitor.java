@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,11 +39,11 @@ public final class IdentityMonitor implements AutoCloseable {
     /** An address that has responded is queried in every fourth poll, and any other in every poll. */
     private static final int POLLS_PER_REFRESH = 4;
 
-    /** The latest response from an address, with the conflict of its sender, or the one that it reports of this node. */
+    /** The latest response from an address, why its sender is rejected, and why this node must stop, if so. */
     private record Observation(
             IdentityProbeClient.Response response,
             @Nullable IdentityConflict conflict,
-            @Nullable IdentityConflict own) {}
+            @Nullable String refusal) {}
 
     private final MemberIdentity identity;
     private final IdentityProbeClient client;
@@ -53,8 +54,8 @@ public final class IdentityMonitor implements AutoCloseable {
     private long polls;
     private volatile boolean running;
 
-    /** Set once, because a cloned directory does not become current when the node that reported it stops. */
-    private volatile @Nullable String permanentRefusal;
+    /** A refusal that is not stored yet. Its observation may be removed before the next check. */
+    private final AtomicReference<@Nullable String> reported = new AtomicReference<>();
 
     /** @param predecessors the peer addresses of the cluster that this directory's recovery has replaced; empty without a recovery */
     public IdentityMonitor(
@@ -104,12 +105,15 @@ public final class IdentityMonitor implements AutoCloseable {
         IdentityConflict conflict = conflictWith(response);
         IdentityConflict own =
                 conflict == null && header != null ? identity.checkSelf(header).orElse(null) : null;
-        Observation before = observations.put(address, new Observation(response, conflict, own));
-        List<String> reporter = List.of(response.nodeId() + " at " + address);
         if (conflict == IdentityConflict.CLONE && !running && !response.waiting()) {
-            permanentRefusal = conflict.explain(identity.nodeId(), reporter);
-
-        } else if (conflict == null && header != null && own == null) {
+            own = conflict;
+        }
+        String refusal =
+                own == null ? null : own.explain(identity.nodeId(), List.of(response.nodeId() + " at " + address));
+        Observation before = observations.put(address, new Observation(response, conflict, refusal));
+        if (refusal != null) {
+            reported.compareAndSet(null, refusal);
+        } else if (conflict == null && header != null) {
             identity.conflictingCallers().remove(address);
         } else if (conflict != null && running && (before == null || before.conflict() != conflict)) {
             LOG.warn("Rejecting the node at {}: {}", address, conflict.describe(response.nodeId()));
@@ -170,13 +174,9 @@ public final class IdentityMonitor implements AutoCloseable {
     private List<String> nodesThat(Predicate<Observation> condition) {
         return observations.entrySet().stream()
                 .filter(seen -> condition.test(seen.getValue()))
-                .map(IdentityMonitor::describe)
+                .map(seen -> seen.getValue().response().nodeId() + " at " + seen.getKey())
                 .sorted()
                 .toList();
-    }
-
-    private static String describe(Map.Entry<HostPort, Observation> seen) {
-        return seen.getValue().response().nodeId() + " at " + seen.getKey();
     }
 
     /** Returns true if this directory was recovered, and no member of its cluster is known to have been ready. */
@@ -193,9 +193,7 @@ public final class IdentityMonitor implements AutoCloseable {
 
     /** Returns why this node must not serve and what its operator can do, or empty if it may serve. Blocks on disk I/O. */
     public Optional<String> findRefusal(Set<String> voters) throws IOException {
-        if (permanentRefusal != null) {
-            return Optional.of(permanentRefusal);
-        }
+
         Optional<String> stored = findStoredRefusal();
         if (stored.isPresent()) {
             return stored;
@@ -214,20 +212,23 @@ public final class IdentityMonitor implements AutoCloseable {
                 unknownNodes.add(node); // this node may have bootstrapped with an outdated member list
             }
         }
-        Set<String> reporters = 2 * foreignVoters.size() > voters.size()
-                ? foreignVoters
-                : unknownNodes.size() > voters.size() ? unknownNodes : Set.of();
-        return reporters.isEmpty()
-                ? Optional.empty()
-                : Optional.of(IdentityConflict.FOREIGN.explain(identity.nodeId(), reporters));
+        if (2 * foreignVoters.size() > voters.size()) {
+            // Not stored: this node has no quorum meanwhile, and may be the one with the right data.
+            return Optional.of(IdentityConflict.FOREIGN.explain(identity.nodeId(), foreignVoters));
+        }
+        if (unknownNodes.size() > voters.size()) {
+            refusals.write(IdentityConflict.FOREIGN.explain(identity.nodeId(), unknownNodes));
+            return refusals.find();
+        }
+        return Optional.empty();
     }
 
     /** The refusal is stored, because the nodes of the other history do not respond while they restart. */
     private Optional<String> findStoredRefusal() throws IOException {
-        Optional<String> newer = observations.entrySet().stream()
-                .flatMap(seen -> Stream.ofNullable(seen.getValue().own())
-                        .map(own -> own.explain(identity.nodeId(), List.of(describe(seen)))))
-                .findFirst();
+        Optional<String> newer = Optional.ofNullable(reported.getAndSet(null))
+                .or(() -> observations.values().stream()
+                        .flatMap(seen -> Stream.ofNullable(seen.refusal()))
+                        .findFirst());
         if (newer.isEmpty() && identity.hasBeenReady()) {
             return Optional.empty();
         }

@@ -113,6 +113,10 @@ class IdentityMonitorTest {
         restarted.monitor.poll(Set.of());
 
         assertThat(restarted.monitor.findRefusal(Set.of("n1"))).isPresent();
+        network.clear();
+        assertThat(restarted.refusal(Set.of("n1")))
+                .as("while its cluster restarts")
+                .isNotEmpty();
     }
 
     @Test
@@ -147,7 +151,10 @@ class IdentityMonitorTest {
 
         assertThat(n1.accepts(original.ready(THREE).stop())).isTrue();
 
-        assertThat(clone.stop().startCopy().refusal(THREE)).contains("outdated copy");
+        SimNode restarted = clone.stop().startCopy();
+        assertThat(restarted.refusal(THREE)).contains("another process is running");
+        restarted.refused = Optional.empty();
+        assertThat(restarted.refusal(THREE)).contains("outdated copy");
         assertThat(original.startCopy().refusal(THREE)).isEmpty();
     }
 
@@ -198,9 +205,10 @@ class IdentityMonitorTest {
         SimNode snapshot = founder("n2", "real").ready(THREE).stop();
         assertThat(n1.accepts(snapshot.startCopy().ready(THREE).stop())).isTrue();
         SimNode copy = snapshot.startCopy();
+        copy.monitor.poll(network.keySet());
+        n1.stop(); // before the report is stored
         assertThat(copy.refusal(THREE)).contains("outdated copy");
 
-        n1.stop();
         SimNode restarted = copy.stop().startCopy();
 
         assertThat(restarted.refusal(THREE)).contains("outdated copy");
