@@ -121,4 +121,30 @@
       </plugins>
     </pluginManagement>
   </build>
+
+  <profiles>
+    <!-- Only the cluster tests of registration, health and the Config Server lookup, which differ most between the
+         Spring Boot versions. -Dit.test selects the others, as the lane long-spring does. -->
+    <profile>
+      <id>cluster</id>
+      <activation>
+        <property>
+          <name>cluster</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <includes combine.self="override">
+                <include>**/ConfigServerClusterTest.java</include>
+                <include>**/SpringCloudContractClusterTest.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -11,6 +11,7 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.node.protocol.http.StandardEventSource;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the nodes, the client, registryctl and the web UI work with IPv6 addresses only. */
+@LongForm
 class Ipv6ClusterTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final LeasePolicy LONG_LEASE = LeasePolicy.ofTtl(Duration.ofHours(1));

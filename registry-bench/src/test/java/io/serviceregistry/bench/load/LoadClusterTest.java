@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ManagedChannel;
 import io.serviceregistry.bench.cluster.SharedTestCluster;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the operations counted by the load generator match the state of a real cluster. */
+@LongForm
 class LoadClusterTest {
     /** At 400 calls per second, these phases schedule 100 calls, 80 of them in the measurement period, regardless of latency. */
     private static final LoadPhases SHORT = LoadPhases.ofSeconds(0.05, 0.2);

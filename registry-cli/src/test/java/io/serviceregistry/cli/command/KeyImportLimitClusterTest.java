@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.cli.testkit.RunningCommand;
 import io.serviceregistry.cli.time.SystemCliClock;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code kv import} against a node whose value limit is below the highest one, which the command checks itself. */
+@LongForm
 class KeyImportLimitClusterTest {
     @Test
     void importWritesNothingIfItsLastValueIsTooLarge(@TempDir Path folder) throws IOException {

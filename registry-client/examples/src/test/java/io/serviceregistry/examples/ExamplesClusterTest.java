@@ -3,6 +3,7 @@ package io.serviceregistry.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,6 +107,7 @@ class ExamplesClusterTest {
     }
 
     @Test
+    @LongForm
     void ordersFailOverIfAPaymentInstanceIsKilled() {
         OrderOutput orders = startOrders();
         first.kill();

@@ -3,11 +3,13 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.protocol.http.HttpServer;
+import io.serviceregistry.node.testkit.LongForm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@LongForm
 class DisabledProtocolsClusterTest {
     @Test
     void aNodeLoadsNoClassOfADisabledProtocol(@TempDir Path directory) throws Exception {

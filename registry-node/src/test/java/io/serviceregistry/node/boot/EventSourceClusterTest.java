@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.protocol.http.StandardEventSource;
+import io.serviceregistry.node.testkit.LongForm;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a watch through a browser's {@code EventSource} resumes after a graceful restart of its node. */
+@LongForm
 class EventSourceClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String WATCH = "/v1/watch?filter=all&services=";

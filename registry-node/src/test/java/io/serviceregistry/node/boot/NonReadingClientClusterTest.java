@@ -7,6 +7,7 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.net.limits.PortLimits;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests backpressure on a client that keeps sending but never reads. All timeouts of the node are too long to fire. */
 @SuppressWarnings("NullAway.Init") // initialized in @BeforeAll
+@LongForm
 class NonReadingClientClusterTest {
     /** Number of 16 KiB writes, which together are several times larger than the buffers of both sockets. */
     private static final int ROUNDS = 4_000;

@@ -16,6 +16,7 @@ import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.load.Workload;
+import io.serviceregistry.node.testkit.LongForm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the loads do equivalent work on the compared systems: each system stores the registrations that its load counted. */
+@LongForm
 class ComparedSystemsClusterTest {
     /** At 400 calls per second, these phases schedule 100 calls, 80 of them in the measurement period, regardless of latency. */
     private static final LoadPhases SHORT = LoadPhases.ofSeconds(0.05, 0.2);

@@ -7,6 +7,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.LoadPhases;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @EnabledOnOs(OS.LINUX) // CPU usage is read from /proc.
+@LongForm
 class FleetLoadsClusterTest {
     @Test
     void nodeAcceptsAllRequestsAndNotifiesEveryLongPoll(@TempDir Path directory) throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.bench.cluster.SharedTestCluster;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -19,6 +20,7 @@ import picocli.CommandLine;
  * Checks that {@code registry-bench visible} observes every registration and lease expiry on every node (the guarantees
  * {@code Linearizable} and {@code Reliable}).
  */
+@LongForm
 class VisibilityCommandClusterTest {
     @Test
     void everyRegistrationAndExpiryIsVisibleOnEveryNode(@Shared SharedTestCluster nodes) throws IOException {

@@ -10,6 +10,7 @@ import io.serviceregistry.cli.agent.TestProcesses;
 import io.serviceregistry.cli.testkit.RunningCommand;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +80,7 @@ class WrappedJobClusterTest {
 
     /** Bash reports a step of the wall clock as a timeout. The test injects that result, because it cannot set the clock. */
     @Test
+    @LongForm
     void earlyTimeoutInTheGuardDoesNotKillTheJob() throws Exception {
         Files.writeString(folder.resolve("bash-env"), """
             [ "$0" != watchdog ] || read() {
@@ -94,6 +96,7 @@ class WrappedJobClusterTest {
     }
 
     @Test
+    @LongForm
     void burstOfSignalsDoesNotEndTheLauncher() throws Exception {
         start("lock burst --", "echo $$ >child; read; exit 42");
         String burst = "for i in {1..20000}; do kill -WINCH " + launcher.pid() + " || exit; done";
@@ -103,6 +106,7 @@ class WrappedJobClusterTest {
     }
 
     @Test
+    @LongForm
     void signalToTheGroupReachesAJobThatHasLeftIt() throws Exception {
         start("lock detached -- setsid", RECORDER);
         expectDelivery("INT", -launcher.pid());
@@ -127,6 +131,7 @@ class WrappedJobClusterTest {
     }
 
     @Test
+    @LongForm
     void jobInheritsTheVariablesThatBashResets() throws Exception {
         start("exec env PS1=x IFS=: %s", "lock reset --", "cat /proc/$$/environ; echo $$ >child");
         assertThat(exitCode()).isZero();
@@ -135,6 +140,7 @@ class WrappedJobClusterTest {
 
     @ParameterizedTest
     @CsvSource({"-, 130", "exit 42, 43"})
+    @LongForm
     void ctrlCStopsTheCallingScriptUnlessTheJobHandlesIt(String handler, int expected) throws Exception {
         String job = "trap '" + handler + "' INT; echo $$ >child; while :; do read -t 0.05; done";
         start("%s; exit $(($? + 1))", "lock script --", job);

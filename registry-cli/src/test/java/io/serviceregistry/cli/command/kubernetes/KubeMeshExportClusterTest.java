@@ -13,6 +13,7 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the properties of the export on which service meshes depend, between a real node and a fake API server. */
+@LongForm
 class KubeMeshExportClusterTest {
     private static final String EXPORT = "--allow-cidr=192.0.2.0/24";
     private static final String ISTIO = "--istio-domain=registry.internal";

@@ -15,6 +15,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.FrozenClient;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests clients that request a large response and then stop reading their socket, so that not even a stream reset reaches them. */
+@LongForm
 class FrozenGrpcClientsIntegrationTest {
     private static final MethodDescriptor<Empty, BytesValue> LARGE = MethodDescriptor.<Empty, BytesValue>newBuilder()
             .setType(MethodType.UNARY)

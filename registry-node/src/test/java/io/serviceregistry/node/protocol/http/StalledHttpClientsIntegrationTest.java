@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.FrozenClient;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests HTTP clients that request a large response and then stop reading completely, so that even a stream reset stays unread. */
+@LongForm
 class StalledHttpClientsIntegrationTest {
     private final ManualClock clock = new ManualClock();
     private final ResponseMemoryPool budget = ResponseMemoryFixtures.of(4 * RESPONSE_BYTES, clock);
