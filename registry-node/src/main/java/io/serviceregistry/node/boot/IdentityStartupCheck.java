@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 record IdentityStartupCheck(NodeConfig config, IdentityMonitor monitor, WaitingNode waiting) {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityStartupCheck.class);
 
-    /** How long the check waits for the remaining nodes after one has responded, so that an unresponsive node hardly delays a restart. */
+    /** How long the check waits for the remaining nodes after a ready one has responded, so that an unresponsive node hardly delays a restart. */
     private static final long STRAGGLER_MILLIS = 300;
 
     /**
@@ -71,8 +71,9 @@ record IdentityStartupCheck(NodeConfig config, IdentityMonitor monitor, WaitingN
                     accepted -> accepted ? all.completeOnTimeout(null, STRAGGLER_MILLIS, TimeUnit.MILLISECONDS) : all);
         }
         all.join();
-        if (monitor.isNewRecovery()) {
-            probes.forEach(CompletableFuture::join); // the slowest response may be from the former cluster
+        if (monitor.isNewRecovery() || !monitor.rejoinsQuorum()) {
+            // The slowest response may be from the former cluster, or from the only node that has the latest writes.
+            probes.forEach(CompletableFuture::join);
         }
     }
 

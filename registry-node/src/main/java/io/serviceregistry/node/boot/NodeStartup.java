@@ -110,7 +110,8 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
                 new SecureRandom().nextLong(),
                 config.self().peer(),
                 file.loaded(),
-                file);
+                file,
+                new SystemClock());
         OriginSource origin =
                 new OriginSource(config.cluster().id(), config.node().id(), identity);
         return new IdentityMonitor(

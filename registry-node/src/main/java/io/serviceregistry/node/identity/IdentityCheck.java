@@ -14,4 +14,17 @@ public interface IdentityCheck {
 
     /** Returns why a message from the given node must be rejected, or empty to accept it. */
     Optional<String> findRejection(String nodeId, String header);
+
+    /** Returns why a Raft request must be rejected. Unlike other messages, it is also rejected while either node may have been replaced. */
+    default Optional<String> findRaftRejection(String nodeId, String header) {
+        return findRejection(nodeId, header);
+    }
+
+    /** Returns why this node must not elect or follow a node whose log ends with the given entry, or empty if it may. */
+    default Optional<String> findMissingCommit(long lastTerm, long lastIndex) {
+        return Optional.empty();
+    }
+
+    /** Sets the committed entries that this node reports to the others. */
+    default void onCommitted(CommittedRange range) {}
 }

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param recipient the latest version of the recipient's directory that the sender knows, or null if it knows none
  * @param firstReadyMillis see {@link KnownVoters}
  * @param hasQuorum whether the sender is a ready voter, and not the only one
+ * @param committed null if the sender has not opened its log
+ * @param forked whether the sender refuses to start, because a quorum serves another history
+ * @param suspended whether the sender must query the other members before it takes part in Raft again
  */
 public record IdentityHeader(
         String bootstrap,
@@ -23,7 +26,10 @@ public record IdentityHeader(
         DirectoryVersion sender,
         @Nullable DirectoryVersion recipient,
         long firstReadyMillis,
-        boolean hasQuorum) {
+        boolean hasQuorum,
+        @Nullable CommittedRange committed,
+        boolean forked,
+        boolean suspended) {
     private static final String UNKNOWN = "-";
     private static final int MAX_LENGTH = 1024; // parts of a header are stored
 
@@ -41,7 +47,10 @@ public record IdentityHeader(
                     DirectoryVersion.parse(parts[3]),
                     parts[4].equals(UNKNOWN) ? null : DirectoryVersion.parse(parts[4]),
                     Long.parseLong(parts[5]),
-                    parts.length > 6 && Boolean.parseBoolean(parts[6])));
+                    parts.length > 6 && Boolean.parseBoolean(parts[6]),
+                    parts.length > 7 && !parts[7].equals(UNKNOWN) ? CommittedRange.parse(parts[7]) : null,
+                    parts.length > 8 && Boolean.parseBoolean(parts[8]),
+                    parts.length > 9 && Boolean.parseBoolean(parts[9])));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -70,6 +79,12 @@ public record IdentityHeader(
                 + ' '
                 + firstReadyMillis
                 + ' '
-                + hasQuorum;
+                + hasQuorum
+                + ' '
+                + (committed == null ? UNKNOWN : committed)
+                + ' '
+                + forked
+                + ' '
+                + suspended;
     }
 }

@@ -36,6 +36,9 @@ public final class IdentityMonitor implements AutoCloseable {
     /** Long enough for the first TLS handshake of a process on a busy machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    /** The timeout of each of the two queries after a pause. Short, because Raft waits for them. */
+    private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(1);
+
     /** An address that has responded is queried in every fourth poll, and any other in every poll. */
     private static final int POLLS_PER_REFRESH = 4;
 
@@ -52,6 +55,7 @@ public final class IdentityMonitor implements AutoCloseable {
     private final Map<HostPort, Observation> observations = new ConcurrentHashMap<>();
     private final Map<HostPort, CompletableFuture<Boolean>> probes = new HashMap<>();
     private long polls;
+    private long queriedPauses;
     private volatile boolean running;
 
     /** A refusal that is not stored yet. Its observation may be removed before the next check. */
@@ -78,9 +82,9 @@ public final class IdentityMonitor implements AutoCloseable {
     public synchronized Map<HostPort, CompletableFuture<Boolean>> poll(Set<HostPort> addresses) {
         Set<HostPort> targets = new HashSet<>(addresses);
         targets.addAll(identity.conflictingCallers());
-        if (!identity.hasBeenReady()) {
-            targets.addAll(predecessors);
-        }
+        predecessors.stream()
+                .filter(address -> !identity.hasBeenReady() || observations.containsKey(address))
+                .forEach(targets::add);
         client.retainConnections(targets);
         observations.keySet().retainAll(targets);
         probes.keySet().retainAll(targets);
@@ -92,7 +96,26 @@ public final class IdentityMonitor implements AutoCloseable {
                         target, client.probe(target, TIMEOUT).handle((response, failure) -> observe(target, response)));
             }
         }
+        if (running) {
+            queryAfterPause(addresses);
+        }
         return Map.copyOf(probes);
+    }
+
+    /** Ignores the probes in progress, whose responses may be from before the pause. Retries once, because a connection may have expired. */
+    private void queryAfterPause(Set<HostPort> addresses) {
+        long pauses = identity.pauses().tick();
+        if (pauses == queriedPauses) {
+            return;
+        }
+        queriedPauses = pauses;
+        LOG.info("This process was paused: querying the other members before it takes part in Raft again");
+        var unused = CompletableFuture.allOf(addresses.stream()
+                        .map(address -> client.probe(address, RESUME_TIMEOUT)
+                                .exceptionallyCompose(failure -> client.probe(address, RESUME_TIMEOUT))
+                                .handle((response, failure) -> observe(address, response)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> identity.pauses().onChecked(pauses));
     }
 
     private boolean observe(HostPort address, IdentityProbeClient.@Nullable Response response) {
@@ -113,6 +136,9 @@ public final class IdentityMonitor implements AutoCloseable {
         Observation before = observations.put(address, new Observation(response, conflict, refusal));
         if (refusal != null) {
             reported.compareAndSet(null, refusal);
+            if (running) {
+                identity.onStopping();
+            }
         } else if (conflict == null && header != null) {
             identity.conflictingCallers().remove(address);
         } else if (conflict != null && running && (before == null || before.conflict() != conflict)) {
@@ -156,13 +182,25 @@ public final class IdentityMonitor implements AutoCloseable {
         return !response.waiting() && (response.lineage() != Lineage.SAME || identity.isForeign(response.bootstrap()));
     }
 
-    /** Returns true if a node with an earlier directory has a quorum, and will not stop because it does not know this node's version. */
+    /** Returns true if a rejected node has a quorum, and will not stop because it does not know this node's version or history. */
     private boolean servesFork(Observation seen) {
         IdentityHeader header = seen.response().header();
-        return (seen.conflict() == IdentityConflict.OUTDATED_COPY || seen.conflict() == IdentityConflict.SUPERSEDED)
-                && header != null
-                && header.hasQuorum()
-                && !Objects.equals(header.recipient(), identity.known(identity.nodeId()));
+        if (header == null || !header.hasQuorum()) {
+            return false;
+        }
+        boolean isEarlier =
+                seen.conflict() == IdentityConflict.OUTDATED_COPY || seen.conflict() == IdentityConflict.SUPERSEDED;
+        return seen.conflict() == IdentityConflict.FORKED || (isEarlier && !knowsThisVersion(header));
+    }
+
+    private boolean knowsThisVersion(IdentityHeader header) {
+        return Objects.equals(header.recipient(), identity.known(identity.nodeId()));
+    }
+
+    /** Returns true if an accepted member has a quorum, and knows either this version of the directory or none. */
+    public boolean rejoinsQuorum() {
+        return acceptedHeaders()
+                .anyMatch(header -> header.hasQuorum() && (header.recipient() == null || knowsThisVersion(header)));
     }
 
     private Stream<IdentityHeader> acceptedHeaders() {
@@ -195,6 +233,7 @@ public final class IdentityMonitor implements AutoCloseable {
     public Optional<String> findRefusal(Set<String> voters) throws IOException {
 
         Optional<String> stored = findStoredRefusal();
+        identity.setForked(stored.orElse("").startsWith(IdentityConflict.FORKED.describe(identity.nodeId())));
         if (stored.isPresent()) {
             return stored;
         }
@@ -245,7 +284,7 @@ public final class IdentityMonitor implements AutoCloseable {
             refusals.write(IdentityConflict.RECOVERED_BESIDE_CLUSTER.explain(identity.nodeId(), rivals));
         } else if (!later.isEmpty()) {
             refusals.write(IdentityConflict.BEFORE_RECOVERY.explain(identity.nodeId(), later));
-        } else if (!forks.isEmpty() && acceptedHeaders().noneMatch(IdentityHeader::hasQuorum)) {
+        } else if (!forks.isEmpty() && !rejoinsQuorum()) {
             refusals.write(IdentityConflict.FORKED.explain(identity.nodeId(), forks));
         }
         return refusals.find();

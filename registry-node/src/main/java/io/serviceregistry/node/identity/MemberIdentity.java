@@ -1,6 +1,7 @@
 package io.serviceregistry.node.identity;
 
 import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of this member, and the latest directory version that it knows of each other member. Accepts a message only if both nodes
- * come from one bootstrap, and neither knows a later directory of the other.
+ * come from one bootstrap, neither knows a later directory of the other, and their committed entries fit into one log.
  *
  * <p>Thread-safe. Only {@link #save} and {@link #saveReporters} block, and only they write to the data directory.
  */
@@ -31,6 +32,14 @@ public final class MemberIdentity implements IdentityCheck {
     private final KnownVoters.Store store;
     private final Map<String, DirectoryVersion> others;
     private final Set<HostPort> conflictingCallers = ConcurrentHashMap.newKeySet();
+    private final PauseDetector pauses;
+
+    /** What the other nodes have committed. Until this node is ready, it may be a copy that has lost its acknowledgement of that. */
+    private final Map<String, CommittedRange> reportedCommits = new ConcurrentHashMap<>();
+
+    private volatile @Nullable CommittedRange committed;
+    private volatile boolean forked;
+    private volatile boolean stopping;
     private volatile DirectoryVersion own;
     private volatile KnownVoters stored;
     private volatile boolean ready;
@@ -44,7 +53,9 @@ public final class MemberIdentity implements IdentityCheck {
             long process,
             HostPort address,
             KnownVoters stored,
-            KnownVoters.Store store) {
+            KnownVoters.Store store,
+            Clock clock) {
+        this.pauses = new PauseDetector(clock);
         this.nodeId = voter.nodeId();
         this.bootstrap = bootstrap;
         this.process = process;
@@ -58,13 +69,52 @@ public final class MemberIdentity implements IdentityCheck {
 
     @Override
     public String headerFor(String recipient) {
-        return new IdentityHeader(bootstrap, process, address, own, known(recipient), firstReadyMillis(), hasQuorum())
+        return new IdentityHeader(
+                        bootstrap,
+                        process,
+                        address,
+                        own,
+                        known(recipient),
+                        firstReadyMillis(),
+                        hasQuorum(),
+                        committed,
+                        forked,
+                        isSuspended())
                 .toString();
     }
 
     @Override
     public Optional<String> findRejection(String sender, String text) {
+        return check(sender, IdentityHeader.parse(text).orElse(null));
+    }
+
+    @Override
+    public Optional<String> findRaftRejection(String sender, String text) {
         IdentityHeader header = IdentityHeader.parse(text).orElse(null);
+        if (isSuspended() || (header != null && header.suspended())) {
+            return Optional.of((isSuspended() ? nodeId : sender)
+                    + " is checking whether a copy of its data directory has replaced it");
+        }
+        return check(sender, header);
+    }
+
+    @Override
+    public Optional<String> findMissingCommit(long lastTerm, long lastIndex) {
+        if (hasBeenReady) {
+            return Optional.empty();
+        }
+        return reportedCommits.entrySet().stream()
+                .filter(report -> report.getValue().isAfter(lastTerm, lastIndex))
+                .findAny()
+                .map(report -> "the sender's log lacks entries that " + report.getKey() + " has committed");
+    }
+
+    @Override
+    public void onCommitted(CommittedRange range) {
+        committed = range;
+    }
+
+    private Optional<String> check(String sender, @Nullable IdentityHeader header) {
         if (header == null) {
             return own.generation() == 0
                     ? Optional.empty() // a rolling upgrade may be in progress
@@ -98,15 +148,34 @@ public final class MemberIdentity implements IdentityCheck {
             cloned = header.sender();
             return Optional.of(IdentityConflict.CLONE);
         }
+        if (header.forked() || contradicts(header)) {
+            reportedCommits.remove(sender);
+            return Optional.of(IdentityConflict.FORKED);
+        }
+        boolean isUnexpected = hasQuorum() && !header.sender().equals(known(sender));
         if (checkSelf(header).isPresent()) {
             // A node that appears with an unknown version cannot stop a member that has a quorum.
-            if (hasQuorum() && !header.sender().equals(known(sender))) {
-                return Optional.of(IdentityConflict.FORKED);
-            }
-        } else if (remember && header.sender().generation() > 0) { // otherwise it may never become a voter
+            return isUnexpected
+                    ? Optional.of(IdentityConflict.FORKED)
+                    : header.sender().findConflict(known(sender), header.process());
+        }
+        // An earlier process may have written this version in a quorum of copies.
+        boolean isUnproven =
+                isUnexpected && known(sender) != null && header.sender().writer() != header.process();
+        if (remember && !isUnproven && header.sender().generation() > 0) { // at 0 it may never become a voter
             learn(sender, header.sender());
         }
-        return header.sender().findConflict(known(sender), header.process());
+        Optional<IdentityConflict> conflict = header.sender().findConflict(known(sender), header.process());
+        if (conflict.isEmpty() && !hasBeenReady && header.committed() != null && reportedCommits.size() < MAX_KNOWN) {
+            reportedCommits.put(sender, header.committed());
+        }
+        return conflict;
+    }
+
+    /** Returns true if the sender and this node have committed different entries at one index. */
+    private boolean contradicts(IdentityHeader header) {
+        CommittedRange range = committed;
+        return range != null && header.committed() != null && range.contradicts(header.committed());
     }
 
     /** Returns why this node may not act as a member, according to a sender that {@link #checkSender} has accepted. */
@@ -176,7 +245,24 @@ public final class MemberIdentity implements IdentityCheck {
     }
 
     private boolean hasQuorum() {
-        return ready && stored.members().size() > 1;
+        return ready && stored.members().size() > 1 && !isSuspended();
+    }
+
+    private boolean isSuspended() {
+        return stopping || pauses.hasUncheckedPause();
+    }
+
+    PauseDetector pauses() {
+        return pauses;
+    }
+
+    /** Excludes this node from Raft for the time that its process needs to stop. */
+    void onStopping() {
+        stopping = true;
+    }
+
+    void setForked(boolean forked) {
+        this.forked = forked;
     }
 
     long firstReadyMillis() {

@@ -62,6 +62,8 @@ public final class RatisNode implements ConsensusControl {
     /** Interval of low-water mark updates, each a small fsync. {@link AcknowledgedIndexFile} covers the time in between. */
     private static final long MARK_INTERVAL_MILLIS = 1_000;
 
+    private static final long REPORT_INTERVAL_MILLIS = 250; // much less than another node needs to restart
+
     private static final long CHECK_INTERVAL_MILLIS = 1_000; // between a leader's checks of its followers
 
     static {
@@ -73,6 +75,7 @@ public final class RatisNode implements ConsensusControl {
     private final RaftServer.Division division;
     private final BackgroundSnapshots snapshots;
     private final DurableLogIndexUpdater markUpdater;
+    private final CommittedRangeReporter commitReporter;
     private final VoteBlockAfterLogLoss fence;
     private final StorageRepairRecorder repairs;
     private final StartupLogReader retained;
@@ -155,6 +158,7 @@ public final class RatisNode implements ConsensusControl {
         this.division = server.getDivision(groupId);
         this.requests = new RatisAdminRequests(server, groupId, deps.requests());
         this.markUpdater = new DurableLogIndexUpdater(lowWater, division, deps.faults());
+        this.commitReporter = new CommittedRangeReporter(division, deps.identity());
         this.retained = new StartupLogReader(division, lowWater.mark().index());
         this.replicator = new RatisReplicator(division);
         this.consensus =
@@ -197,6 +201,8 @@ public final class RatisNode implements ConsensusControl {
         server.start();
         started = true;
         retained.commitToMark();
+        commitReporter.run();
+        repeat(REPORT_INTERVAL_MILLIS, () -> snapshotWriter.execute(commitReporter));
         repeat(MARK_INTERVAL_MILLIS, () -> snapshotWriter.execute(markUpdater));
         election.start(timer);
         repeat(CHECK_INTERVAL_MILLIS, () -> transport().checkFollowers(division));

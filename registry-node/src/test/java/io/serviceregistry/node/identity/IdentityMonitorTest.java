@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.testkit.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -246,9 +247,15 @@ class IdentityMonitorTest {
     @Test
     void aGenerationThatWasNotStoredIsNeverSent() {
         MemberIdentity identity = new MemberIdentity(
-                new VoterId("n1", 0, "a"), "real", 1, new HostPort("n1", 1), KnownVoters.NONE, voters -> {
+                new VoterId("n1", 0, "a"),
+                "real",
+                1,
+                new HostPort("n1", 1),
+                KnownVoters.NONE,
+                voters -> {
                     throw new IOException("disk full");
-                });
+                },
+                new ManualClock());
         String before = identity.headerFor("n2");
 
         assertThatThrownBy(() -> identity.save(THREE, true, 1)).hasMessage("disk full");
@@ -274,6 +281,80 @@ class IdentityMonitorTest {
         assertThat(n1.disk.directories().get("n1").generation()).isEqualTo(1);
     }
 
+    @Test
+    void aDirectoryFromADrillWithAMajorityRefusesAndBlocksNoRestart() throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE);
+        SimNode n2 = founder("n2", "real").ready(THREE).stop();
+        SimNode n3 = founder("n3", "real").ready(THREE);
+        assertThat(List.of(n1, n3)).allMatch(member -> member.accepts(n2));
+        SimNode drill = n2.startCopy().ready(THREE).stop();
+        assertThat(drill.accepts(n1)
+                        && drill.accepts(n3.startCopy().ready(THREE).stop()))
+                .isTrue();
+
+        SimNode stray = drill.ready(THREE).startCopy();
+
+        assertThat(stray.refusal(THREE)).contains("has run with other copies");
+        assertThat(n3.stop().startCopy().refusal(THREE)).isEmpty();
+        assertThat(n2.startCopy().refusal(THREE)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2,5,10,true", "3,9,30,false", "3,11,12,true", "4,20,21,false"})
+    void aDirectoryWithOtherCommittedEntriesRefusesBesideAQuorum(String range) throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE);
+        n1.identity.onCommitted(CommittedRange.parse("3,10,20,true"));
+        SimNode stray = founder("n2", "real");
+        stray.identity.onCommitted(CommittedRange.parse(range));
+
+        assertThat(n1.accepts(stray)).isFalse();
+        assertThat(n1.refusal(THREE)).isEmpty();
+        assertThat(stray.refusal(THREE)).contains("has run with other copies");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2,5,9,true", "3,10,30,true", "3,11,12,false", "4,21,21,true"})
+    void rangesOfOneLogAreAccepted(String range) {
+        assertThat(CommittedRange.parse(range).contradicts(CommittedRange.parse("3,10,20,true")))
+                .isFalse();
+    }
+
+    @Test
+    void aStartingNodeSupportsOnlyLogsWithTheEntriesThatAnotherHasCommitted() throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE);
+        n1.identity.onCommitted(new CommittedRange(3, 10, 20, true));
+        SimNode n2 = founder("n2", "real");
+        assertThat(n2.refusal(THREE)).isEmpty();
+        n1.stop();
+
+        assertThat(n2.identity.findMissingCommit(3, 19)).isPresent();
+        assertThat(n2.identity.findMissingCommit(2, 99)).isPresent();
+        assertThat(n2.identity.findMissingCommit(3, 20)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPausedProcessReturnsToRaftOnlyIfNoCopyHasReplacedIt(boolean replaced) throws IOException {
+        SimNode n1 = founder("n1", "real").ready(THREE);
+        SimNode n2 = founder("n2", "real").ready(THREE);
+        SimNode n3 = founder("n3", "real").ready(THREE);
+        assertThat(n2.refusal(THREE)).isEmpty();
+        n2.ready(THREE).clock.advance(Duration.ofSeconds(3));
+        if (replaced) {
+            assertThat(n1.accepts(n2.startCopy().ready(THREE).stop())).isTrue();
+        }
+
+        assertThat(n2.identity.findRaftRejection("n3", n3.identity.headerFor("n2")))
+                .isPresent();
+        assertThat(n3.identity.findRaftRejection("n2", n2.identity.headerFor("n3")))
+                .isPresent();
+        n2.monitor.poll(network.keySet());
+        assertThat(n2.identity
+                        .findRaftRejection("n3", n3.identity.headerFor("n2"))
+                        .isPresent())
+                .isEqualTo(replaced);
+    }
+
     private SimNode founder(String id, String bootstrap) {
         return new SimNode(new VoterId(id, 0, bootstrap + id), bootstrap, KnownVoters.NONE);
     }
@@ -281,6 +362,7 @@ class IdentityMonitorTest {
     /** One process, at an address of its own. */
     private final class SimNode implements IdentityProbeClient, RefusalStore {
         private final HostPort address = new HostPort("host", ++processes);
+        private final ManualClock clock = new ManualClock();
         private final VoterId voter;
         private final String bootstrap;
         private final MemberIdentity identity;
@@ -293,7 +375,8 @@ class IdentityMonitorTest {
             this.voter = voter;
             this.bootstrap = bootstrap;
             this.disk = stored;
-            this.identity = new MemberIdentity(voter, bootstrap, processes, address, stored, next -> disk = next);
+            this.identity =
+                    new MemberIdentity(voter, bootstrap, processes, address, stored, next -> disk = next, clock);
             this.monitor = new IdentityMonitor(
                     identity, this, bootstrap.contains("recovery") ? Set.copyOf(network.keySet()) : Set.of(), this);
             network.put(address, this);

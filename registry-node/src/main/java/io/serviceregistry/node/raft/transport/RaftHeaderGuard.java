@@ -20,6 +20,11 @@ abstract class RaftHeaderGuard implements ServerInterceptor {
     /** Returns the status with which to reject a message on this connection, or empty to accept it. */
     abstract Optional<Status> findRejection(RaftRpcRequestProto header, Attributes connection);
 
+    /** Returns the status with which to reject a message whose header was accepted, or empty to accept it. */
+    Optional<Status> findBodyRejection(Object message) {
+        return Optional.empty();
+    }
+
     @Override
     public final <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
@@ -28,8 +33,9 @@ abstract class RaftHeaderGuard implements ServerInterceptor {
 
             @Override
             public void onMessage(Q message) {
-                Optional<Status> rejection =
-                        header(message).flatMap(header -> findRejection(header, call.getAttributes()));
+                Optional<Status> rejection = header(message)
+                        .flatMap(header -> findRejection(header, call.getAttributes()))
+                        .or(() -> findBodyRejection(message));
                 if (rejection.isPresent() && !rejected) {
                     rejected = true;
                     call.close(rejection.get(), new Metadata());

@@ -4,7 +4,10 @@ import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.identity.VoterId;
 import java.util.List;
 import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
@@ -38,6 +41,26 @@ public final class RaftIdentityGuard extends RaftHeaderGuard {
                 .build();
     }
 
+    /** Returns why this node must neither send nor grant a vote request, or empty if it may. */
+    public Optional<String> findMissingCommit(RequestVoteRequestProto vote) {
+        return identity.findMissingCommit(
+                vote.getCandidateLastEntry().getTerm(),
+                vote.getCandidateLastEntry().getIndex());
+    }
+
+    @Override
+    Optional<Status> findBodyRejection(Object message) {
+        Optional<String> reason = Optional.empty();
+        if (message instanceof RequestVoteRequestProto vote) {
+            reason = findMissingCommit(vote);
+        } else if (message instanceof AppendEntriesRequestProto append) {
+            reason = identity.findMissingCommit(append.getLeaderTerm(), Long.MAX_VALUE);
+        } else if (message instanceof InstallSnapshotRequestProto snapshot) {
+            reason = identity.findMissingCommit(snapshot.getLeaderTerm(), Long.MAX_VALUE);
+        }
+        return reason.map(Status.FAILED_PRECONDITION::withDescription);
+    }
+
     @Override
     Optional<Status> findRejection(RaftRpcRequestProto header, Attributes connection) {
         if (!header.getReplyId().equals(voterId)) {
@@ -45,7 +68,7 @@ public final class RaftIdentityGuard extends RaftHeaderGuard {
         }
         List<ByteString> values =
                 header.getUnknownFields().getField(FIELD_NUMBER).getLengthDelimitedList();
-        return identity.findRejection(
+        return identity.findRaftRejection(
                         VoterId.nodeIdOf(header.getRequestorId().toStringUtf8()),
                         values.isEmpty() ? "" : values.get(0).toStringUtf8())
                 .map(Status.FAILED_PRECONDITION::withDescription);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -176,6 +177,10 @@ public final class MemberIdTransport implements GrpcServices {
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         if (isFenced.getAsBoolean()) {
             throw new IOException("vote request not sent: this node is repairing its log");
+        }
+        Optional<String> missing = identity.findMissingCommit(request);
+        if (missing.isPresent()) {
+            throw new IOException("vote request not sent: " + missing.get());
         }
         if (!rounds.allow(request)) {
             throw new IOException("vote request not sent: another round requires a pre-vote");
