@@ -25,6 +25,11 @@ public interface IdentityCheck {
         return Optional.empty();
     }
 
+    /** Returns true while a copy of this node's directory may have replaced it. */
+    default boolean isSuspended() {
+        return false;
+    }
+
     /** Sets the committed entries that this node reports to the others. */
     default void onCommitted(CommittedRange range) {}
 }

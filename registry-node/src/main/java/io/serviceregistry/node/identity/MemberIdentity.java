@@ -248,7 +248,8 @@ public final class MemberIdentity implements IdentityCheck {
         return ready && stored.members().size() > 1 && !isSuspended();
     }
 
-    private boolean isSuspended() {
+    @Override
+    public boolean isSuspended() {
         return stopping || pauses.hasUncheckedPause();
     }
 

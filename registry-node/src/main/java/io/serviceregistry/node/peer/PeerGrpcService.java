@@ -180,8 +180,9 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     }
 
     private CompletableFuture<CurrentTermResponse> term() {
-        return CompletableFuture.completedFuture(
-                CurrentTermResponse.newBuilder().setTerm(consensus.term()).build());
+        return CompletableFuture.completedFuture(CurrentTermResponse.newBuilder()
+                .setTerm(consensus.confirmedTerm())
+                .build());
     }
 
     private boolean rejectIfOtherCluster(Origin origin, StreamObserver<?> observer) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft;
 
+import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.StateVerifier;
 import java.util.Optional;
@@ -10,7 +11,8 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
 /** Exposes this node's Raft state in Ratis: term, role, leader, indexes and voters. */
-record RatisConsensusView(RaftServer.Division division, RatisStateMachine stateMachine, StateVerifier judge)
+record RatisConsensusView(
+        RaftServer.Division division, RatisStateMachine stateMachine, StateVerifier judge, IdentityCheck identity)
         implements ConsensusView {
 
     @Override
@@ -21,6 +23,15 @@ record RatisConsensusView(RaftServer.Division division, RatisStateMachine stateM
     @Override
     public long term() {
         return division.getInfo().getCurrentTerm();
+    }
+
+    @Override
+    public long confirmedTerm() {
+        long term = term();
+        return identity.isSuspended()
+                        || identity.findMissingCommit(term, Long.MAX_VALUE).isPresent()
+                ? 0
+                : term;
     }
 
     @Override

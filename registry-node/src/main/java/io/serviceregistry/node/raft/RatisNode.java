@@ -162,7 +162,7 @@ public final class RatisNode implements ConsensusControl {
         this.retained = new StartupLogReader(division, lowWater.mark().index());
         this.replicator = new RatisReplicator(division);
         this.consensus =
-                new RatisConsensusView(division, stateMachine, deps.applier().verifier());
+                new RatisConsensusView(division, stateMachine, deps.applier().verifier(), deps.identity());
         this.inspector = new RatisMemberInspector(division, consensus, settings.electionTimeoutMin());
         this.disk = new RatisDiskStatus(this, division, stateMachine);
         this.eligibility = new ElectionEligibility(requests::pauseElections, timer);

@@ -19,6 +19,11 @@ public interface ConsensusView {
     /** Returns the current Raft term, which never decreases and is persisted before this node responds to a vote request. */
     long term();
 
+    /** Returns the term with which this node confirms reads. It is 0 while a copy of its directory may have reached a later one. */
+    default long confirmedTerm() {
+        return term();
+    }
+
     /** Returns the current Raft role of this node. */
     Role role();
 

@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.fault.HaltingFaultHandler;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.membership.MembershipRecord;
 import io.serviceregistry.node.raft.FaultyRaftMembers;
 import io.serviceregistry.node.raft.RaftDependencies;
@@ -64,6 +65,24 @@ public final class PlantedBugMain {
         /** Voters are identified by their node ids alone, and not by their data directories. */
         VOTERS_BY_NODE_ID {
             @Override
+            public RatisNode raft(RaftSettings settings, RaftDependencies real) throws IOException {
+                return new RatisNode(
+                        settings,
+                        new RaftDependencies(
+                                real.applier(),
+                                real.faults(),
+                                real.movedTo(),
+                                real.tls(),
+                                IdentityCheck.NONE,
+                                real.connections(),
+                                real.clock(),
+                                real.timer(),
+                                real.snapshotWriter(),
+                                real.requests(),
+                                real.preload()));
+            }
+
+            @Override
             public int supportedLevel() {
                 return FeatureLevel.VOTER_IDENTITY - 1;
             }
@@ -71,6 +90,11 @@ public final class PlantedBugMain {
 
         /** Like {@link #VOTERS_BY_NODE_ID}, and all bootstraps have the same identity. */
         NO_BOOTSTRAP_CHECK {
+            @Override
+            public RatisNode raft(RaftSettings settings, RaftDependencies real) throws IOException {
+                return VOTERS_BY_NODE_ID.raft(settings, real);
+            }
+
             @Override
             public int supportedLevel() {
                 return VOTERS_BY_NODE_ID.supportedLevel();

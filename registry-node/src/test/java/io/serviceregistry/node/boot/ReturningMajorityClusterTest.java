@@ -13,10 +13,15 @@ import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.SystemCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -165,6 +170,49 @@ class ReturningMajorityClusterTest {
         }
     }
 
+    @Test
+    void aRecentSnapshotDoesNotElectALaggingNodeBesideTheMemberThatHasLaterWrites() throws Exception {
+        // n1 is the last to start an election.
+        try (NodeProcesses nodes = NodeProcesses.planned(3, directory, NodeEnvironment.LOOPBACK)
+                .withHttp(3)
+                .withSettings(
+                        id -> id.equals("n1") ? "raft: {election-timeout-min: 20s, election-timeout-max: 30s}" : "")
+                .startAndAwait()) {
+            awaitVoters(nodes);
+            await().atMost(TIMEOUT)
+                    .until(() -> nodes.ids().stream().allMatch(id -> generation(nodes.dataDirectory(id), id) > 0));
+            nodes.kill("n3");
+            Path snapshot = directory.resolve("snapshot");
+            nodes.process("n2").pause();
+            SystemCommand.run(List.of("cp", "-a", nodes.dataDirectory("n2").toString(), snapshot.toString()));
+            nodes.process("n2").resume();
+            register(nodes.address("n1"));
+            assertThat(discover(nodes, "n1")).contains("10.0.0.1");
+            nodes.kill("n2");
+            Files.move(nodes.dataDirectory("n2"), directory.resolve("current"));
+            Files.move(snapshot, nodes.dataDirectory("n2"));
+
+            List.of("n2", "n3").forEach(nodes::start);
+
+            assertThat(nodes.ids())
+                    .allSatisfy(id -> assertThat(discover(nodes, id)).contains("10.0.0.1"));
+        }
+    }
+
+    /** Returns the first response to a linearizable lookup that is not a server error. */
+    private static String discover(NodeProcesses nodes, String id) {
+        HttpClient client = HttpClient.newHttpClient();
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://" + nodes.member(id).http() + "/discover/orders"))
+                .build();
+        return await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(
+                        () -> client.send(request, HttpResponse.BodyHandlers.ofString()),
+                        response -> response.statusCode() < 500)
+                .body();
+    }
+
     private static long generation(Path data, String id) {
         try (var file = Files.newInputStream(data.resolve("voters.properties"))) {
             Properties voters = new Properties();
@@ -185,6 +233,7 @@ class ReturningMajorityClusterTest {
 
     private static void register(String address) {
         RegisterRequest.Builder request = RegisterRequest.newBuilder();
+        request.getInstanceBuilder().getLeaseBuilder().setTtlMillis(600_000);
         request.getInstanceBuilder().getKeyBuilder().setService("orders").setInstanceId("a");
         request.getInstanceBuilder().addEndpointsBuilder().setUri("http://10.0.0.1:80");
         await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {

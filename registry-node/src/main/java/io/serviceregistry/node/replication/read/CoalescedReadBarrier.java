@@ -184,7 +184,7 @@ public final class CoalescedReadBarrier implements ReadBarrier {
                 retries = 0;
                 return logBarrier();
             }
-            long term = consensus.term();
+            long term = consensus.confirmedTerm();
             String leader = consensus.leaderId().orElse(null);
             if (leader == null) {
                 return CompletableFuture.completedFuture(null);

@@ -95,7 +95,7 @@ public final class ReadIndexHandler {
                 && consensus.isLeaderReady()
                 && consensus.isTrusted()
                 && consensus.readyTerm() == term
-                && consensus.term() == term;
+                && consensus.confirmedTerm() == term;
     }
 
     /** Collects confirmations of the term from {@code needed} other voters. Each voter is queried at most once. */
