@@ -171,7 +171,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} services are in self-preservation after more than half of their leases expired at once"
-          description: Lookups still return their instances. Check whether the instances failed or only lost their connection to the registry.
+          description: Lookups still return their instances. See "Many leases expire at once" in docs/operations/runbooks.md.
 
       - alert: RegistryManyLapses
         expr: >-
@@ -181,7 +181,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value | humanize }} leases expired in five minutes"
-          description: More than 5% of all leases expired. Each node's log lists the affected instances.
+          description: More than 5% of all leases expired. See "Many leases expire at once" in docs/operations/runbooks.md.
 
       - alert: RegistryWritesShed
         expr: sum by (job, instance, lane) (increase(registry_lane_shed_total[5m])) > 0
