@@ -34,8 +34,8 @@ public final class MemberIdentity implements IdentityCheck {
     private final Set<HostPort> conflictingCallers = ConcurrentHashMap.newKeySet();
     private final PauseDetector pauses;
 
-    /** What the other nodes have committed. Until this node is ready, it may be a copy that has lost its acknowledgement of that. */
-    private final Map<String, CommittedRange> reportedCommits = new ConcurrentHashMap<>();
+    /** What each other process has committed. Until this node is ready, it may be a copy that has lost its acknowledgement of that. */
+    private final Map<Long, CommittedRange> reportedCommits = new ConcurrentHashMap<>();
 
     private volatile @Nullable CommittedRange committed;
     private volatile boolean forked;
@@ -103,15 +103,18 @@ public final class MemberIdentity implements IdentityCheck {
         if (hasBeenReady) {
             return Optional.empty();
         }
-        return reportedCommits.entrySet().stream()
-                .filter(report -> report.getValue().isAfter(lastTerm, lastIndex))
+        return reportedCommits.values().stream()
+                .filter(range -> range.isAfter(lastTerm, lastIndex))
                 .findAny()
-                .map(report -> "the sender's log lacks entries that " + report.getKey() + " has committed");
+                .map(range -> "the sender's log lacks entry " + range.last() + " of term " + range.term()
+                        + ", which a member reported to " + nodeId
+                        + " as committed. Start that member. If it is lost or was a copy, restart " + nodeId);
     }
 
     @Override
     public void onCommitted(CommittedRange range) {
         committed = range;
+        reportedCommits.values().removeIf(range::contradicts);
     }
 
     private Optional<String> check(String sender, @Nullable IdentityHeader header) {
@@ -149,7 +152,7 @@ public final class MemberIdentity implements IdentityCheck {
             return Optional.of(IdentityConflict.CLONE);
         }
         if (header.forked() || contradicts(header)) {
-            reportedCommits.remove(sender);
+            reportedCommits.remove(header.process());
             return Optional.of(IdentityConflict.FORKED);
         }
         boolean isUnexpected = hasQuorum() && !header.sender().equals(known(sender));
@@ -167,7 +170,10 @@ public final class MemberIdentity implements IdentityCheck {
         }
         Optional<IdentityConflict> conflict = header.sender().findConflict(known(sender), header.process());
         if (conflict.isEmpty() && !hasBeenReady && header.committed() != null && reportedCommits.size() < MAX_KNOWN) {
-            reportedCommits.put(sender, header.committed());
+            reportedCommits.merge(
+                    header.process(),
+                    header.committed(),
+                    (before, next) -> next.last() > before.last() ? next : before);
         }
         return conflict;
     }

@@ -8,7 +8,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the last committed entries of the log to this node's identity. May block on the log's lock. */
+/** Passes the last committed entries of the log to this node's identity. Does no disk I/O. */
 record CommittedRangeReporter(RaftServer.Division division, IdentityCheck identity) implements Runnable {
     @Override
     public void run() {
@@ -50,10 +50,7 @@ record CommittedRangeReporter(RaftServer.Division division, IdentityCheck identi
                 previous = entry;
             }
         }
-        // The entry before the first is valid only if both were appended, without a snapshot between them.
-        boolean startsTerm = previous != null
-                && before != log.getSnapshotIndex()
-                && TermIndex.valueOf(last.getTerm(), first).equals(log.getTermIndex(first));
+        boolean startsTerm = previous != null && before > log.getSnapshotIndex(); // see lastCommitted
         return new CommittedRange(last.getTerm(), first, last.getIndex(), startsTerm);
     }
 }

@@ -202,7 +202,7 @@ public final class RatisNode implements ConsensusControl {
         started = true;
         retained.commitToMark();
         commitReporter.run();
-        repeat(REPORT_INTERVAL_MILLIS, () -> snapshotWriter.execute(commitReporter));
+        repeat(REPORT_INTERVAL_MILLIS, commitReporter);
         repeat(MARK_INTERVAL_MILLIS, () -> snapshotWriter.execute(markUpdater));
         election.start(timer);
         repeat(CHECK_INTERVAL_MILLIS, () -> transport().checkFollowers(division));
