@@ -4,6 +4,7 @@ import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.raft.RaftMemberMonitor;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
+import io.serviceregistry.node.time.CacheSweeper;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -94,6 +95,7 @@ final class NodeBackgroundTasks {
         node.eventLog.tick();
         node.checks.tick();
         threads.completions().execute(node.responses::tick);
+        threads.completions().execute(CacheSweeper.SHARED::tick);
         publishReadiness.run();
         var unused = node.replica
                 .barrier()

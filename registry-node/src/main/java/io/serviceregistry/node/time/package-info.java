@@ -1,4 +1,4 @@
-/** The clock interface. No other package of the node reads the system time directly. */
+/** The clock interface, and the expiry of cache entries. No other package of the node reads the system time directly. */
 @NullMarked
 package io.serviceregistry.node.time;
 

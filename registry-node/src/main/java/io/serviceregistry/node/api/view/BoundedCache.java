@@ -1,9 +1,9 @@
 package io.serviceregistry.node.api.view;
 
-import io.serviceregistry.node.time.Clock;
-import io.serviceregistry.node.time.SystemClock;
+import io.serviceregistry.node.time.CacheSweeper;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,23 +21,17 @@ import org.jspecify.annotations.Nullable;
  * checks that an entry is current for its view. At worst, two readers replace each other's entries.
  *
  * <p>Eviction approximates LRU with the second-chance algorithm: the oldest entry is evicted, unless it was read since it was last
- * considered.
+ * considered. The {@link CacheSweeper} also removes unused entries, so that they do not retain old views.
  */
-public final class BoundedCache<K, V> {
+public final class BoundedCache<K, V> implements CacheSweeper.Sweepable {
 
-    /** Longer than the polling interval of any usual client. */
-    static final Duration SWEEP_INTERVAL = Duration.ofMinutes(5);
-
-    private static final class Entry<V> {
+    private static final class Entry<V> extends CacheSweeper.ExpiringEntry {
         final V value;
         final @Nullable Object version;
         final long weight;
 
         /** Whether the entry was read recently. Not synchronized, because a lost update only changes the order of eviction. */
         boolean used;
-
-        /** Whether the entry was not read since the last sweep. A lost update only causes a cache miss. */
-        boolean idle;
 
         Entry(V value, @Nullable Object version, long weight) {
             this.value = value;
@@ -50,28 +44,34 @@ public final class BoundedCache<K, V> {
     private final ToLongBiFunction<K, V> weigher;
     private final Map<K, Entry<V>> entries = new ConcurrentHashMap<>();
     private final Queue<K> evictionOrder = new ArrayDeque<>();
-    private final @Nullable Clock clock;
-    private long sweptAtNanos;
+    private final Duration maxIdle;
     private long weight;
 
-    /** Creates an empty cache. The caller chooses the unit of weight, such as bytes. A value above {@code maxWeight} is not cached. */
-    public BoundedCache(long maxWeight, ToLongBiFunction<K, V> weigher) {
-        this(maxWeight, weigher, null);
-    }
-
-    BoundedCache(long maxWeight, ToLongBiFunction<K, V> weigher, @Nullable Clock clock) {
+    private BoundedCache(long maxWeight, ToLongBiFunction<K, V> weigher, Duration maxIdle) {
         this.maxWeight = maxWeight;
         this.weigher = weigher;
-        this.clock = clock;
-        this.sweptAtNanos = clock == null ? 0 : clock.monotonicNanos();
+        this.maxIdle = maxIdle;
     }
 
     /**
-     * Creates a cache whose writes also remove the entries that were not read for five to ten minutes. Use it if keys become obsolete, as
-     * instance ids do in every deployment. They would otherwise fill the cache to its limit.
+     * Creates a cache whose entries expire if they are unused for {@link CacheSweeper#MAX_IDLE}. The caller chooses the unit of weight,
+     * such as bytes. A value above {@code maxWeight} is not cached.
      */
     public static <K, V> BoundedCache<K, V> expiring(long maxWeight, ToLongBiFunction<K, V> weigher) {
-        return new BoundedCache<>(maxWeight, weigher, new SystemClock());
+        return expiring(CacheSweeper.SHARED, CacheSweeper.MAX_IDLE, maxWeight, weigher);
+    }
+
+    /** Creates a cache from which {@code sweeper} removes the entries that are unused for {@code maxIdle}. */
+    public static <K, V> BoundedCache<K, V> expiring(
+            CacheSweeper sweeper, Duration maxIdle, long maxWeight, ToLongBiFunction<K, V> weigher) {
+        BoundedCache<K, V> cache = new BoundedCache<>(maxWeight, weigher, maxIdle);
+        sweeper.register(cache);
+        return cache;
+    }
+
+    /** Creates a cache that is not swept, for values that cannot be derived again. */
+    public static <K, V> BoundedCache<K, V> withoutExpiry(long maxWeight, ToLongBiFunction<K, V> weigher) {
+        return new BoundedCache<>(maxWeight, weigher, Duration.ofNanos(Long.MAX_VALUE));
     }
 
     /** Returns the cached value if it satisfies {@code isCurrent}. Otherwise loads and caches a value, without holding a lock. */
@@ -101,11 +101,27 @@ public final class BoundedCache<K, V> {
         return entries.size();
     }
 
+    @Override
+    public synchronized void sweep() {
+        for (Iterator<Entry<V>> all = entries.values().iterator(); all.hasNext(); ) {
+            Entry<V> entry = all.next();
+            if (entry.age(maxIdle)) {
+                all.remove();
+                weight -= entry.weight;
+            }
+        }
+        if (evictionOrder.size() > entries.size()) {
+            evictionOrder.removeIf(key -> !entries.containsKey(key));
+        }
+    }
+
     private @Nullable Entry<V> read(K key) {
         Entry<V> entry = entries.get(key);
-        if (entry != null && (!entry.used || entry.idle)) {
-            entry.used = true;
-            entry.idle = false;
+        if (entry != null) {
+            entry.touch();
+            if (!entry.used) {
+                entry.used = true;
+            }
         }
         return entry;
     }
@@ -118,25 +134,7 @@ public final class BoundedCache<K, V> {
         return value;
     }
 
-    private void sweep() {
-        for (int remaining = evictionOrder.size(); remaining > 0; remaining--) {
-            K key = evictionOrder.remove();
-            Entry<V> entry = Objects.requireNonNull(entries.get(key));
-            if (entry.idle) {
-                entries.remove(key);
-                weight -= entry.weight;
-            } else {
-                entry.idle = true;
-                evictionOrder.add(key);
-            }
-        }
-    }
-
     private synchronized void add(K key, Entry<V> entry) {
-        if (clock != null && clock.monotonicNanos() - sweptAtNanos >= SWEEP_INTERVAL.toNanos()) {
-            sweptAtNanos = clock.monotonicNanos();
-            sweep();
-        }
         Entry<V> replaced = entries.put(key, entry);
         if (replaced == null) {
             evictionOrder.add(key);

@@ -3,6 +3,7 @@ package io.serviceregistry.node.api.view;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.view.ServiceView;
+import io.serviceregistry.node.time.CacheSweeper;
 import java.lang.ref.SoftReference;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.function.ToLongBiFunction;
 /**
  * Caches values that are derived from the instances of one service, and brings them to the reader's view by applying only the {@linkplain
  * ServiceView#changesSince changes}. The reader's view may be older or newer than the cached value. Thread-safe if the values are immutable.
- * The garbage collector may drop the cache if it is no longer used or memory is short.
+ * Unused values expire, and the garbage collector may drop the cache if memory is short.
  *
  * <p>A patch needs the version of the service from which the value was derived. That version can be far larger than the value, so it has a
  * limit of its own. Beyond that limit, a value stays valid until its service changes, and may then have to be rebuilt.
@@ -38,12 +39,18 @@ public final class PatchedViewCache<K, V> {
     private record Tables<K, V>(
             BoundedCache<K, Entry<V>> entries, BoundedCache<Object, PersistentSortedMap<String, Instance>> retained) {}
 
+    private final CacheSweeper sweeper;
     private final long maxWeight;
     private final ToLongBiFunction<K, V> weigher;
     private volatile SoftReference<Tables<K, V>> reference = new SoftReference<>(null);
 
     /** Creates an empty cache. A value above {@code maxWeight} is not cached. */
     public PatchedViewCache(long maxWeight, ToLongBiFunction<K, V> weigher) {
+        this(CacheSweeper.SHARED, maxWeight, weigher);
+    }
+
+    PatchedViewCache(CacheSweeper sweeper, long maxWeight, ToLongBiFunction<K, V> weigher) {
+        this.sweeper = sweeper;
         this.maxWeight = maxWeight;
         this.weigher = weigher;
     }
@@ -61,6 +68,8 @@ public final class PatchedViewCache<K, V> {
         if (cached != null
                 && cached.version().refersTo(service.version())
                 && cached.preserved() == service.preserved()) {
+            // Keeps the version from expiring, because the next patch needs it.
+            var unused = tables.retained().find(cached.slot());
             return cached.value();
         }
         PersistentSortedMap<String, Instance> base =
@@ -91,9 +100,11 @@ public final class PatchedViewCache<K, V> {
         Tables<K, V> tables = reference.get();
         if (tables == null) {
             tables = new Tables<>(
-                    new BoundedCache<>(maxWeight, (key, entry) -> entry.weight()),
+                    BoundedCache.expiring(sweeper, CacheSweeper.MAX_IDLE, maxWeight, (key, entry) -> entry.weight()),
                     // The weight is capped, so that even the largest service can be patched.
-                    new BoundedCache<>(
+                    BoundedCache.expiring(
+                            sweeper,
+                            CacheSweeper.MAX_IDLE,
                             MAX_RETAINED_INSTANCES,
                             (slot, version) -> Math.min(version.size(), MAX_RETAINED_INSTANCES)));
             reference = new SoftReference<>(tables);

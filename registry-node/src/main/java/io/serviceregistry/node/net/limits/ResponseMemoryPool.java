@@ -1,6 +1,7 @@
 package io.serviceregistry.node.net.limits;
 
 import io.serviceregistry.node.net.limits.ResponseMemoryQueue.Ticket;
+import io.serviceregistry.node.time.CacheSweeper;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Small responses, large responses and stream buffers wait in separate queues, and each kind is guaranteed an eighth of the pool. So
  * slow watchers do not delay lookups, and shared responses cannot use up the buffers that are needed to send them.
  */
-public final class ResponseMemoryPool {
+public final class ResponseMemoryPool implements CacheSweeper.Sweepable {
     /**
      * Maximum size of a response that needs no reservation and never waits for memory, such as renewals, errors and most watch events. It
      * is covered by the fixed cost of its call.
@@ -51,8 +52,8 @@ public final class ResponseMemoryPool {
     /** Maximum size of a response in the small queue. Fits a renewal response that lists all 10,000 leases of its request. */
     static final int SMALL_BYTES = 128 << 10;
 
-    /** A response whose memory is counted once, however many calls send it. It stays cached until another call needs the memory. */
-    static final class SharedResponse {
+    /** A response whose memory is counted once, however many calls send it. It stays cached until it expires or its memory is needed. */
+    static final class SharedResponse extends CacheSweeper.ExpiringEntry {
         final Object value;
         final long bytes;
         final ResponseMemoryQueue queue;
@@ -82,6 +83,7 @@ public final class ResponseMemoryPool {
     private final List<ResponseMemoryQueue> queues = List.of(small, large, streams);
     private final Map<Object, SharedResponse> cache = new LinkedHashMap<>(16, 0.75f, true);
     private final long maxCallBytes;
+    private final CacheSweeper sweeper;
     private long idleCacheBytes;
     private long disconnects;
 
@@ -91,6 +93,8 @@ public final class ResponseMemoryPool {
         this.maxCallBytes = maxCallBytes;
         this.executor = executor;
         this.clock = clock;
+        this.sweeper = new CacheSweeper(clock);
+        sweeper.register(this);
     }
 
     /**
@@ -141,7 +145,10 @@ public final class ResponseMemoryPool {
         return disconnects;
     }
 
-    /** Disconnects slow readers and fails reads that have waited too long for memory. Must be called about once per second. */
+    /**
+     * Disconnects slow readers, fails reads that have waited too long for memory, and drops unused cached responses. Must be called about
+     * once per second.
+     */
     public void tick() {
         List<Runnable> actions = new ArrayList<>();
         synchronized (this) {
@@ -159,6 +166,18 @@ public final class ResponseMemoryPool {
         }
         run(actions);
         dispatch();
+        sweeper.tick();
+    }
+
+    @Override
+    public synchronized void sweep() {
+        for (Iterator<SharedResponse> all = cache.values().iterator(); all.hasNext(); ) {
+            SharedResponse response = all.next();
+            if (response.readers == 0 && response.age(CacheSweeper.MAX_IDLE)) {
+                uncache(response);
+                all.remove();
+            }
+        }
     }
 
     private void disconnectSlowest(ResponseMemoryQueue queue, long nowNanos, List<Runnable> actions) {
@@ -243,6 +262,7 @@ public final class ResponseMemoryPool {
     void addReaders(SharedResponse response, int count) {
         int change = Integer.signum(response.readers + count) - Integer.signum(response.readers);
         response.readers += count;
+        response.touch();
         response.queue.usedBytes += change * response.bytes;
         idleCacheBytes -= response.cached ? change * response.bytes : 0;
     }

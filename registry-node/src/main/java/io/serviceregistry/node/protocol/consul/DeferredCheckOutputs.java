@@ -23,7 +23,7 @@ final class DeferredCheckOutputs {
         }
     }
 
-    private final BoundedCache<Key, String> outputs = new BoundedCache<>(
+    private final BoundedCache<Key, String> outputs = BoundedCache.withoutExpiry(
             MAX_BYTES, (key, output) -> ENTRY_BYTES + 2L * (key.checkId().length() + output.length()));
 
     void put(ConsulInstance listing, String checkId, String stored, String received) {

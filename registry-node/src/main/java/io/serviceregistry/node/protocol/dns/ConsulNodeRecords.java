@@ -162,7 +162,7 @@ final class ConsulNodeRecords {
     }
 
     private static BoundedCache<String, Optional<DnsRecordSet>> newCache() {
-        return new BoundedCache<>(
+        return BoundedCache.expiring(
                 MAX_CACHE_WEIGHT,
                 (name, records) -> 1
                         + records.orElse(DnsRecordSet.NONE).texts().stream()

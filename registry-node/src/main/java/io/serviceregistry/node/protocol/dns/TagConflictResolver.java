@@ -24,7 +24,7 @@ final class TagConflictResolver {
 
     private static final int MAX_CACHED = 10_000;
 
-    private final BoundedCache<Conflict, Boolean> decided = new BoundedCache<>(MAX_CACHED, (key, value) -> 1);
+    private final BoundedCache<Conflict, Boolean> decided = BoundedCache.expiring(MAX_CACHED, (key, value) -> 1);
 
     /** Returns true if the service with the dotted name takes precedence over the tag of the other service. */
     boolean mayShadow(AuthorizedReadView from, ServiceKey dotted, ServiceKey tagged) {

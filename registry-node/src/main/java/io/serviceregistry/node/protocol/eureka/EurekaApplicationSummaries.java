@@ -43,7 +43,7 @@ final class EurekaApplicationSummaries {
         this.indexes = new PatchedViewCache<>(
                 maxBytes,
                 (service, index) -> PatchedViewCache.ENTRY_BYTES + index.rows().bytes());
-        this.cache = new BoundedCache<>(
+        this.cache = BoundedCache.expiring(
                 maxBytes,
                 (app, summary) -> SUMMARY_BYTES
                         + MODIFIED_BYTES

@@ -3,6 +3,8 @@ package io.serviceregistry.node.protocol.eureka;
 import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.protocol.eureka.EurekaQuery.SizedApplication;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import io.serviceregistry.node.time.CacheSweeper;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -26,6 +28,9 @@ final class EurekaListEncoder {
 
     /** Base-2 logarithm of the average section size. With about 256 instances, sections of small applications cut few chunks short. */
     private static final int SECTION_BITS = 8;
+
+    /** Longer than the default, because the full list is fetched rarely and can take seconds to encode. The entries retain no views. */
+    private static final Duration MAX_IDLE = Duration.ofMinutes(5);
 
     private static final int MAX_CHUNK_SIZE = 256;
     private static final int VERSION_BYTES = 48;
@@ -53,10 +58,13 @@ final class EurekaListEncoder {
 
     EurekaListEncoder(long maxBytes) {
         this.chunks = BoundedCache.expiring(
+                CacheSweeper.SHARED,
+                MAX_IDLE,
                 maxBytes / 2,
                 (key, chunk) ->
                         chunk.bytes() + (long) VERSION_BYTES * key.instances().size());
-        this.sections = BoundedCache.expiring(maxBytes / 2, (key, section) -> section.bytes());
+        this.sections =
+                BoundedCache.expiring(CacheSweeper.SHARED, MAX_IDLE, maxBytes / 2, (key, section) -> section.bytes());
     }
 
     /** Returns the compressed chunks of a response, or an empty list if the requested application or instance does not exist. */

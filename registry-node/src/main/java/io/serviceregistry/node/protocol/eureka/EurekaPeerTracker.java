@@ -23,7 +23,8 @@ final class EurekaPeerTracker {
 
     private record PeerEvent(boolean cancelled, long dirtyMillis, long atNanos) {}
 
-    private final BoundedCache<InstanceKey, PeerEvent> events = new BoundedCache<>(MAX_INSTANCES, (key, event) -> 1);
+    private final BoundedCache<InstanceKey, PeerEvent> events =
+            BoundedCache.withoutExpiry(MAX_INSTANCES, (key, event) -> 1);
     private final EurekaContext context;
     private final Consumer<EurekaListEntry> forwardToPeers;
 

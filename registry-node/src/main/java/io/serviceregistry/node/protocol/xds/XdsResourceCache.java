@@ -47,7 +47,7 @@ final class XdsResourceCache {
             FairPushQueue pushes,
             XdsCounters counters) {
         // The key repeats parts of the resource, which matters if that has a long name and little else.
-        this.resources = new BoundedCache<>(
+        this.resources = BoundedCache.expiring(
                 maxBytes,
                 (key, resource) -> ENTRY_BYTES
                         + resource.bytes().size()

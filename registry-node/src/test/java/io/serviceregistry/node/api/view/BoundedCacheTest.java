@@ -3,12 +3,17 @@ package io.serviceregistry.node.api.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.time.CacheSweeper;
+import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BoundedCacheTest {
 
-    private final BoundedCache<String, Integer> cache = new BoundedCache<>(10, (key, value) -> value);
+    private final ManualClock clock = new ManualClock();
+    private final CacheSweeper sweeper = new CacheSweeper(clock);
+    private final BoundedCache<String, Integer> cache =
+            BoundedCache.expiring(sweeper, CacheSweeper.MAX_IDLE, 10, (key, value) -> value);
 
     @Test
     void loadsAgainOnlyIfTheCachedValueIsNotCurrent() {
@@ -33,18 +38,47 @@ class BoundedCacheTest {
     }
 
     @Test
-    void obsoleteKeysExpireAndFreeTheirWeight() {
-        ManualClock clock = new ManualClock();
-        BoundedCache<String, Integer> expiring = new BoundedCache<>(10, (key, value) -> value, clock);
-        expiring.put("read", 1);
+    void anUnusedEntryExpiresWithoutFurtherRequests() {
+        advanceSeconds(14);
+        cache.put("a", 1);
+        advanceSeconds(45);
+        assertThat(cache.size()).isEqualTo(1);
 
-        for (int deployment = 0; deployment < 20; deployment++) {
-            clock.advance(BoundedCache.SWEEP_INTERVAL);
-            expiring.put("instance-" + deployment, 1);
-            assertThat(expiring.find("read")).isPresent();
+        advanceSeconds(1);
+
+        assertThat(cache.size()).isZero();
+    }
+
+    @Test
+    void anEntryThatIsReadDoesNotExpire() {
+        cache.put("a", 1);
+        for (int poll = 0; poll < 5; poll++) {
+            advanceSeconds(44);
+            assertThat(cache.find("a")).isPresent();
         }
+    }
 
-        assertThat(expiring.size()).isEqualTo(3);
+    @Test
+    void anExpiredEntryNoLongerCounts() {
+        cache.put("expired", 10);
+        advanceSeconds(60);
+
+        IntStream.range(0, 3).forEach(i -> cache.put("new-" + i, 5));
+
+        assertThat(cache.size()).isEqualTo(2);
+    }
+
+    @Test
+    void eachCacheHasItsOwnIdleLimit() {
+        BoundedCache<String, Integer> longer =
+                BoundedCache.expiring(sweeper, Duration.ofMinutes(5), 10, (key, value) -> value);
+        longer.put("a", 1);
+        advanceSeconds(300);
+        assertThat(longer.size()).isEqualTo(1);
+
+        advanceSeconds(15);
+
+        assertThat(longer.size()).isZero();
     }
 
     @Test
@@ -65,5 +99,12 @@ class BoundedCacheTest {
         assertThat(cache.get("large", any -> true, () -> 11)).isEqualTo(11);
         assertThat(cache.find("large")).isEmpty();
         assertThat(cache.find("a")).isPresent();
+    }
+
+    private void advanceSeconds(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            clock.advance(Duration.ofSeconds(1));
+            sweeper.tick();
+        }
     }
 }

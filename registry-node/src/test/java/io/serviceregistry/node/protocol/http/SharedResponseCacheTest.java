@@ -8,6 +8,7 @@ import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +19,11 @@ import org.junit.jupiter.api.Test;
 class SharedResponseCacheTest {
     private static final int BYTES = 200_000;
 
-    private final ResponseMemoryPool budget = ResponseMemoryFixtures.of(1 << 20, new ManualClock());
+    private final ManualClock clock = new ManualClock();
+    private final ResponseMemoryPool budget = ResponseMemoryFixtures.of(1 << 20, clock);
     private final Queue<Runnable> thread = new ArrayDeque<>();
     private final SharedResponseCache responses = new SharedResponseCache(thread::add);
+    private final List<MemoryReservation> calls = new ArrayList<>();
     private final List<Long> built = new ArrayList<>();
 
     @Test
@@ -58,8 +61,53 @@ class SharedResponseCacheTest {
         assertThat(built).hasSize(1);
     }
 
+    @Test
+    void anUnusedResponseExpiresAndFreesItsMemory() {
+        for (int round = 1; round <= 5; round++) {
+            fetch();
+            fetch();
+            assertThat(built).hasSize(round);
+            advanceSeconds(60);
+        }
+    }
+
+    @Test
+    void aResponseThatIsPolledDoesNotExpire() {
+        for (int poll = 0; poll < 5; poll++) {
+            fetch();
+            advanceSeconds(44);
+        }
+        assertThat(built).hasSize(1);
+    }
+
+    @Test
+    void aResponseDoesNotExpireWhileACallRetainsIt() {
+        var first = get(1, BYTES);
+        thread.remove().run();
+        advanceSeconds(90);
+        assertThat(get(1, BYTES)).isCompletedWithValue(first.getNow(null));
+    }
+
+    private void fetch() {
+        var response = get(1, BYTES);
+        while (!thread.isEmpty()) {
+            thread.remove().run();
+        }
+        assertThat(response).isCompleted();
+        calls.forEach(MemoryReservation::close);
+    }
+
+    private void advanceSeconds(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            clock.advance(Duration.ofSeconds(1));
+            budget.tick();
+        }
+    }
+
     private CompletableFuture<SharedResponseCache.Response> get(long version, int bytes) {
-        return responses.get(budget.open("caller", () -> {}), "key", version, BYTES, () -> {
+        MemoryReservation call = budget.open("caller", () -> {});
+        calls.add(call);
+        return responses.get(call, "key", version, BYTES, () -> {
             built.add(version);
             return new SharedResponseCache.Content(
                     version, ResponseHeaders.of(HttpStatus.OK), out -> out.write(new byte[bytes]));

@@ -34,7 +34,7 @@ public final class EurekaVipIndex {
     /** {@code maxBytes} applies to the names and to the instance ids separately. */
     public EurekaVipIndex(long maxBytes) {
         this.members = new InstanceRowCache<>(maxBytes, service -> 0);
-        this.cache = new BoundedCache<>(
+        this.cache = BoundedCache.expiring(
                 maxBytes,
                 (service, vips) -> vips.stream()
                         .mapToLong(vip -> VIP_OVERHEAD_BYTES + 2L * vip.length())
