@@ -67,7 +67,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: bridge
-          image: service-registry:0.1.0
+          image: service-registry:1.0.0
           command: [registryctl, kubernetes]
           args:
             - --cluster=kubernetes
