@@ -36,8 +36,8 @@ public final class IdentityMonitor implements AutoCloseable {
     /** Long enough for the first TLS handshake of a process on a busy machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** The timeout of each of the two queries after a pause. Short, because Raft waits for them. */
-    private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(1);
+    /** The timeout of each of the two queries after a pause. Long enough that an overloaded member does not count as unreachable. */
+    private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(5);
 
     /** An address that has responded is queried in every fourth poll, and any other in every poll. */
     private static final int POLLS_PER_REFRESH = 4;

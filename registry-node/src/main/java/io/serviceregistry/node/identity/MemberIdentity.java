@@ -34,7 +34,7 @@ public final class MemberIdentity implements IdentityCheck {
     private final Set<HostPort> conflictingCallers = ConcurrentHashMap.newKeySet();
     private final PauseDetector pauses;
 
-    /** What each other process has committed. Until this node is ready, it may be a copy that has lost its acknowledgement of that. */
+    /** What each other process has committed beyond this node. A copy, here or elsewhere, may have lost its acknowledgement of that. */
     private final Map<Long, CommittedRange> reportedCommits = new ConcurrentHashMap<>();
 
     private volatile @Nullable CommittedRange committed;
@@ -100,7 +100,7 @@ public final class MemberIdentity implements IdentityCheck {
 
     @Override
     public Optional<String> findMissingCommit(long lastTerm, long lastIndex) {
-        if (hasBeenReady) {
+        if (ready) {
             return Optional.empty();
         }
         return reportedCommits.values().stream()
@@ -114,7 +114,7 @@ public final class MemberIdentity implements IdentityCheck {
     @Override
     public void onCommitted(CommittedRange range) {
         committed = range;
-        reportedCommits.values().removeIf(range::contradicts);
+        reportedCommits.values().removeIf(report -> report.last() <= range.last() || report.contradicts(range));
     }
 
     private Optional<String> check(String sender, @Nullable IdentityHeader header) {
@@ -169,7 +169,8 @@ public final class MemberIdentity implements IdentityCheck {
             learn(sender, header.sender());
         }
         Optional<IdentityConflict> conflict = header.sender().findConflict(known(sender), header.process());
-        if (conflict.isEmpty() && !hasBeenReady && header.committed() != null && reportedCommits.size() < MAX_KNOWN) {
+        boolean isCredible = !hasBeenReady || header.sender().equals(known(sender));
+        if (conflict.isEmpty() && isCredible && header.committed() != null && reportedCommits.size() < MAX_KNOWN) {
             reportedCommits.merge(
                     header.process(),
                     header.committed(),

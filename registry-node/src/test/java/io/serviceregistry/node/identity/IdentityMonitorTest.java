@@ -319,11 +319,15 @@ class IdentityMonitorTest {
                 .isFalse();
     }
 
-    @Test
-    void aStartingNodeSupportsOnlyLogsWithTheEntriesThatAnotherHasCommitted() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeWithoutAQuorumSupportsOnlyLogsWithTheEntriesThatAnotherHasCommitted(boolean wasReady) throws IOException {
         SimNode n1 = founder("n1", "real").ready(THREE);
         n1.identity.onCommitted(new CommittedRange(3, 10, 20, true));
         SimNode n2 = founder("n2", "real");
+        if (wasReady) {
+            n2.ready(THREE).ready(Set.of());
+        }
         assertThat(n2.refusal(THREE)).isEmpty();
         n1.stop();
 
