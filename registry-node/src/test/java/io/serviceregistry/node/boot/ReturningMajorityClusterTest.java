@@ -1,33 +1,25 @@
 package io.serviceregistry.node.boot;
 
+import static io.serviceregistry.node.boot.NodeProcessSteps.TIMEOUT;
+import static io.serviceregistry.node.boot.NodeProcessSteps.awaitKnownVersions;
+import static io.serviceregistry.node.boot.NodeProcessSteps.awaitRefusal;
+import static io.serviceregistry.node.boot.NodeProcessSteps.awaitVoters;
+import static io.serviceregistry.node.boot.NodeProcessSteps.copy;
+import static io.serviceregistry.node.boot.NodeProcessSteps.discover;
+import static io.serviceregistry.node.boot.NodeProcessSteps.generation;
+import static io.serviceregistry.node.boot.NodeProcessSteps.register;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
 import io.serviceregistry.node.fault.ExitCode;
-import io.serviceregistry.node.identity.DirectoryVersion;
 import io.serviceregistry.node.testkit.LongForm;
-import io.serviceregistry.proto.v1.AdminServiceGrpc;
-import io.serviceregistry.proto.v1.RegisterRequest;
-import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
-import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
-import io.serviceregistry.testkit.SystemCommand;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the return of a majority on earlier directories: from before a recovery, or from volume snapshots. */
 @LongForm
 class ReturningMajorityClusterTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final List<String> LOST = List.of("n1", "n2");
 
     @TempDir
@@ -133,11 +124,7 @@ class ReturningMajorityClusterTest {
             awaitVoters(nodes);
             nodes.ids().forEach(nodes::kill);
             for (String id : LOST) {
-                SystemCommand.run(List.of(
-                        "cp",
-                        "-a",
-                        nodes.dataDirectory(id).toString(),
-                        directory.resolve("copy-" + id).toString()));
+                copy(nodes.dataDirectory(id), directory.resolve("copy-" + id));
             }
             Map<String, Long> copied = nodes.ids().stream()
                     .collect(Collectors.toMap(id -> id, id -> generation(nodes.dataDirectory(id), id)));
@@ -178,13 +165,11 @@ class ReturningMajorityClusterTest {
                 .withSettings(
                         id -> id.equals("n1") ? "raft: {election-timeout-min: 20s, election-timeout-max: 30s}" : "")
                 .startAndAwait()) {
-            awaitVoters(nodes);
-            await().atMost(TIMEOUT)
-                    .until(() -> nodes.ids().stream().allMatch(id -> generation(nodes.dataDirectory(id), id) > 0));
+            awaitKnownVersions(nodes);
             nodes.kill("n3");
             Path snapshot = directory.resolve("snapshot");
             nodes.process("n2").pause();
-            SystemCommand.run(List.of("cp", "-a", nodes.dataDirectory("n2").toString(), snapshot.toString()));
+            copy(nodes.dataDirectory("n2"), snapshot);
             nodes.process("n2").resume();
             register(nodes.address("n1"));
             assertThat(discover(nodes, "n1")).contains("10.0.0.1");
@@ -197,54 +182,6 @@ class ReturningMajorityClusterTest {
             assertThat(nodes.ids())
                     .allSatisfy(id -> assertThat(discover(nodes, id)).contains("10.0.0.1"));
         }
-    }
-
-    /** Returns the first response to a linearizable lookup that is not a server error. */
-    private static String discover(NodeProcesses nodes, String id) {
-        HttpClient client = HttpClient.newHttpClient();
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + nodes.member(id).http() + "/discover/orders"))
-                .build();
-        return await().atMost(TIMEOUT)
-                .ignoreExceptions()
-                .until(
-                        () -> client.send(request, HttpResponse.BodyHandlers.ofString()),
-                        response -> response.statusCode() < 500)
-                .body();
-    }
-
-    private static long generation(Path data, String id) {
-        try (var file = Files.newInputStream(data.resolve("voters.properties"))) {
-            Properties voters = new Properties();
-            voters.load(file);
-            return DirectoryVersion.parse(voters.getProperty("directory." + id, "0,,0,0"))
-                    .generation();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void awaitRefusal(NodeProcesses nodes, String id, String cause) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(nodes.dataDirectory(id).resolve("start.refused"))
-                        .content()
-                        .contains(cause));
-    }
-
-    private static void register(String address) {
-        RegisterRequest.Builder request = RegisterRequest.newBuilder();
-        request.getInstanceBuilder().getLeaseBuilder().setTtlMillis(600_000);
-        request.getInstanceBuilder().getKeyBuilder().setService("orders").setInstanceId("a");
-        request.getInstanceBuilder().addEndpointsBuilder().setUri("http://10.0.0.1:80");
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
-            ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
-                    .build();
-            try {
-                RegistrationServiceGrpc.newBlockingStub(channel).register(request.build());
-            } finally {
-                channel.shutdownNow();
-            }
-        });
     }
 
     private void swap(NodeProcesses nodes, String aside, String mounted) throws IOException {
@@ -260,27 +197,5 @@ class ReturningMajorityClusterTest {
         assertThat(nodes.startTool(id, "--salvage", backup.toString()).awaitExit())
                 .isZero();
         return backup;
-    }
-
-    private static void awaitVoters(NodeProcesses nodes) {
-        for (String address : nodes.addresses()) {
-            ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
-                    .build();
-            try {
-                await().atMost(TIMEOUT)
-                        .ignoreExceptions()
-                        .until(() -> AdminServiceGrpc.newBlockingStub(channel)
-                                .status(StatusRequest.getDefaultInstance())
-                                .getReady());
-            } finally {
-                channel.shutdownNow();
-            }
-        }
-
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(nodes.ids())
-                        .allSatisfy(id -> assertThat(nodes.dataDirectory(id).resolve("voters.properties"))
-                                .content()
-                                .containsPattern("first-ready-millis=[1-9]")));
     }
 }

@@ -1,0 +1,126 @@
+package io.serviceregistry.node.identity;
+
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.testkit.ManualClock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Nodes that query each other's identities in memory. */
+final class SimIdentityNetwork {
+    static final Set<String> THREE = Set.of("n1", "n2", "n3");
+
+    private final Map<HostPort, SimNode> nodes = new HashMap<>();
+    private int processes;
+
+    Set<HostPort> addresses() {
+        return nodes.keySet();
+    }
+
+    void stopAll() {
+        nodes.clear();
+    }
+
+    SimNode start(VoterId voter, String bootstrap) {
+        return new SimNode(voter, bootstrap, KnownVoters.NONE);
+    }
+
+    SimNode founder(String id, String bootstrap) {
+        return start(new VoterId(id, 0, bootstrap + id), bootstrap);
+    }
+
+    /** One process, at an address of its own. */
+    final class SimNode implements IdentityProbeClient, RefusalStore {
+        private final HostPort address = new HostPort("host", ++processes);
+        final ManualClock clock = new ManualClock();
+        private final VoterId voter;
+        private final String bootstrap;
+        final MemberIdentity identity;
+        final IdentityMonitor monitor;
+        KnownVoters disk;
+        private boolean waiting = true;
+        Optional<String> refused = Optional.empty();
+
+        SimNode(VoterId voter, String bootstrap, KnownVoters stored) {
+            this.voter = voter;
+            this.bootstrap = bootstrap;
+            this.disk = stored;
+            this.identity =
+                    new MemberIdentity(voter, bootstrap, processes, address, stored, next -> disk = next, clock);
+            this.monitor = new IdentityMonitor(
+                    identity, this, bootstrap.contains("recovery") ? Set.copyOf(nodes.keySet()) : Set.of(), this);
+            nodes.put(address, this);
+        }
+
+        SimNode ready(Set<String> members) throws IOException {
+            return ready(members, true);
+        }
+
+        SimNode ready(Set<String> members, boolean finalized) throws IOException {
+            waiting = false;
+            monitor.onRunning();
+            identity.save(members, finalized, processes);
+            return this;
+        }
+
+        SimNode stop() {
+            nodes.remove(address);
+            return this;
+        }
+
+        SimNode startCopy() {
+            SimNode copy = new SimNode(voter, bootstrap, disk);
+            copy.refused = refused;
+            return copy;
+        }
+
+        boolean accepts(SimNode sender) {
+            return identity.findRejection(sender.voter.nodeId(), sender.identity.headerFor(voter.nodeId()))
+                    .isEmpty();
+        }
+
+        @Override
+        public Optional<String> find() {
+            return refused;
+        }
+
+        @Override
+        public void write(String reason) {
+            refused = Optional.of(reason);
+        }
+
+        String refusal(Set<String> voters) throws IOException {
+            monitor.poll(nodes.keySet());
+            return monitor.findRefusal(voters).orElse("");
+        }
+
+        @Override
+        public CompletableFuture<IdentityProbeClient.Response> probe(HostPort target, Duration timeout) {
+            SimNode other = nodes.get(target);
+            if (other == null) {
+                return CompletableFuture.failedFuture(new IOException("connection refused"));
+            }
+            other.accepts(this);
+            IdentityHeader header = IdentityHeader.parse(other.identity.headerFor(voter.nodeId()))
+                    .orElseThrow();
+            return CompletableFuture.completedFuture(new IdentityProbeClient.Response(
+                    other.voter.nodeId(),
+                    other.bootstrap,
+                    header,
+                    other.waiting,
+                    bootstrap.startsWith("recovery") && !bootstrap.equals(other.bootstrap)
+                            ? Lineage.BOTH_RECOVERED
+                            : Lineage.SAME));
+        }
+
+        @Override
+        public void retainConnections(Set<HostPort> addresses) {}
+
+        @Override
+        public void close() {}
+    }
+}
