@@ -1,13 +1,13 @@
 package io.serviceregistry.node.boot;
 
-import static io.serviceregistry.node.boot.NodeProcessSteps.TIMEOUT;
-import static io.serviceregistry.node.boot.NodeProcessSteps.awaitKnownVersions;
-import static io.serviceregistry.node.boot.NodeProcessSteps.awaitRefusal;
-import static io.serviceregistry.node.boot.NodeProcessSteps.awaitVoters;
-import static io.serviceregistry.node.boot.NodeProcessSteps.copy;
-import static io.serviceregistry.node.boot.NodeProcessSteps.discover;
-import static io.serviceregistry.node.boot.NodeProcessSteps.generation;
-import static io.serviceregistry.node.boot.NodeProcessSteps.register;
+import static io.serviceregistry.node.testkit.NodeProcessSteps.TIMEOUT;
+import static io.serviceregistry.node.testkit.NodeProcessSteps.awaitKnownVersions;
+import static io.serviceregistry.node.testkit.NodeProcessSteps.awaitRefusal;
+import static io.serviceregistry.node.testkit.NodeProcessSteps.awaitVoters;
+import static io.serviceregistry.node.testkit.NodeProcessSteps.copy;
+import static io.serviceregistry.node.testkit.NodeProcessSteps.discover;
+import static io.serviceregistry.node.testkit.NodeProcessSteps.generation;
+import static io.serviceregistry.node.testkit.NodeProcessSteps.register;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.boot;
+package io.serviceregistry.node.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,15 +24,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
+import java.util.function.Function;
 
 /** Steps of the tests that start node processes on copied or earlier data directories. */
-final class NodeProcessSteps {
-    static final Duration TIMEOUT = Duration.ofSeconds(90);
+public final class NodeProcessSteps {
+    public static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private NodeProcessSteps() {}
 
     /** Returns the first response to a linearizable lookup that is not a server error. */
-    static String discover(NodeProcesses nodes, String id) {
+    public static String discover(NodeProcesses nodes, String id) {
         HttpClient client = HttpClient.newHttpClient();
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://" + nodes.member(id).http() + "/discover/orders"))
@@ -45,7 +46,7 @@ final class NodeProcessSteps {
                 .body();
     }
 
-    static long generation(Path data, String id) {
+    public static long generation(Path data, String id) {
         try (var file = Files.newInputStream(data.resolve("voters.properties"))) {
             Properties voters = new Properties();
             voters.load(file);
@@ -56,42 +57,35 @@ final class NodeProcessSteps {
         }
     }
 
-    static void awaitRefusal(NodeProcesses nodes, String id, String cause) {
+    public static void awaitRefusal(NodeProcesses nodes, String id, String cause) {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.dataDirectory(id).resolve("start.refused"))
                         .content()
                         .contains(cause));
     }
 
-    static void register(String address) {
+    public static void register(String address) {
         RegisterRequest.Builder request = RegisterRequest.newBuilder();
         request.getInstanceBuilder().getLeaseBuilder().setTtlMillis(600_000);
         request.getInstanceBuilder().getKeyBuilder().setService("orders").setInstanceId("a");
         request.getInstanceBuilder().addEndpointsBuilder().setUri("http://10.0.0.1:80");
-        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
-            ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
-                    .build();
-            try {
-                RegistrationServiceGrpc.newBlockingStub(channel).register(request.build());
-            } finally {
-                channel.shutdownNow();
-            }
-        });
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> call(
+                        address,
+                        channel ->
+                                RegistrationServiceGrpc.newBlockingStub(channel).register(request.build())));
     }
 
-    static void awaitVoters(NodeProcesses nodes) {
+    public static void awaitVoters(NodeProcesses nodes) {
         for (String address : nodes.addresses()) {
-            ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
-                    .build();
-            try {
-                await().atMost(TIMEOUT)
-                        .ignoreExceptions()
-                        .until(() -> AdminServiceGrpc.newBlockingStub(channel)
-                                .status(StatusRequest.getDefaultInstance())
-                                .getReady());
-            } finally {
-                channel.shutdownNow();
-            }
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> call(
+                                    address,
+                                    channel -> AdminServiceGrpc.newBlockingStub(channel)
+                                            .status(StatusRequest.getDefaultInstance()))
+                            .getReady());
         }
 
         await().atMost(TIMEOUT)
@@ -101,12 +95,23 @@ final class NodeProcessSteps {
                                 .containsPattern("first-ready-millis=[1-9]")));
     }
 
-    static void copy(Path from, Path to) {
+    /** Makes a gRPC call on a new connection. */
+    public static <T> T call(String address, Function<ManagedChannel, T> call) {
+        ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
+                .build();
+        try {
+            return call.apply(channel);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    public static void copy(Path from, Path to) {
         SystemCommand.run(List.of("cp", "-a", from.toString(), to.toString()));
     }
 
     /** Waits until all nodes are ready, and each has stored the directory versions of all. */
-    static void awaitKnownVersions(NodeProcesses nodes) {
+    public static void awaitKnownVersions(NodeProcesses nodes) {
         awaitVoters(nodes);
         for (String owner : nodes.ids()) {
             await().atMost(TIMEOUT)
