@@ -163,8 +163,7 @@ public final class MemberIdentity implements IdentityCheck {
                     : header.sender().findConflict(known(sender), header.process());
         }
         // An earlier process may have written this version in a quorum of copies.
-        boolean isUnproven =
-                isUnexpected && known(sender) != null && header.sender().writer() != header.process();
+        boolean isUnproven = isUnexpected && header.sender().writer() != header.process();
         if (remember && !isUnproven && header.sender().generation() > 0) { // at 0 it may never become a voter
             learn(sender, header.sender());
         }

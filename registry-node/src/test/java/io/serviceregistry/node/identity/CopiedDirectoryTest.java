@@ -59,6 +59,19 @@ class CopiedDirectoryTest {
     }
 
     @Test
+    void aDirectoryFromADrillStopsNoMemberThatKnowsNoVersionOfIt() throws IOException {
+        SimNode n1 = network.founder("n1", "real").ready(THREE);
+        SimNode drill = network.founder("n2", "real").ready(THREE).stop();
+        assertThat(drill.accepts(n1.startCopy().ready(THREE).stop())).isTrue();
+        SimNode stray = drill.ready(THREE).startCopy();
+
+        n1.identity.findRejection("n2", stray.identity.headerFor("*")); // its probe at startup
+
+        assertThat(n1.refusal(THREE)).isEmpty();
+        assertThat(stray.refusal(THREE)).contains("has run with other copies");
+    }
+
+    @Test
     void aCopyFromBeforeTheClusterGrewStaysOutdatedHoweverOftenItStartsAlone() throws IOException {
         SimNode n1 = network.founder("n1", "real").ready(Set.of("n1"));
         SimNode copy = n1.startCopy();
