@@ -146,6 +146,10 @@ class ReturningMajorityClusterTest {
                 nodes.start(id);
             }
             register(nodes.address("n1"));
+            await("the copies to record their quorum")
+                    .atMost(TIMEOUT)
+                    .until(() ->
+                            LOST.stream().allMatch(id -> generation(nodes.dataDirectory(id), id) > copied.get(id)));
             nodes.start("n3");
             awaitRefusal(nodes, "n3", "has run with other copies");
 
