@@ -3,10 +3,9 @@ package io.serviceregistry.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
-import io.serviceregistry.bench.cluster.SharedTestCluster;
+import io.serviceregistry.bench.cluster.TemporaryTestCluster;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.node.testkit.LongForm;
-import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -25,11 +25,15 @@ class LoadClusterTest {
     /** At 400 calls per second, these phases schedule 100 calls, 80 of them in the measurement period, regardless of latency. */
     private static final LoadPhases SHORT = LoadPhases.ofSeconds(0.05, 0.2);
 
+    @AutoClose
+    private static TemporaryTestCluster nodes;
+
     private static List<String> addresses;
     private static ManagedChannel channel;
 
     @BeforeAll
-    static void connect(@Shared SharedTestCluster nodes) {
+    static void connect() {
+        nodes = new TemporaryTestCluster();
         addresses = nodes.addresses();
         channel = GrpcChannels.builderFor(addresses.get(0)).build();
         Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions().untilAsserted(() -> {

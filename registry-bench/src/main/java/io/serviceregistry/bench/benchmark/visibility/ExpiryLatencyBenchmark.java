@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The expiry phase of the visibility benchmark: registers instances at a fixed rate with the minimum TTL and never renews them. Each is the
- * only instance of its service, so that self-preservation does not retain it.
+ * The expiry phase of the visibility benchmark: registers instances at a fixed rate with the minimum TTL and never renews them. Most other
+ * leases must stay valid meanwhile, or self-preservation retains the instances.
  *
  * <p>A lease expires one TTL after the leader appended the registration to the log, which happens between the call and its acknowledgement.
  * Latencies are measured from the earliest possible expiry, one TTL after the call was sent, so they include the latency of the call.

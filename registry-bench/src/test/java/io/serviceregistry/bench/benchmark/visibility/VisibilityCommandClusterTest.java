@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.serviceregistry.bench.cluster.SharedTestCluster;
+import io.serviceregistry.bench.cluster.TemporaryTestCluster;
 import io.serviceregistry.node.testkit.LongForm;
-import io.serviceregistry.node.testkit.Shared;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -22,8 +22,11 @@ import picocli.CommandLine;
  */
 @LongForm
 class VisibilityCommandClusterTest {
+    @AutoClose
+    private final TemporaryTestCluster nodes = new TemporaryTestCluster();
+
     @Test
-    void everyRegistrationAndExpiryIsVisibleOnEveryNode(@Shared SharedTestCluster nodes) throws IOException {
+    void everyRegistrationAndExpiryIsVisibleOnEveryNode() throws IOException {
         StringWriter out = new StringWriter();
         int exitCode = new CommandLine(new VisibilityCommand())
                 .setOut(new PrintWriter(out))

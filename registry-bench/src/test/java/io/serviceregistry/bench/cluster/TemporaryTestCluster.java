@@ -7,12 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A three-node cluster shared by the test classes that run benchmarks. Each test must register under its own service names. */
-public final class SharedTestCluster implements AutoCloseable {
+/**
+ * A three-node cluster for one test class. Benchmarks leave their instances behind, and when those expire together, self-preservation would
+ * affect the tests of another class.
+ */
+public final class TemporaryTestCluster implements AutoCloseable {
     private final Path directory = temporaryDirectory();
     private final RegistryCluster cluster = new RegistryCluster(3, directory, NodeJvmCommand.forTests(), "");
 
-    SharedTestCluster() {
+    public TemporaryTestCluster() {
         cluster.start();
     }
 
