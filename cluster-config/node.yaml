@@ -102,7 +102,7 @@ backup:
 lease:
   # The interval at which received renewals are written to the log and leases are checked for expiry.
   tick: 50ms  # 5ms to 500ms
-  # Cluster-wide: the grace period after a leader change. A lease that was valid before the change does not expire
+  # Cluster-wide: the grace period after a leader change or stall. A lease that was valid before it does not expire
   # during this period. For a lease with a shorter TTL, the period is one TTL.
   grace: 5s  # 0ms to 5m
 

@@ -52,6 +52,7 @@ final class Proposer {
     private final Executor completions;
     private final BiConsumer<PendingWrite, @Nullable Throwable> onFailure;
     private final RegistryClock clock;
+    private final CommitStallDetector stalls = new CommitStallDetector();
     private final LongSupplier wallMillis;
     private final LongAdder entries = new LongAdder();
     private final LongAdder commandCount = new LongAdder();
@@ -106,6 +107,10 @@ final class Proposer {
         CatalogView view = views.current();
         StateImage image = view.image();
         long timeMillis = clock.read(image.timeMillis(), nowNanos);
+        if (stalls.poll(image, nowNanos)) {
+            // Repeat BeginTerm, whose grace period lets clients retry the renewals that timed out.
+            termStarted = false;
+        }
         boolean allowsHeavy = heavyCommands.poll(nowNanos);
         boolean hasMore = hasMore();
         tasksWaiting = hasMore || nowNanos - tasksAtNanos >= config.tick().toNanos();

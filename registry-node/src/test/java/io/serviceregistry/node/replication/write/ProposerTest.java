@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -352,6 +353,57 @@ class ProposerTest {
     }
 
     @Nested
+    class WithALease {
+        @BeforeEach
+        void outlastTheFirstGracePeriod() {
+            lead();
+            offered(WritePriority.REGISTRATION, Fixtures.register("payments/i-1"));
+            run(Duration.ofSeconds(10), log::commitAll);
+        }
+
+        @Test
+        void grantsAGracePeriodAfterAPause() {
+            clock.advance(Duration.ofSeconds(1));
+            task.due = List.of(TASK_COMMAND);
+            runRound();
+
+            assertThat(log.lastCommands()).containsExactly(new BeginTerm(1), TASK_COMMAND);
+        }
+
+        @Test
+        void grantsAGracePeriodAfterNothingCommitted() {
+            run(Duration.ofSeconds(3), () -> {});
+            run(Duration.ofMillis(200), log::commitAll);
+
+            assertThat(remainingGraceMillis()).isBetween(4_800L, 5_000L);
+
+            run(Duration.ofSeconds(6), log::commitAll);
+            assertThat(remainingGraceMillis()).isNegative();
+        }
+
+        @Test
+        void grantsNoGracePeriodAfterAShortPause() {
+            clock.advance(Duration.ofMillis(400));
+            run(Duration.ofSeconds(1), log::commitAll);
+
+            assertThat(remainingGraceMillis()).isNegative();
+        }
+
+        private void run(Duration duration, Runnable afterRound) {
+            for (long i = 0; i < duration.dividedBy(TICK); i++) {
+                clock.advance(TICK);
+                runRound();
+                afterRound.run();
+            }
+        }
+
+        private long remainingGraceMillis() {
+            StateImage image = log.views().current().image();
+            return image.scalars().graceUntilMillis() - image.timeMillis();
+        }
+    }
+
+    @Nested
     class WithDivergedState {
         @Test
         void leavesWritesQueuedForAnotherLeader() {
@@ -440,7 +492,7 @@ class ProposerTest {
 
         @Test
         void withoutLeasesSleepsUntilItsNextEntryAndLosesNoTime() {
-            becomeIdle();
+            becomeIdle(IDLE);
             long before = lastEntry().timeMillis();
 
             assertThat(proposer.nextSleepNanos(clock.monotonicNanos())).isEqualTo(IDLE.toNanos());
@@ -453,16 +505,16 @@ class ProposerTest {
         @Test
         void withALeaseReadsItsClockEveryTick() {
             var unused = offered(WritePriority.REGISTRATION, Fixtures.register("payments/i-1"));
-            becomeIdle();
+            becomeIdle(Duration.ofNanos(Proposer.TIME_ENTRY_NANOS));
 
             assertThat(proposer.nextSleepNanos(clock.monotonicNanos())).isEqualTo(TICK.toNanos());
         }
 
-        private void becomeIdle() {
+        private void becomeIdle(Duration untilEmptyEntry) {
             consensus.becomeLeader(1);
             runRound();
             log.commit();
-            clock.advance(IDLE);
+            clock.advance(untilEmptyEntry);
             runRound();
             log.commit();
             assertThat(lastEntry().commands()).isEmpty();

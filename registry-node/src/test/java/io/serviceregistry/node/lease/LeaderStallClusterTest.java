@@ -1,0 +1,76 @@
+package io.serviceregistry.node.lease;
+
+import static io.serviceregistry.node.testkit.NodeProcessSteps.TIMEOUT;
+import static io.serviceregistry.node.testkit.NodeProcessSteps.call;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.GetInstanceRequest;
+import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.proto.v1.InstanceKey;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.Strace;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a leader that stalls and keeps its term: a single node whose fsync hangs. A process pause would cause an election. */
+@LongForm
+class LeaderStallClusterTest {
+    private static final InstanceKey KEY =
+            InstanceKey.newBuilder().setService("orders").setInstanceId("a").build();
+
+    @Test
+    void aLeaseExpiresOnlyAfterAGracePeriod(@TempDir Path directory) {
+        Strace.unavailableReason().ifPresent(reason -> abort("strace cannot trace processes: " + reason));
+        try (NodeProcesses nodes = NodeProcesses.started(1, directory)) {
+            String address = nodes.address("n1");
+            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> register(address, KEY, TIMEOUT));
+            await().atMost(TIMEOUT).until(() -> instance(address).getLeaseRemainingMillis() < 4_500);
+
+            long recoveredNanos;
+            try (Strace hang = Strace.record(
+                    nodes.process("n1").pid(),
+                    "-e",
+                    "trace=fdatasync",
+                    "-e",
+                    "inject=fdatasync:delay_enter=60000000")) {
+                InstanceKey other = KEY.toBuilder().setInstanceId("b").build();
+                assertThatThrownBy(() -> register(address, other, Duration.ofSeconds(3)))
+                        .hasMessageFindingMatch("UNAVAILABLE|DEADLINE_EXCEEDED");
+                assertThat(hang.calls()).isNotEmpty();
+                recoveredNanos = System.nanoTime();
+            }
+
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> instance(address).getLapses() == 1);
+            assertThat(Duration.ofNanos(System.nanoTime() - recoveredNanos)).isGreaterThan(Duration.ofMillis(4_500));
+        }
+    }
+
+    private static void register(String address, InstanceKey key, Duration deadline) {
+        RegisterRequest.Builder request = RegisterRequest.newBuilder();
+        request.getInstanceBuilder().setKey(key).getLeaseBuilder().setTtlMillis(8_000);
+        call(
+                address,
+                channel -> RegistrationServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(deadline)
+                        .register(request.build()));
+    }
+
+    private static Instance instance(String address) {
+        GetInstanceRequest request = GetInstanceRequest.newBuilder().setKey(KEY).build();
+        return call(
+                        address,
+                        channel -> DiscoveryServiceGrpc.newBlockingStub(channel).getInstance(request))
+                .getInstance();
+    }
+}
