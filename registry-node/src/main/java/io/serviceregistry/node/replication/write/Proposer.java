@@ -107,10 +107,7 @@ final class Proposer {
         CatalogView view = views.current();
         StateImage image = view.image();
         long timeMillis = clock.read(image.timeMillis(), nowNanos);
-        if (stalls.poll(image, nowNanos)) {
-            // Repeat BeginTerm, whose grace period lets clients retry the renewals that timed out.
-            termStarted = false;
-        }
+        stalls.poll(image, timeMillis, nowNanos);
         boolean allowsHeavy = heavyCommands.poll(nowNanos);
         boolean hasMore = hasMore();
         tasksWaiting = hasMore || nowNanos - tasksAtNanos >= config.tick().toNanos();
@@ -135,6 +132,12 @@ final class Proposer {
         if (commands.isEmpty() && nowNanos - proposedAtNanos < timeEntryNanos(image)) {
             return hasMore();
         }
+        if (own == 0 && stalls.needsGracePeriod(image)) {
+            // Repeated in each entry until one is applied, so that a lost entry lets no expiry precede it.
+            commands.add(0, LoggedCommand.internal(new BeginTerm(term)));
+            own = 1;
+        }
+        stalls.onProposed(timeMillis);
         proposedAtNanos = nowNanos;
         boolean dated = !commands.isEmpty() && image.featureLevel() >= FeatureLevel.ACCESS_CONTROL;
         propose(new LogEntry(now, timeMillis, commands, dated ? wallMillis.getAsLong() : 0), writes, own);
@@ -233,6 +236,7 @@ final class Proposer {
         proposedAtNanos = nowNanos;
         resendAtNanos = nowNanos;
         tasksAtNanos = nowNanos - config.tick().toNanos();
+        stalls.start(nowNanos);
         clock.start(views.current().image().timeMillis(), nowNanos);
         tasks.forEach(task -> task.beginTerm(newTerm, views::current));
     }

@@ -382,11 +382,24 @@ class ProposerTest {
         }
 
         @Test
-        void grantsNoGracePeriodAfterAShortPause() {
-            clock.advance(Duration.ofMillis(400));
-            run(Duration.ofSeconds(1), log::commitAll);
+        void repeatsTheGrantIfItsEntryIsRejected() {
+            clock.advance(Duration.ofSeconds(1));
+            runRound();
+            log.reject();
+            task.due = List.of(TASK_COMMAND);
+            run(TICK, () -> {});
 
-            assertThat(remainingGraceMillis()).isNegative();
+            assertThat(log.lastCommands()).containsExactly(new BeginTerm(1), TASK_COMMAND);
+        }
+
+        @Test
+        void grantsNoGracePeriodAfterAShortPause() {
+            for (int ticks = 1; ticks <= 10; ticks++) {
+                clock.advance(Duration.ofMillis(900));
+                run(TICK.multipliedBy(ticks), log::commitAll);
+
+                assertThat(remainingGraceMillis()).isNegative();
+            }
         }
 
         private void run(Duration duration, Runnable afterRound) {
