@@ -16,7 +16,6 @@ import io.serviceregistry.client.internal.call.BackgroundLoop;
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.call.RpcCounters;
-import io.serviceregistry.client.internal.concurrent.DaemonScheduler;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseCounters;
@@ -44,12 +43,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
@@ -60,12 +55,8 @@ import java.util.stream.Stream;
 public final class ClientRuntime implements AutoCloseable {
 
     private final ClientConfig config;
-    private final ExecutorService callbacks;
-    private final ExecutorService listeners;
+    private final ClientEnvironment environment;
     private final ListenerNotifier notifier;
-    private final DaemonScheduler scheduler;
-    private final DaemonScheduler watcher;
-    private final DaemonScheduler tlsReloader;
     private final ClientResources shared;
     private final ClusterConnections connections;
     private final HomeRouter router;
@@ -80,17 +71,14 @@ public final class ClientRuntime implements AutoCloseable {
 
     public ClientRuntime(ClientConfig config, ClientCredentials credentials) {
         this.config = config;
-        callbacks = Executors.newCachedThreadPool(daemons(config.name() + "-callback-"));
-        listeners = Executors.newSingleThreadExecutor(daemons(config.name() + "-listener-"));
-        notifier = new ListenerNotifier(listeners, callbacks);
-        scheduler = new DaemonScheduler(config.name() + "-keeper");
-        // Watches get their own thread, so that a large snapshot does not delay lease renewals.
-        watcher = new DaemonScheduler(config.name() + "-watcher");
+        environment = ClientEnvironment.forClient(config.name());
+        notifier = environment.notifier();
         shared = new ClientResources(
                 config,
-                scheduler,
-                watcher,
+                environment.scheduler(),
+                environment.watcher(),
                 notifier,
+                environment.channelOptions(),
                 new RpcCounters(),
                 new CopyOnWriteArrayList<>(),
                 new LeaseCounters(),
@@ -99,16 +87,14 @@ public final class ClientRuntime implements AutoCloseable {
         connections = new ClusterConnections(shared, credentials);
         router = new HomeRouter(connections, shared, this::refreshHomes);
         renewals = new ManualRenewals(router, registrations);
-        sessions = new SessionKeeper(router, scheduler, callbacks, config.closeTimeout());
-        loops = new BackgroundLoop.Group(callbacks, ClusterConnection.BACKGROUND_BACKOFF);
+        sessions = new SessionKeeper(router, shared.scheduler(), notifier.completions(), config.closeTimeout());
+        loops = new BackgroundLoop.Group(notifier.completions(), ClusterConnection.BACKGROUND_BACKOFF);
         exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), BlockingCalls::await);
-        // TLS reloads get their own thread too, in case the disk hangs. It starts with its first task.
-        tlsReloader = new DaemonScheduler(config.name() + "-roots");
         credentials.reloadable().forEach(this::scheduleTlsReload);
     }
 
     private void scheduleTlsReload(ClientTlsContexts tls) {
-        tlsReloader.schedule(ClientTlsContexts.RELOAD_INTERVAL.toNanos(), () -> {
+        environment.tlsReloader().schedule(ClientTlsContexts.RELOAD_INTERVAL.toNanos(), () -> {
             scheduleTlsReload(tls);
             if (tls.reload()) {
                 connections.onTlsReloaded(tls);
@@ -209,7 +195,9 @@ public final class ClientRuntime implements AutoCloseable {
         requireOpen();
         var route = router.watchRouteOf(query.namespace(), cluster);
         LiveServiceView view = new LiveServiceView(
-                query, cluster, new LiveServiceView.Environment(watcher, route, notifier, InstantSource.system()));
+                query,
+                cluster,
+                new LiveServiceView.Environment(shared.watcher(), route, notifier, InstantSource.system()));
         views.add(view);
         return view.start();
     }
@@ -228,7 +216,7 @@ public final class ClientRuntime implements AutoCloseable {
 
     /** Returns the executor that completes the futures given to the application. */
     public Executor completions() {
-        return callbacks;
+        return notifier.completions();
     }
 
     /** Closes registrations and sessions, then calls, then connections. Takes at most the close timeout plus about four seconds. */
@@ -250,24 +238,12 @@ public final class ClientRuntime implements AutoCloseable {
         awaitAll(watches.stream().map(ReconnectingWatch::close), Duration.ofSeconds(1));
         exitHook.uninstall();
         connections.failCalls();
-        tlsReloader.close();
-        watcher.close();
-        scheduler.close();
+        environment.stopSchedulers().run();
         connections.close();
-        listeners.shutdown();
-        callbacks.shutdown();
+        environment.stopNotifier().run();
     }
 
     private static void awaitAll(Stream<CompletableFuture<Void>> futures, Duration timeout) {
         BlockingCalls.await(CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new)), timeout);
-    }
-
-    private static ThreadFactory daemons(String prefix) {
-        AtomicInteger count = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, prefix + count.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 }

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
 
     private final Set<String> configured;
     private final Executor executor;
+    private final Consumer<NettyChannelBuilder> options;
     private final LastKnownHostResolver hosts;
     private final @Nullable ClientTlsContexts tls;
     private final @Nullable BearerToken token;
@@ -67,10 +69,15 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
      *
      * @param tls null for plaintext
      * @param token null to send no token
+     * @param options applied to each channel last
      */
     public NodeChannelPool(
-            List<String> configured, Executor executor, @Nullable ClientTlsContexts tls, @Nullable BearerToken token) {
-        this(configured, executor, tls, token, InetAddress::getAllByName);
+            List<String> configured,
+            Executor executor,
+            @Nullable ClientTlsContexts tls,
+            @Nullable BearerToken token,
+            Consumer<NettyChannelBuilder> options) {
+        this(configured, executor, tls, token, options, InetAddress::getAllByName);
     }
 
     NodeChannelPool(
@@ -78,11 +85,13 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
             Executor executor,
             @Nullable ClientTlsContexts tls,
             @Nullable BearerToken token,
+            Consumer<NettyChannelBuilder> options,
             LastKnownHostResolver.HostLookup hosts) {
         this.configured = Set.copyOf(configured);
         this.executor = executor;
         this.tls = tls;
         this.token = token;
+        this.options = options;
         this.hosts = new LastKnownHostResolver(hosts);
     }
 
@@ -202,14 +211,15 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         if (token != null) {
             channel.intercept(token.interceptorFor(node));
         }
-        return channel.nameResolverFactory(names.wrap(HostNameResolver.of(node.destination(), hosts), node))
+        channel.nameResolverFactory(names.wrap(HostNameResolver.of(node.destination(), hosts), node))
                 .executor(executor)
                 .intercept(
                         new RootContextInterceptor(), new TlsErrorInterceptor(address, tls != null, loggedTlsFailures))
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .build();
+                .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        options.accept(channel);
+        return channel.build();
     }
 
     /**

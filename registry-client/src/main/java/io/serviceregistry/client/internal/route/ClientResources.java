@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.route;
 
+import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.client.CallObserver;
 import io.serviceregistry.client.ClientConfig;
 import io.serviceregistry.client.internal.call.RpcCounters;
@@ -23,6 +24,7 @@ public record ClientResources(
         SerialScheduler scheduler,
         SerialScheduler watcher,
         ListenerNotifier notifier,
+        Consumer<NettyChannelBuilder> channelOptions,
         RpcCounters calls,
         List<CallObserver> observers,
         LeaseCounters leases,

@@ -69,7 +69,8 @@ public final class ClusterConnection implements AutoCloseable {
         this.credentials = credentials;
         SerialScheduler scheduler = shared.scheduler();
         Executor callbacks = shared.notifier().completions();
-        channels = new NodeChannelPool(seeds, callbacks, credentials.tls(), credentials.token());
+        channels =
+                new NodeChannelPool(seeds, callbacks, credentials.tls(), credentials.token(), shared.channelOptions());
         selector = new NodeSelector(seeds, new Random(), name);
         RegistryTimeTracker registryTime = new RegistryTimeTracker();
         caller = new CallExecutor(

@@ -22,6 +22,7 @@ class BearerTokenTest {
                         Runnable::run,
                         null,
                         BearerToken.of(() -> "secret"),
+                        options -> {},
                         host -> InetAddress.getAllByName("localhost"))) {
             CompletableFuture<?> answer = channels.send(
                     node.address().replace("localhost", "registry.test"),

@@ -35,7 +35,7 @@ class GrpcRenewalStreamsTest {
     private final ScriptedNode next = new ScriptedNode("n2");
     private final List<String> ring = List.of(node.address(), next.address());
     private final Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
-    private final NodeChannelPool channels = new NodeChannelPool(ring, callbacks::add, null, null);
+    private final NodeChannelPool channels = new NodeChannelPool(ring, callbacks::add, null, null, options -> {});
     private final ManualScheduler scheduler = new ManualScheduler();
     private final GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, scheduler, (from, header) -> {});
     private final LeaseRenewer renewer =

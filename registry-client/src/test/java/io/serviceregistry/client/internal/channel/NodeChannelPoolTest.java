@@ -154,7 +154,7 @@ class NodeChannelPoolTest {
     }
 
     private static NodeChannelPool channels(LastKnownHostResolver.HostLookup hosts) {
-        return new NodeChannelPool(List.of(), Runnable::run, null, null, hosts);
+        return new NodeChannelPool(List.of(), Runnable::run, null, null, options -> {}, hosts);
     }
 
     private static CompletableFuture<StatusResponse> status(NodeChannelPool channels, String address) {

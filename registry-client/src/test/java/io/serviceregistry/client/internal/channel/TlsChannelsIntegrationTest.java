@@ -100,7 +100,12 @@ class TlsChannelsIntegrationTest {
 
     private boolean isReady(String host) {
         try (NodeChannelPool channels = new NodeChannelPool(
-                List.of(), Runnable::run, tls, null, name -> new InetAddress[] {InetAddress.getLoopbackAddress()})) {
+                List.of(),
+                Runnable::run,
+                tls,
+                null,
+                options -> {},
+                name -> new InetAddress[] {InetAddress.getLoopbackAddress()})) {
             String address = host + ':' + NodeAddress.of(node.address()).port();
             return channels.send(
                             address,
