@@ -5,14 +5,9 @@ on:
   push:
     branches: [main]
   workflow_call:
-    inputs:
-      lanes:
-        description: Argument for .ci/run. If empty, .ci/run selects the lanes.
-        type: string
-        default: ''
-      timeout-minutes:
-        type: number
-        default: 90
+  workflow_dispatch:
+  schedule:
+    - cron: '17 2 * * *'
 
 permissions:
   contents: read
@@ -21,14 +16,37 @@ concurrency:
   group: ci-${{ github.workflow }}-${{ github.event.pull_request.number || github.run_id }}
   cancel-in-progress: true
 
+defaults:
+  run:
+    shell: bash
+
 jobs:
-  test:
+  list:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.timeout-minutes || 90 }}
+    timeout-minutes: 5
+    outputs:
+      lanes: ${{ steps.list.outputs.lanes }}
     steps:
       - uses: actions/checkout@v6
         with:
-          # Lane selection and the compatibility tests need the history.
+          persist-credentials: false
+      - id: list
+        run: |
+          lanes=$(.ci/run --list | jq -Rnc '[inputs | split(" ")[0]]')
+          echo "lanes=$lanes" >>"$GITHUB_OUTPUT"
+
+  lane:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        lane: ${{ fromJSON(needs.list.outputs.lanes) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          # The compatibility tests need the history.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-java@v5
@@ -59,13 +77,10 @@ jobs:
           command -v chromium || command -v google-chrome
       - name: Run .ci/run
         env:
-          CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
-          LANES: ${{ inputs.lanes }}
+          LANE: ${{ matrix.lane }}
         run: |
-          # There is no base commit on a schedule, for a new branch or tag, or after a force push.
-          git cat-file -e "$CI_BASE^{commit}" 2>/dev/null || unset CI_BASE
           # Root is required for network namespaces, loop devices and mounts.
-          sudo -H --preserve-env=CI,CI_BASE env "PATH=$PATH" .ci/run ${LANES:+"$LANES"}
+          sudo -H --preserve-env=CI env "PATH=$PATH" .ci/run --strict "$LANE"
       - name: Restore file ownership
         if: always()
         run: sudo chown -R "$(id -u):$(id -g)" "$GITHUB_WORKSPACE" ~/.m2
@@ -73,10 +88,85 @@ jobs:
         if: failure() || cancelled()
         uses: actions/upload-artifact@v6
         with:
-          name: test-reports-${{ github.run_attempt }}
+          name: test-reports-${{ matrix.lane }}-${{ github.run_attempt }}
           path: |
             **/target/surefire-reports/
             **/target/failsafe-reports/
             **/target/**/*.log
           include-hidden-files: true
           retention-days: 14
+
+  # The README's commands, without root and in a path with a space.
+  workstation:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, ubuntu-24.04]
+        java: [17, 25]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+          path: service registry
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.java }}
+          cache: maven
+      - name: Start a cluster, build the tar.gz and run the tests
+        working-directory: service registry
+        run: |
+          # On macOS, this selects bash 3.2 and the BSD tools even if Homebrew has others.
+          export PATH=$JAVA_HOME/bin:/bin:/usr/bin:$PATH
+          .ci/workstation-smoke
+          mvn -B -ntp verify
+      - name: Upload test reports
+        if: failure() || cancelled()
+        uses: actions/upload-artifact@v6
+        with:
+          name: test-reports-${{ matrix.os }}-${{ matrix.java }}-${{ github.run_attempt }}
+          path: '**/target/*-reports/'
+          retention-days: 14
+
+  # The libraries that applications and their tests use. Servers need WSL 2.
+  windows:
+    runs-on: windows-2025
+    timeout-minutes: 45
+    steps:
+      - name: Use the default line endings of Git for Windows
+        run: git config --global core.autocrlf true
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - name: Check that the clone has LF line endings
+        run: if git ls-files --eol | grep '^i/lf  *w/crlf'; then exit 1; fi
+      - name: Test the client, the starter and the embedded registry
+        run: >-
+          mvn -B -ntp verify -pl registry-client,registry-test,registry-spring-boot-starter -am
+          '-Dtest=io/serviceregistry/test/**/*Test' '-Dit.test=EmbeddedRegistry*Test'
+          -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+      - name: Upload test reports
+        if: failure() || cancelled()
+        uses: actions/upload-artifact@v6
+        with:
+          name: test-reports-windows-${{ github.run_attempt }}
+          path: '**/target/*-reports/'
+          retention-days: 14
+
+  # One status for branch protection, which would count a skipped job as passed.
+  passed:
+    if: always()
+    needs: [lane, workstation, windows]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - env:
+          JOBS: ${{ toJSON(needs) }}
+        run: jq -e 'all(.result == "success")' <<<"$JOBS"

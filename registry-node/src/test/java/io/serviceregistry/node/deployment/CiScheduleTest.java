@@ -12,20 +12,18 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which CI lanes (groups of tests) {@code .ci/run} starts, with fake lanes that only advance a fake clock. */
+/** Tests which CI lanes (groups of tests) {@code .ci/run} starts, with fake lanes. */
 @EnabledOnOs(OS.LINUX)
 class CiScheduleTest {
     private static final String LANES = """
         required_lane first 600
         required_lane second 600
-        optional_lane long-a 480 '^a/'
-        optional_lane long-b 480 '^b/'
-        optional_lane soak 480 '^c/'
-        prepare() { echo 0 >clock; : >ran; }
-        now() { cat clock; }
+        optional_lane long-a 480
+        optional_lane long-b 480
+        optional_lane soak 480
+        prepare() { : >ran; }
         work() {
           echo "$1" >>ran
-          echo $(($(now) + reference_seconds[$1] * ${PERCENT:-100} / 100)) >clock
           [ "$1" != "${SKIPS:-}" ] || echo 'SKIPPED: a tool is missing'
           [ "$1" != "${FAILS:-}" ]
         }
@@ -34,16 +32,6 @@ class CiScheduleTest {
         lane_long_a() { work long-a; true; }
         lane_long_b() { work long-b; true; }
         lane_soak() { work soak; true; }
-        """;
-
-    private static final String SETUP = """
-        unset "${!CI_@}" "${!GIT_@}"
-        export GIT_CONFIG_GLOBAL=/dev/null
-        change() {
-          mkdir -p "$1" && echo >>"$1/file" && git add "$1"
-          git -c user.name=test -c user.email=test@localhost commit -qm change
-        }
-        [ -d .git ] || { git init -q; change docs; }
         """;
 
     private record Run(int exitCode, String output, List<String> lanes) {}
@@ -59,44 +47,11 @@ class CiScheduleTest {
     }
 
     @Test
-    void aLaneThatMatchesAChangedFileRunsFirst() throws Exception {
-        for (int commits = 0; commits < 3; commits++) {
-            Run run = run("change b; CI_BASE=HEAD~ bash .ci/run");
+    void theDefaultRunHasExactlyTheRequiredLanes() throws Exception {
+        Run run = run("bash .ci/run");
 
-            assertThat(run.exitCode()).isZero();
-            assertThat(run.lanes()).containsExactly("first", "second", "long-b");
-            assertThat(run.output()).containsPattern("long-a +left out").containsPattern("soak +left out");
-        }
-    }
-
-    @Test
-    void withoutABaseTheCommitsOfTheLastDayCount() throws Exception {
-        Run run = run("""
-            for day in 01:a 05:c 05:docs 05:docs; do GIT_COMMITTER_DATE=2030-01-${day%:*}T12:00:00Z change ${day#*:}; done
-            bash .ci/run
-            """);
-
-        assertThat(run.lanes()).containsExactly("first", "second", "soak");
-    }
-
-    @Test
-    void theOtherLanesTakeTurns() throws Exception {
-        String script = "change docs; CI_BASE=HEAD~ bash .ci/run";
-
-        assertThat(List.of(run(script), run(script), run(script)))
-                .extracting(run -> run.lanes().get(2))
-                .containsExactlyInAnyOrder("long-a", "long-b", "soak");
-    }
-
-    @Test
-    void theNumberOfOptionalLanesFollowsTheSpeedOfTheMachine() throws Exception {
-        assertThat(run("PERCENT=50 bash .ci/run").lanes()).hasSize(5);
-        // 600 s remain, but an optional lane would need 600 s plus the safety margin.
-        assertThat(run("PERCENT=125 bash .ci/run").lanes()).containsExactly("first", "second");
-
-        Run halfSpeed = run("PERCENT=200 bash .ci/run");
-        assertThat(halfSpeed.lanes()).containsExactly("first", "second");
-        assertThat(halfSpeed.exitCode()).isZero();
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.lanes()).containsExactly("first", "second");
     }
 
     @Test
@@ -108,8 +63,8 @@ class CiScheduleTest {
     }
 
     @Test
-    void allRunsEveryLaneRegardlessOfTimeAndFailures() throws Exception {
-        Run run = run("PERCENT=200 FAILS=second bash .ci/run all");
+    void allRunsEveryLaneRegardlessOfFailures() throws Exception {
+        Run run = run("FAILS=second bash .ci/run all");
 
         assertThat(run.exitCode()).isOne();
         assertThat(run.lanes()).containsExactly("first", "second", "long-a", "long-b", "soak");
@@ -117,12 +72,14 @@ class CiScheduleTest {
     }
 
     @Test
-    void aSkipIsReportedAndFailsOnlyAll() throws Exception {
+    void aSkipIsReportedAndFailsOnlyAStrictRun() throws Exception {
         Run run = run("SKIPS=second bash .ci/run");
 
         assertThat(run.exitCode()).isZero();
         assertThat(run.output()).containsSubsequence("summary", "SKIPPED: a tool is missing");
         assertThat(run("SKIPS=soak bash .ci/run all").exitCode()).isOne();
+        assertThat(run("SKIPS=soak bash .ci/run --strict soak").exitCode()).isOne();
+        assertThat(run("SKIPS=soak bash .ci/run --strict first").exitCode()).isZero();
     }
 
     @Test
@@ -153,16 +110,15 @@ class CiScheduleTest {
     }
 
     @Test
-    void aMalformedBudgetIsRejectedBeforeAnyLaneRuns() throws Exception {
-        Run run = run(": >ran; CI_MINUTES=35m bash .ci/run");
+    void theListStartsEachLineWithALaneForTheWorkflowMatrix() throws Exception {
+        Run run = run(": >ran; bash .ci/run --list | cut -d ' ' -f 1");
 
-        assertThat(run.exitCode()).isOne();
-        assertThat(run.output()).contains("CI_MINUTES is '35m'");
+        assertThat(run.output().lines()).containsExactly("first", "second", "long-a", "long-b", "soak");
         assertThat(run.lanes()).isEmpty();
     }
 
     private Run run(String script) throws Exception {
-        Process process = new ProcessBuilder("bash", "-ec", SETUP + script)
+        Process process = new ProcessBuilder("bash", "-ec", script)
                 .directory(checkout.toFile())
                 .redirectErrorStream(true)
                 .start();
