@@ -10,6 +10,8 @@ updates:
     groups:
       maven:
         update-types: [minor, patch]
+        # The node depends on internals of Ratis, so each of its updates needs its own review.
+        exclude-patterns: ['org.apache.ratis:*']
   - package-ecosystem: github-actions
     directory: /
     schedule:
