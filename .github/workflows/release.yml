@@ -27,8 +27,42 @@ jobs:
     needs: version
     uses: ./.github/workflows/ci.yml
 
-  publish:
+  # Each image is built on its own architecture, because the build runs three nodes to create the class archive.
+  image:
     needs: test
+    strategy:
+      matrix:
+        include:
+          - { arch: amd64, runner: ubuntu-24.04 }
+          - { arch: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: cluster-config/packages/build --all
+      - name: Push the image
+        env:
+          ARCH: ${{ matrix.arch }}
+          GITHUB_TOKEN: ${{ github.token }}
+          REPOSITORY: ${{ github.repository }}
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          image=ghcr.io/${REPOSITORY,,}:$version-$ARCH
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GITHUB_TOKEN"
+          docker tag "service-registry:$version" "$image"
+          docker push "$image"
+
+  publish:
+    needs: image
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
@@ -52,7 +86,7 @@ jobs:
           cluster-config/packages/build --all
           cd target/packages
           sha256sum -- * >../SHA256SUMS
-      - name: Push the image
+      - name: Publish both images under one tag
         env:
           GITHUB_TOKEN: ${{ github.token }}
           REPOSITORY: ${{ github.repository }}
@@ -61,8 +95,7 @@ jobs:
           # Image names must be in lower case.
           image=ghcr.io/${REPOSITORY,,}:$version
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GITHUB_TOKEN"
-          docker tag "service-registry:$version" "$image"
-          docker push "$image"
+          docker buildx imagetools create --tag "$image" "$image-amd64" "$image-arm64"
       - name: Deploy the Maven artifacts
         env:
           GITHUB_TOKEN: ${{ github.token }}
