@@ -14,6 +14,10 @@ find_java() {
   else
     hash java 2>/dev/null || die "no java: install a JRE of release 17 or later, or set JAVA_HOME"
     java=$(command -v java)
+    # On macOS this is a stub that exists even without a JDK, and hides the release of the JDK that it starts.
+    if [[ $java == /usr/bin/java && -x /usr/libexec/java_home ]]; then
+      java=$(/usr/libexec/java_home)/bin/java || die "no java: install a JRE of release 17 or later, or set JAVA_HOME"
+    fi
   fi
   java_home=$(readlink -f "$java" 2>/dev/null) || java_home=$java
   java_home=${java_home%/bin/*}
@@ -29,7 +33,7 @@ list_jars() {
   local LC_ALL=C IFS=:
   jars=("$1"/*.jar)
   # shellcheck disable=SC2034 # for the launchers
-  class_path=${jars[*]}
+  class_path="${jars[*]}" # without the quotes, bash 3.2 joins with spaces
 }
 
 # Sets user_options to the options that the JVM reads from the environment, including the files that they name.
