@@ -104,6 +104,8 @@ readonly SETS_FREE_RATIO='-Xm(in|ax)f|-XX:M(in|ax)HeapFreeRatio'
 readonly SETS_COLLECTOR='-XX:[+-]Use(G1|Serial|Parallel|Z|Shenandoah|Epsilon)GC'
 readonly SETS_COMPILER='-Xint|-XX:[+-]?(TieredStopAtLevel|TieredCompilation|CompilationMode)'
 readonly SETS_ARCHIVE='-Xshare|-XX:[+-]?(SharedArchiveFile|ArchiveClassesAtExit|AutoCreateSharedArchive|AOT(Cache|Mode|Configuration))'
+# These install a hook that sees each class as it is loaded. Java 17 can crash if it passes an archived class to that hook.
+readonly TRANSFORMS_CLASSES='-XX:(StartFlightRecording|FlightRecorderOptions)|-javaagent|-agent(lib|path)'
 
 common_flags() {
   flags=()
@@ -213,7 +215,7 @@ find_archive() {
 
 # use_archive PROGRAM LIB: adds the flags for the class archive. If there is none, creates it in the background for the next start.
 use_archive() {
-  if [ "${REGISTRY_CLASS_ARCHIVE:-}" = off ] || user_sets "$SETS_ARCHIVE"; then
+  if [ "${REGISTRY_CLASS_ARCHIVE:-}" = off ] || user_sets "$SETS_ARCHIVE|$TRANSFORMS_CLASSES"; then
     return 0
   elif ! find_archive "$1" "$2"; then
     ("$jvm_bin/class-archive" --background "$1" "$java" </dev/null >/dev/null 2>&1 &)
@@ -221,6 +223,8 @@ use_archive() {
   fi
   if ((java_release >= 25)); then
     flags+=(-XX:AOTCache="$archive")
+    # Java 25 would run cached machine code even on a CPU that lacks the instructions of the machine that built the image.
+    internal_default Diagnostic -XX:-AOTAdapterCaching
     user_sets '-Xlog:.*aot' || flags+=('-Xlog:aot*=off')
   else
     flags+=(-XX:SharedArchiveFile="$archive")

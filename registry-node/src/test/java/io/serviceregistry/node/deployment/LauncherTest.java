@@ -99,6 +99,21 @@ class LauncherTest {
         assertThat(run(START)).contains(USES_ARCHIVE);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"-XX:StartFlightRecording", "-XX:StartFlightRecording=filename=a.jfr", "-javaagent:a.jar"})
+    void theArchiveIsNotUsedWithAProfilerOrAnAgent(String option) throws Exception {
+        assertThat(run("bin/class-archive; JDK_JAVA_OPTIONS=" + option + " " + START))
+                .contains("boot.Main")
+                .doesNotContain(USES_ARCHIVE);
+    }
+
+    @Test
+    void java25UsesNoMachineCodeFromTheArchive() throws Exception {
+        run("echo 'JAVA_VERSION=\"25.0.3\"' >jdk/release; bin/class-archive");
+
+        assertThat(run(START)).contains("-XX:AOTCache=", "-XX:-AOTAdapterCaching");
+    }
+
     @Test
     void aFailedRehearsalIsNotRepeatedAtEveryStart() throws Exception {
         run("touch broken; " + START);
