@@ -8,7 +8,7 @@
 #   docker compose --profile agent up --build                           plus a plain nginx, registered and checked by an agent
 #   docker compose --profile observe up --build                         plus Prometheus on 9090, Grafana on 3000
 #
-# Works with docker compose, and with docker-compose 1.29 or later.
+# Works with docker compose, and with docker-compose 1.29 or later. The mount option z lets containers read a file under SELinux.
 #
 #   JRE_IMAGE, BUILD_IMAGE  override the base images; NODEJS_IMAGE does so for the xDS client
 #   PREBUILT=1              use the jars from `mvn -Dquick package` instead of building with Maven in a container
@@ -94,21 +94,21 @@ services:
     environment: { <<: *environment, REGISTRY_NODE_ID: n1 }
     healthcheck: { <<: *healthcheck, test: [CMD, /opt/registry/bin/ready, "7501"] }
     ports: ["127.0.0.1:${PORTS:-7}401:7401", "127.0.0.1:${PORTS:-7}501:7501"]
-    volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro", "n1:/var/lib/registry"]
+    volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z", "n1:/var/lib/registry"]
 
   n2:
     <<: *node
     environment: { <<: *environment, REGISTRY_NODE_ID: n2 }
     healthcheck: { <<: *healthcheck, test: [CMD, /opt/registry/bin/ready, "7502"] }
     ports: ["127.0.0.1:${PORTS:-7}402:7402", "127.0.0.1:${PORTS:-7}502:7502"]
-    volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro", "n2:/var/lib/registry"]
+    volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z", "n2:/var/lib/registry"]
 
   n3:
     <<: *node
     environment: { <<: *environment, REGISTRY_NODE_ID: n3 }
     healthcheck: { <<: *healthcheck, test: [CMD, /opt/registry/bin/ready, "7503"] }
     ports: ["127.0.0.1:${PORTS:-7}403:7403", "127.0.0.1:${PORTS:-7}503:7503"]
-    volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro", "n3:/var/lib/registry"]
+    volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z", "n3:/var/lib/registry"]
 
   # n4 and n5 do not join an existing three-node cluster, because the member list applies only at bootstrap. Without
   # CLUSTER=five they exit with an error that they are not members.
@@ -118,7 +118,7 @@ services:
     environment: { <<: *environment, REGISTRY_NODE_ID: n4 }
     healthcheck: { <<: *healthcheck, test: [CMD, /opt/registry/bin/ready, "7504"] }
     ports: ["127.0.0.1:${PORTS:-7}404:7404", "127.0.0.1:${PORTS:-7}504:7504"]
-    volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro", "n4:/var/lib/registry"]
+    volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z", "n4:/var/lib/registry"]
 
   n5:
     <<: *node
@@ -126,7 +126,7 @@ services:
     environment: { <<: *environment, REGISTRY_NODE_ID: n5 }
     healthcheck: { <<: *healthcheck, test: [CMD, /opt/registry/bin/ready, "7505"] }
     ports: ["127.0.0.1:${PORTS:-7}405:7405", "127.0.0.1:${PORTS:-7}505:7505"]
-    volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro", "n5:/var/lib/registry"]
+    volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z", "n5:/var/lib/registry"]
 
   payment-1:
     <<: *example
@@ -190,7 +190,7 @@ services:
     mem_limit: 256m
     pids_limit: 1024
     environment: *environment
-    volumes: ["./cluster-config/agent/nginx.yaml:/etc/registry/agent/nginx.yaml:ro"]
+    volumes: ["./cluster-config/agent/nginx.yaml:/etc/registry/agent/nginx.yaml:ro,z"]
     # The agent stops before these services, so that it has time to drain.
     depends_on: [nginx, n1, n2, n3]
     stop_grace_period: 25s
@@ -205,9 +205,9 @@ services:
     command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.path=/prometheus]
     ports: ["127.0.0.1:9090:9090"]
     volumes:
-      - ./cluster-config/prometheus/prometheus-compose.yml:/etc/prometheus/prometheus.yml:ro
-      - ./cluster-config/prometheus/alerts.yml:/etc/prometheus/alerts.yml:ro
-      - ./cluster-config/docker/targets-${CLUSTER:-three}.yml:/etc/prometheus/targets.yml:ro
+      - ./cluster-config/prometheus/prometheus-compose.yml:/etc/prometheus/prometheus.yml:ro,z
+      - ./cluster-config/prometheus/alerts.yml:/etc/prometheus/alerts.yml:ro,z
+      - ./cluster-config/docker/targets-${CLUSTER:-three}.yml:/etc/prometheus/targets.yml:ro,z
       - prometheus:/prometheus
 
   # Anonymous users have read-only access. Only the administrator, whose password is set at the first login, can make
@@ -224,8 +224,8 @@ services:
       GF_ANALYTICS_REPORTING_ENABLED: "false"
     ports: ["127.0.0.1:3000:3000"]
     volumes:
-      - ./cluster-config/grafana/provisioning:/etc/grafana/provisioning:ro
-      - ./cluster-config/grafana/registry.json:/var/lib/grafana/dashboards/registry.json:ro
+      - ./cluster-config/grafana/provisioning:/etc/grafana/provisioning:ro,z
+      - ./cluster-config/grafana/registry.json:/var/lib/grafana/dashboards/registry.json:ro,z
       - grafana:/var/lib/grafana
 
 volumes:

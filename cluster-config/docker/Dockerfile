@@ -22,26 +22,29 @@ WORKDIR /src
 COPY . .
 RUN [ -n "$PREBUILT" ] \
     || mvn -q -B -Dquick -pl registry-node,registry-cli,registry-client/examples -am package
+# COPY keeps the modes that the checkout's umask gave, but the images run as another user. So they copy only from this stage.
+RUN chmod -R a+rX,go-w LICENSE NOTICE cluster-config/docker \
+    && find . -type d \( -name bin -o -name dist \) -prune -exec chmod -R a+rX,go-w {} +
 
 # The base of all images: a non-root user, and the directory layout of a checkout, so that the launchers work unchanged.
 FROM ${JRE_IMAGE} AS runtime
 RUN echo 'registry:x:10001:10001:service registry:/nonexistent:/usr/sbin/nologin' >> /etc/passwd \
     && echo 'registry:x:10001:' >> /etc/group
 WORKDIR /opt/registry
-COPY LICENSE NOTICE ./
+COPY --from=build /src/LICENSE /src/NOTICE ./
 # Lets Java handle non-ASCII file names, regardless of the base image's locale.
 ENV LC_ALL=C.UTF-8
 
 FROM runtime AS example
-COPY registry-client/examples/bin/example registry-client/examples/bin/example
+COPY --from=build /src/registry-client/examples/bin/example registry-client/examples/bin/example
 COPY --from=build /src/registry-client/examples/target/dist/ registry-client/examples/target/dist/
 ENV EXAMPLE_NO_BUILD=1
 USER 10001:10001
 ENTRYPOINT ["/opt/registry/registry-client/examples/bin/example"]
 
 FROM runtime AS registryctl
-COPY registry-node/bin/ registry-node/bin/
-COPY registry-cli/bin/ registry-cli/bin/
+COPY --from=build /src/registry-node/bin/ registry-node/bin/
+COPY --from=build /src/registry-cli/bin/ registry-cli/bin/
 COPY --from=build /src/registry-cli/target/dist/ registry-cli/target/dist/
 # Create the class archive at build time, because a container's file system may be read-only.
 RUN ln -s /opt/registry/registry-cli/bin/registryctl /usr/local/bin/registryctl \
@@ -54,8 +57,8 @@ ENTRYPOINT ["registryctl", "agent"]
 CMD ["--config", "/etc/registry/agent"]
 
 FROM registryctl AS node
-COPY cluster-config/docker/bin/ bin/
-COPY cluster-config/docker/single.yaml /etc/registry/node.yaml
+COPY --from=build /src/cluster-config/docker/bin/ bin/
+COPY --from=build /src/cluster-config/docker/single.yaml /etc/registry/node.yaml
 COPY --from=build /src/registry-node/target/dist/ registry-node/target/dist/
 # Creating the class archive runs three real nodes, which also verifies that the image works.
 RUN mkdir -p -m 700 /var/lib/registry && chown 10001:10001 /var/lib/registry \

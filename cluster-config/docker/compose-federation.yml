@@ -20,7 +20,7 @@ services:
     environment:
       REGISTRY_ADDRESSES: n4:7404
       REGISTRY_FEDERATION_STALE_AFTER: *stale-after
-    volumes: ["./cluster-config/docker/west.yaml:/etc/registry/node.yaml:ro"]
+    volumes: ["./cluster-config/docker/west.yaml:/etc/registry/node.yaml:ro,z"]
 
   # Runs once at each `up`, and links the clusters in both directions. It is restarted if it fails, because a new cluster
   # accepts links only after it has raised its feature level.

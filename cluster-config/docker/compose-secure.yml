@@ -34,8 +34,8 @@ services:
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     security_opt: ["no-new-privileges:true"]
     volumes:
-      - ./cluster-config/docker/hand-out:/hand-out:ro
-      - ./.secrets:/secrets:ro
+      - ./cluster-config/docker/hand-out:/hand-out:ro,z
+      - ./.secrets:/secrets:ro,z
       - n1-secrets:/for/n1
       - n2-secrets:/for/n2
       - n3-secrets:/for/n3
@@ -58,7 +58,7 @@ services:
   prometheus:
     depends_on: *after-secrets
     volumes:
-      - ./cluster-config/prometheus/prometheus-compose-secure.yml:/etc/prometheus/prometheus.yml:ro
+      - ./cluster-config/prometheus/prometheus-compose-secure.yml:/etc/prometheus/prometheus.yml:ro,z
       - prometheus-secrets:/run/registry:ro
 
 volumes:

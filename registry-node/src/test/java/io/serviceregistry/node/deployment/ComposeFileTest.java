@@ -45,7 +45,7 @@ class ComposeFileTest {
                     .isEqualTo(List.of(published(member.grpc().port()), published(http.port())));
             assertThat(container.get("volumes"))
                     .isEqualTo(List.of(
-                            "./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro",
+                            "./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z",
                             member.id() + ":" + node.node().dataDir().getParent()));
             assertThat(section(container, "healthcheck").get("test"))
                     .isEqualTo(List.of("CMD", "/opt/registry/bin/ready", String.valueOf(http.port())));
@@ -132,7 +132,7 @@ class ComposeFileTest {
                 .containsExactly(DeploymentFiles.config(DeploymentFiles.text("cluster-config/docker/five.yaml"), "n4")
                         .self());
         assertThat(section(services, "n4"))
-                .containsEntry("volumes", List.of("./cluster-config/docker/west.yaml:/etc/registry/node.yaml:ro"));
+                .containsEntry("volumes", List.of("./cluster-config/docker/west.yaml:/etc/registry/node.yaml:ro,z"));
         assertThat(section(section(services, "n4"), "environment"))
                 .containsEntry("REGISTRY_ADDRESSES", west.self().grpc().toString());
     }
