@@ -100,7 +100,8 @@ spec:
   # time.
   podManagementPolicy: Parallel
   updateStrategy: { type: RollingUpdate }
-  # Gives a restarted node time to catch up before the next pod is updated.
+  # An update waits until the restarted node is ready, and so has caught up. Some Kubernetes releases ignore this
+  # additional pause under the Parallel policy.
   minReadySeconds: 10
   selector:
     matchLabels: { app.kubernetes.io/name: service-registry }
