@@ -149,9 +149,9 @@ jobs:
         run: if git ls-files --eol | grep '^i/lf  *w/crlf'; then exit 1; fi
       - name: Test the client, the starter and the embedded registry
         run: >-
-          mvn -B -ntp verify -pl registry-client,registry-test,registry-spring-boot-starter -am
-          '-Dtest=io/serviceregistry/test/**/*Test' '-Dit.test=EmbeddedRegistry*Test'
-          -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+          mvn -B -ntp verify -pl registry-test,registry-spring-boot-starter -am
+          '-Dtest=StagedFileTest,DurableFilesTest,EmbeddedRegistry*Test,ViewCache*Test,io/serviceregistry/test/**/*Test,io/serviceregistry/spring/**/*Test'
+          -Dsurefire.failIfNoSpecifiedTests=false -DskipITs
       - name: Upload test reports
         if: failure() || cancelled()
         uses: actions/upload-artifact@v6
