@@ -12,8 +12,10 @@ public final class ComposeProject {
     /** The environment variable that marks a container as a registry node and gives its node id. */
     private static final String NODE_ID = "REGISTRY_NODE_ID=";
 
-    private static final String INSPECT_FORMAT =
-            "{{index .Config.Labels \"com.docker.compose.service\"}}{{range .Config.Env}}\n{{.}}{{end}}";
+    /** Prints the service, and then the environment unless the container is from {@code compose run}, which is not a node. */
+    private static final String INSPECT_FORMAT = "{{index .Config.Labels \"com.docker.compose.service\"}}"
+            + "{{if ne (index .Config.Labels \"com.docker.compose.oneoff\") \"True\"}}"
+            + "{{range .Config.Env}}\n{{.}}{{end}}{{end}}";
 
     /** The exit codes of registryctl for unusable files and for denied access. Retrying does not fix either. */
     private static final Set<Integer> PERMANENT_EXIT_CODES = Set.of(2, 7);
@@ -47,7 +49,7 @@ public final class ComposeProject {
     /** Returns the nodes that have a container, sorted by node id. */
     public List<ComposeNode> nodes() {
         List<ComposeNode> nodes = new ArrayList<>();
-        for (String container : compose.runChecked("ps", "-q").lines().toList()) {
+        for (String container : compose.runChecked("ps", "--all", "-q").lines().toList()) {
             inspect(container).ifPresent(nodes::add);
         }
         nodes.sort(Comparator.comparing(ComposeNode::id));

@@ -56,7 +56,7 @@ class ComposeProjectTest {
         assertThat(project.recreate(new ComposeNode("n2", "second", "of-before")))
                 .isEqualTo(new ComposeNode("n2", "second", "c2"));
         assertThat(scripts.invocations("compose"))
-                .containsExactly("up -d --no-deps --no-build --force-recreate second", "ps -q");
+                .containsExactly("up -d --no-deps --no-build --force-recreate second", "ps --all -q");
     }
 
     @Test
