@@ -142,7 +142,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
 
     /** Randomly drops the given percentage of the packets from one node to another. */
     public void dropPackets(String from, String to, int percent) {
-        String drop = " -m statistic --mode random --probability %.2f -j DROP".formatted(percent / 100.0);
+        String drop = " -m statistic --mode random --probability " + percent / 100.0 + " -j DROP";
         iptables(to, "-A INPUT -s " + host(from) + drop);
     }
 
