@@ -359,6 +359,67 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
+  - name: one and then two of five pods lose their target, in a job shared with other pods
+    interval: 15s
+    input_series:
+      - series: 'registry_raft_voters{job="pods", instance="n1"}'
+        values: '5+0x160'
+      - series: 'registry_raft_role{job="pods", instance="n1", role="leader"}'
+        values: '1+0x160'
+      - series: 'registry_node_ready{job="pods", instance="n1"}'
+        values: '1+0x160'
+      - series: 'registry_node_ready{job="pods", instance="n2"}'
+        values: '1+0x160'
+      - series: 'registry_node_ready{job="pods", instance="n3"}'
+        values: '1+0x160'
+      - series: 'registry_node_ready{job="pods", instance="n4"}'
+        values: '1+0x80 stale'
+      - series: 'registry_node_ready{job="pods", instance="n5"}'
+        values: '1+0x4 stale'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryVoterMissing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryVoterMissing"})
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryNoSpareNode"})
+        eval_time: 19m
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryNoSpareNode"})
+        eval_time: 36m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryNoLeader"})
+        eval_time: 36m
+        exp_samples: []
+
+  - name: all targets of one of two single-node clusters disappear
+    interval: 15s
+    input_series:
+      - series: 'registry_raft_voters{job="registry-one", instance="n1"}'
+        values: '1+0x40'
+      - series: 'registry_node_ready{job="registry-one", instance="n1"}'
+        values: '1+0x40'
+      - series: 'registry_raft_role{job="registry-one", instance="n1", role="leader"}'
+        values: '1+0x40'
+      - series: 'registry_raft_voters{job="registry-two", instance="n1"}'
+        values: '1+0x20 stale'
+      - series: 'registry_raft_role{job="registry-two", instance="n1", role="leader"}'
+        values: '1+0x20 stale'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryNoLeader"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryNoLeader"})
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryNoSpareNode"})
+        eval_time: 6m
+        exp_samples: []
+
   - name: a node is not ready
     interval: 15s
     input_series:

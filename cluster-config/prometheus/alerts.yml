@@ -4,11 +4,12 @@ groups:
   - name: registry
     rules:
       - alert: RegistryNoLeader
-        # If no node of a cluster can be scraped, it has no role metrics, so also match on the targets of each job.
+        # If no node of a cluster can be scraped, it has no role metrics, so also match on the current and former targets of each job.
         expr: >-
           sum by (job) (registry_raft_role{role="leader"}) == 0
           or 0 * count by (job) (up{job=~"registry.*"}) unless on (job) registry_raft_role{role="leader"}
-          or absent(up{job=~"registry.*"})
+          or 0 * count by (job) (last_over_time(registry_raft_voters[1d])) unless on (job) registry_raft_role{role="leader"}
+          or absent(up{job=~"registry.*"}) unless on () registry_raft_role
         for: 30s
         labels: { severity: critical }
         annotations:
@@ -23,10 +24,20 @@ groups:
           summary: "{{ $labels.instance }} cannot be scraped"
           description: The process has exited or its HTTP port is unreachable. If it has exited, check its exit code.
 
+      - alert: RegistryVoterMissing
+        # Needs no target for the missing node: a Pending pod has none.
+        expr: max by (job) (registry_raft_voters) - sum by (job) (registry_node_ready) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} voting members are not ready or not scraped"
+          description: Find them with "registryctl cluster status". On Kubernetes, look for Pending pods.
+
       - alert: RegistryNoSpareNode
+        # Release 1.0.0 does not export its voters, so fall back to the number of targets. A single node is exempt.
         expr: >-
-          sum by (job) (registry_node_ready) <= floor(count by (job) (up{job=~"registry.*"}) / 2) + 1
-          and sum by (job) (registry_node_ready) < count by (job) (up{job=~"registry.*"})
+          sum by (job) (registry_node_ready)
+          <= floor(((max by (job) (registry_raft_voters) or count by (job) (up{job=~"registry.*"})) > 1) / 2) + 1
         for: 15m
         labels: { severity: critical }
         annotations:

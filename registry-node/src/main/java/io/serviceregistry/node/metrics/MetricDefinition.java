@@ -18,6 +18,7 @@ public enum MetricDefinition {
     RAFT_ROLE("registry_raft_role", "1 for the node's current Raft role, 0 for the others"),
     RAFT_TERM("registry_raft_term", "Current Raft term"),
     RAFT_LEADER_KNOWN("registry_raft_leader_known", "1 if the node has a leader, 0 otherwise"),
+    RAFT_VOTERS("registry_raft_voters", "Voting members of the cluster, including those that are down"),
     RAFT_COMMIT_INDEX("registry_raft_commit_index", "Highest log index known to be committed"),
     RAFT_APPLIED_INDEX("registry_raft_applied_index", "Highest log index applied"),
     RAFT_APPLY_LAG("registry_raft_apply_lag", "Log entries committed but not yet applied"),

@@ -132,6 +132,7 @@ class NodeMetricsClusterTest {
             assertThat(samples.sum("registry_node_ready")).isZero();
             assertThat(samples.sum("registry_raft_leader_known")).isZero();
             assertThat(samples.sum("registry_raft_role", "role", "leader")).isZero();
+            assertThat(samples.sum("registry_raft_voters")).isEqualTo(3);
             assertThat(node.get("/v1/diagnostics", "").body()).contains("threads.txt", "registry_node_ready 0");
         }
     }
