@@ -227,6 +227,10 @@ class ArchitectureTest {
             .because("the gRPC and Protobuf classes shaded into Ratis must not mix with the regular ones");
 
     @ArchTest
+    static final ArchRule reflectionStaysInRatisInternals = onlyIn("raft.reflect", "java.lang.reflect..")
+            .because("every private member of Ratis must be resolved at startup");
+
+    @ArchTest
     static final ArchRule grpcStaysInTransports = onlyIn("protocol.grpc peer federation boot net.listener", "io.grpc..")
             .because("an API operation must be usable from every protocol");
 

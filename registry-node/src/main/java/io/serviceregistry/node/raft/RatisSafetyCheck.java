@@ -3,6 +3,7 @@ package io.serviceregistry.node.raft;
 import static org.apache.ratis.server.RaftServerConfigKeys.CLOSE_THRESHOLD_KEY;
 import static org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION;
 
+import io.serviceregistry.node.raft.reflect.RatisInternals;
 import io.serviceregistry.node.raft.workaround.PatchedRatisRpcType;
 import java.io.File;
 import java.util.List;
@@ -39,6 +40,7 @@ final class RatisSafetyCheck {
 
     /** Throws {@link IllegalStateException} for the first unsafe property, with its key, its value and the expected value. */
     static void require(RaftProperties properties, RaftSettings settings) {
+        RatisInternals.resolve(); // fails if the workarounds do not fit this Ratis version
         requireDurableWrites(properties, settings.storageDir().toFile());
         requireFreshReads(properties);
         requireSafeElections(properties);

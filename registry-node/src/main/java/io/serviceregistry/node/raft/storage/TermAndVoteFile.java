@@ -2,16 +2,15 @@ package io.serviceregistry.node.raft.storage;
 
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
+import io.serviceregistry.node.raft.reflect.RatisInternals;
 import io.serviceregistry.node.storage.file.RedundantFile;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -76,28 +75,11 @@ public final class TermAndVoteFile implements RaftStorageMetadataFile {
         TermAndVoteFile votes = new TermAndVoteFile(file, found, self, beforeOwnVote, faults);
         // Rewrite the file, because the last run's write may exist only in the page cache.
         votes.write(found);
-        votes.injectInto(storage);
+        RatisInternals.resolve().replaceMetadataFile(storage, votes);
         if (storage.getMetadataFile() != votes) {
             throw new IllegalStateException("unsupported Ratis version: the term and vote file was not replaced");
         }
         return votes;
-    }
-
-    /** Installs this file in the storage by reflection, because Ratis has no setter for it. */
-    @SuppressWarnings("unchecked")
-    private void injectInto(RaftStorage storage) {
-        try {
-            Object wrapper = field(storage, "metaFile");
-            ((AtomicReference<Object>) field(wrapper, "ref")).set(this);
-        } catch (ReflectiveOperationException | ClassCastException e) {
-            throw new IllegalStateException("unsupported Ratis version: the metadata file field was not found", e);
-        }
-    }
-
-    private static Object field(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.raft.workaround;
 
+import io.serviceregistry.node.raft.reflect.RatisInternals;
 import io.serviceregistry.node.time.Clock;
-import java.lang.reflect.Field;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class AppendStreamTracker {
     /** Bandwidth of the slowest supported link: 64 kbit/s. */
     private static final long MIN_BYTES_PER_SECOND = 8_000;
-
-    private static final Field STREAMS = field(GrpcLogAppender.class, "appendLogRequestObserver");
-    private static final Field ENTRIES = field(STREAMS.getType(), "appendLog");
 
     private final GrpcLogAppender appender;
     private final Clock clock;
@@ -63,21 +60,6 @@ final class AppendStreamTracker {
     }
 
     private @Nullable CallStreamObserver<?> current() {
-        try {
-            Object streams = STREAMS.get(appender);
-            return streams == null ? null : (CallStreamObserver<?>) ENTRIES.get(streams);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException("cannot read the stream of Ratis' appender", e);
-        }
-    }
-
-    private static Field field(Class<?> owner, String name) {
-        try {
-            Field field = owner.getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        } catch (NoSuchFieldException e) {
-            throw new IllegalStateException("unsupported Ratis version: the appender's stream field was not found", e);
-        }
+        return RatisInternals.resolve().entryStream(appender);
     }
 }

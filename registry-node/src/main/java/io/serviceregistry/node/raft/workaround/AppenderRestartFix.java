@@ -1,6 +1,6 @@
 package io.serviceregistry.node.raft.workaround;
 
-import java.lang.reflect.Method;
+import io.serviceregistry.node.raft.reflect.RatisInternals;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -24,13 +24,7 @@ final class AppenderRestartFix {
     /** Marks a voter as caught up, as Ratis does at the start of a term. Must be called for each new appender. */
     static void keepVoter(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         if (leader.isFollowerBootstrapping(follower) && isVoter(server, follower)) {
-            try {
-                Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
-                catchUp.setAccessible(true);
-                catchUp.invoke(follower);
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("cannot mark a follower as caught up in this version of Ratis", e);
-            }
+            RatisInternals.resolve().markCaughtUp(follower);
         }
     }
 

@@ -1,9 +1,7 @@
 package io.serviceregistry.node.raft.workaround;
 
-import java.lang.reflect.Field;
+import io.serviceregistry.node.raft.reflect.RatisInternals;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
-import org.apache.ratis.util.AwaitToRun;
 
 /**
  * Stops Ratis' log cache eviction thread, to avoid a deadlock when the log is closed.
@@ -16,12 +14,6 @@ public final class CacheEvictionStopper {
 
     /** Stops and joins the thread. Must be called before the log is closed, and without its lock. */
     public static void stop(RaftLog log) {
-        try {
-            Field eviction = SegmentedRaftLog.class.getDeclaredField("cacheEviction");
-            eviction.setAccessible(true);
-            ((AwaitToRun) eviction.get(log)).close();
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Ratis has no SegmentedRaftLog.cacheEviction", e);
-        }
+        RatisInternals.resolve().cacheEviction(log).close();
     }
 }

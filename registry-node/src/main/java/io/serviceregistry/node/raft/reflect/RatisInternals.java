@@ -1,0 +1,110 @@
+package io.serviceregistry.node.raft.reflect;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageImpl;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.apache.ratis.thirdparty.io.grpc.stub.CallStreamObserver;
+import org.apache.ratis.util.AwaitToRun;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All reflective access to Ratis. The members are resolved together before Raft starts, so that an incompatible Ratis version fails at
+ * startup rather than during an election or a shutdown. Thread-safe.
+ */
+public final class RatisInternals {
+    private static volatile @Nullable RatisInternals resolved;
+
+    private final Field metadataHolder = field(RaftStorageImpl.class, "metaFile", Object.class);
+    private final Field metadataReference = field(metadataHolder.getType(), "ref", AtomicReference.class);
+    private final Field appenderStreams = field(GrpcLogAppender.class, "appendLogRequestObserver", Object.class);
+    private final Field entryStream = field(appenderStreams.getType(), "appendLog", CallStreamObserver.class);
+    private final Field cacheEviction = field(SegmentedRaftLog.class, "cacheEviction", AwaitToRun.class);
+    private final Method catchUp = method("org.apache.ratis.server.impl.FollowerInfoImpl", "catchUp");
+
+    private RatisInternals() {}
+
+    /**
+     * Returns the accessors, and resolves them on the first call.
+     *
+     * @throws IllegalStateException if this Ratis version lacks one of the members
+     */
+    public static RatisInternals resolve() {
+        RatisInternals internals = resolved;
+        if (internals == null) {
+            internals = new RatisInternals();
+            resolved = internals;
+        }
+        return internals;
+    }
+
+    /** Replaces the object through which Ratis persists its term and vote. */
+    @SuppressWarnings("unchecked")
+    public void replaceMetadataFile(RaftStorage storage, RaftStorageMetadataFile file) {
+        ((AtomicReference<Object>) read(metadataReference, read(metadataHolder, storage))).set(file);
+    }
+
+    /** Returns the stream on which the appender sends entries, or null if none is open. */
+    public @Nullable CallStreamObserver<?> entryStream(GrpcLogAppender appender) {
+        Object streams = read(appenderStreams, appender);
+        return streams == null ? null : (CallStreamObserver<?>) read(entryStream, streams);
+    }
+
+    /** Returns the thread that evicts the log's cache. */
+    public AwaitToRun cacheEviction(RaftLog log) {
+        return (AwaitToRun) read(cacheEviction, log);
+    }
+
+    /** Makes the leader treat a follower as a voter instead of a joining node. */
+    public void markCaughtUp(FollowerInfo follower) {
+        try {
+            catchUp.invoke(follower);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("failed to call " + catchUp, e);
+        }
+    }
+
+    private static Object read(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("failed to read " + field, e);
+        }
+    }
+
+    static Field field(Class<?> owner, String name, Class<?> type) {
+        try {
+            Field field = owner.getDeclaredField(name);
+            if (!type.isAssignableFrom(field.getType())) {
+                throw new NoSuchFieldException(field + " (expected: " + type.getName() + ')');
+            }
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            throw unsupported(owner.getName(), name, e);
+        }
+    }
+
+    static Method method(String owner, String name) {
+        try {
+            Method method = Class.forName(owner).getDeclaredMethod(name);
+            method.setAccessible(true);
+            return method;
+        } catch (ReflectiveOperationException e) {
+            throw unsupported(owner, name, e);
+        }
+    }
+
+    private static IllegalStateException unsupported(String owner, String member, Exception cause) {
+        return new IllegalStateException(
+                "unsupported Ratis version: " + owner + '.' + member
+                        + " is missing or has changed; use the version that registry-node depends on",
+                cause);
+    }
+}
