@@ -1,5 +1,6 @@
 package io.serviceregistry.node.boot.threads;
 
+import io.serviceregistry.internal.PoolSizes;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.net.listener.GrpcTransport;
 import io.serviceregistry.node.protocol.ui.UiDataRoutes;
@@ -74,7 +75,7 @@ public record NodeThreads(
     /** Maximum number of concurrent backups. Two, so that one stalled backup does not block the next. */
     private static final int MAX_BACKUPS = 2;
 
-    private static final int THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
+    private static final int THREADS = PoolSizes.perProcessor(1);
 
     /** Creates the executors without starting their threads. An exception from a scheduled task is reported as a fatal error. */
     public static NodeThreads create(String nodeId, FaultHandler faults) {

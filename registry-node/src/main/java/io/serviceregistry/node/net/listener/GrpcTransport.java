@@ -12,6 +12,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import io.serviceregistry.internal.PoolSizes;
 import io.serviceregistry.node.net.limits.ConnectionQuota;
 import io.serviceregistry.node.net.limits.PortLimits;
 import java.util.Optional;
@@ -27,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * complete after its server has stopped.
  */
 public final class GrpcTransport {
-    public static final GrpcTransport FOR_CLIENTS =
-            new GrpcTransport("grpc", Math.max(2, Runtime.getRuntime().availableProcessors()), 4 << 10);
+    public static final GrpcTransport FOR_CLIENTS = new GrpcTransport("grpc", PoolSizes.perProcessor(1), 4 << 10);
 
     /**
      * The transport of the peer port, with one thread for each other member. Outgoing connections to other members use the same threads.

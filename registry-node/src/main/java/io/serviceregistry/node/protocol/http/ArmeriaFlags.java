@@ -2,7 +2,9 @@ package io.serviceregistry.node.protocol.http;
 
 import com.linecorp.armeria.common.FlagsProvider;
 import com.linecorp.armeria.common.metric.NoopMeterRegistry;
+import com.linecorp.armeria.common.util.TransportType;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.serviceregistry.internal.PoolSizes;
 
 /** Global settings for Armeria, which loads this class through {@code ServiceLoader}. */
 public final class ArmeriaFlags implements FlagsProvider {
@@ -10,6 +12,17 @@ public final class ArmeriaFlags implements FlagsProvider {
     @Override
     public int priority() {
         return 10;
+    }
+
+    @Override
+    public Integer numCommonWorkers(TransportType transportType) {
+        return PoolSizes.perProcessor(2);
+    }
+
+    /** By default, every blocking task starts another thread, up to 200. */
+    @Override
+    public Integer numCommonBlockingTaskThreads() {
+        return PoolSizes.maxThreads();
     }
 
     /** The build enforces a single Netty version. Armeria also compares build stamps, which causes false warnings. */
