@@ -25,11 +25,6 @@
       <groupId>io.serviceregistry</groupId>
       <artifactId>registry-client</artifactId>
     </dependency>
-    <!-- EventLoops stops the threads that gRPC shares. -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-core</artifactId>
-    </dependency>
     <!-- For the agent's health checks, HTTP API, Docker client and configuration files. The node uses the same
          three. -->
     <dependency>

@@ -29,7 +29,6 @@ final class CliCdsTrainingRun {
         for (String command : COMMANDS) {
             exitCode |= Main.run((options + command).split(" "));
         }
-        GrpcEventLoopShutdown.stop();
         System.exit(exitCode);
     }
 }

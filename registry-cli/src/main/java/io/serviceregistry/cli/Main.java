@@ -7,7 +7,6 @@ import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.time.SystemCliClock;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +18,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        int exitCode = run(args);
-        // The agent needs the event loops: if it exits for a restart, its client stays open. All other commands have
-        // closed theirs.
-        if (!List.of(args).contains("agent")) {
-            GrpcEventLoopShutdown.stop();
-        }
-        System.exit(exitCode);
+        System.exit(run(args));
     }
 
     /** Runs one command and returns its exit code. */

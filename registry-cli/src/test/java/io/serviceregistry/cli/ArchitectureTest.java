@@ -17,9 +17,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyThePublicClientCallsNodes = noClasses()
             .that()
-            .doNotBelongToAnyOf(
-                    StubGrpcServer.class,
-                    GrpcEventLoopShutdown.class) // used only for startup and exit, and call no node
+            .doNotBelongToAnyOf(StubGrpcServer.class) // used only to create the class archive
             .and()
             .resideOutsideOfPackage("io.serviceregistry.cli.apply.backup")
             .should()

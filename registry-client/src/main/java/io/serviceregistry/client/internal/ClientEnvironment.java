@@ -1,9 +1,12 @@
 package io.serviceregistry.client.internal;
 
 import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.client.internal.concurrent.CappedExecutor;
 import io.serviceregistry.client.internal.concurrent.DaemonScheduler;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
+import io.serviceregistry.internal.PoolSizes;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
@@ -18,6 +21,7 @@ import java.util.function.Supplier;
  * @param scheduler runs renewals, retries and member discovery
  * @param watcher runs watches and views, so that a large snapshot does not delay renewals
  * @param tlsReloader reads the TLS files, so that a hung disk delays nothing else
+ * @param unqueued runs each task at once: the listeners of a lost lock, and the loops of key watches and elections
  * @param channelOptions applied to each channel after the client's own options
  * @param stopSchedulers called before the client closes its connections
  * @param stopNotifier called after the client has closed its connections
@@ -27,9 +31,13 @@ public record ClientEnvironment(
         SerialScheduler watcher,
         SerialScheduler tlsReloader,
         ListenerNotifier notifier,
+        Executor unqueued,
         Consumer<NettyChannelBuilder> channelOptions,
         Runnable stopSchedulers,
         Runnable stopNotifier) {
+
+    /** Callback threads for each thread of an ordinary pool. Applications also do short I/O in their callbacks. */
+    private static final int CALLBACK_FACTOR = 4;
 
     /** Passes an environment through the client's builder, whose public API must not mention internal types. */
     private static final ThreadLocal<ClientEnvironment> PROVIDED = new ThreadLocal<>();
@@ -51,17 +59,21 @@ public record ClientEnvironment(
 
     /** Creates the daemon threads of one client. Each starts with its first task. */
     private static ClientEnvironment create(String name) {
-        ExecutorService callbacks = Executors.newCachedThreadPool(daemons(name + "-callback-"));
+        ExecutorService threads = Executors.newCachedThreadPool(daemons(name + "-callback-"));
         ExecutorService listeners = Executors.newSingleThreadExecutor(daemons(name + "-listener-"));
         DaemonScheduler scheduler = new DaemonScheduler(name + "-keeper");
         DaemonScheduler watcher = new DaemonScheduler(name + "-watcher");
         DaemonScheduler tlsReloader = new DaemonScheduler(name + "-roots");
+        Executor callbacks = new CappedExecutor(threads, CALLBACK_FACTOR * PoolSizes.maxThreads(), scheduler);
+        // Renewal and watch streams must not wait for the application's callbacks.
+        Executor streams = new CappedExecutor(threads, PoolSizes.maxThreads(), scheduler);
         return new ClientEnvironment(
                 scheduler,
                 watcher,
                 tlsReloader,
                 new ListenerNotifier(listeners, callbacks),
-                channel -> {},
+                threads,
+                channel -> channel.executor(streams),
                 () -> {
                     tlsReloader.close();
                     watcher.close();
@@ -69,7 +81,7 @@ public record ClientEnvironment(
                 },
                 () -> {
                     listeners.shutdown();
-                    callbacks.shutdown();
+                    threads.shutdown();
                 });
     }
 

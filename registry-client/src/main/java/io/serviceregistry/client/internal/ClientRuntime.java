@@ -87,8 +87,8 @@ public final class ClientRuntime implements AutoCloseable {
         connections = new ClusterConnections(shared, credentials);
         router = new HomeRouter(connections, shared, this::refreshHomes);
         renewals = new ManualRenewals(router, registrations);
-        sessions = new SessionKeeper(router, shared.scheduler(), notifier.completions(), config.closeTimeout());
-        loops = new BackgroundLoop.Group(notifier.completions(), ClusterConnection.BACKGROUND_BACKOFF);
+        sessions = new SessionKeeper(router, shared.scheduler(), environment.unqueued(), config.closeTimeout());
+        loops = new BackgroundLoop.Group(environment.unqueued(), ClusterConnection.BACKGROUND_BACKOFF);
         exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), BlockingCalls::await);
         credentials.reloadable().forEach(this::scheduleTlsReload);
     }

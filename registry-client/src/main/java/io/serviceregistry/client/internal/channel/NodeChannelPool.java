@@ -10,6 +10,8 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.NodeTransport;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
@@ -53,6 +55,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
 
     private final Set<String> configured;
     private final Executor executor;
+    private final EventLoopGroup eventLoops = SharedEventLoops.acquire();
     private final Consumer<NettyChannelBuilder> options;
     private final LastKnownHostResolver hosts;
     private final @Nullable ClientTlsContexts tls;
@@ -114,6 +117,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
                 method,
                 CallOptions.DEFAULT
                         .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
+                        .withExecutor(executor) // the options may have set another one for streams
                         .withStreamTracerFactory(trace));
         UnaryObserver<R> response = new UnaryObserver<>(call, trace, failure -> names.explain(failure, address));
         ClientCalls.asyncUnaryCall(call, request, response);
@@ -172,6 +176,9 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     public void close() {
         List<ManagedChannel> all;
         synchronized (this) {
+            if (closed) {
+                return;
+            }
             closed = true;
             all = Stream.concat(channels.values().stream(), dedicated.stream()).toList();
             channels.clear();
@@ -185,6 +192,8 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            SharedEventLoops.release();
         }
     }
 
@@ -213,6 +222,8 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         }
         channel.nameResolverFactory(names.wrap(HostNameResolver.of(node.destination(), hosts), node))
                 .executor(executor)
+                .eventLoopGroup(eventLoops)
+                .channelType(NioSocketChannel.class)
                 .intercept(
                         new RootContextInterceptor(), new TlsErrorInterceptor(address, tls != null, loggedTlsFailures))
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
