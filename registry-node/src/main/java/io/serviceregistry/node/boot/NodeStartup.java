@@ -118,7 +118,9 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
                 identity,
                 new IdentityProbeGrpcClient(config.cluster(), origin, tls, new SystemClock()),
                 directory.predecessors(),
-                directory.refusal());
+                directory.refusal(),
+                config.raft().electionTimeoutMax(),
+                new SystemClock());
     }
 
     private LocalMembership membership(DataDirectory directory) throws StartException, IOException {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.identity;
 
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.identity.IdentityProbeClient.Lineage;
+import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,9 +37,6 @@ public final class IdentityMonitor implements AutoCloseable {
     /** Long enough for the first TLS handshake of a process on a busy machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** The timeout of each of the two queries after a pause. Long enough that an overloaded member does not count as unreachable. */
-    private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(5);
-
     /** An address that has responded is queried in every fourth poll, and any other in every poll. */
     private static final int POLLS_PER_REFRESH = 4;
 
@@ -52,8 +50,14 @@ public final class IdentityMonitor implements AutoCloseable {
     private final IdentityProbeClient client;
     private final Set<HostPort> predecessors;
     private final RefusalStore refusals;
+    private final Duration resumeTimeout;
+    private final Clock clock;
     private final Map<HostPort, Observation> observations = new ConcurrentHashMap<>();
     private final Map<HostPort, CompletableFuture<Boolean>> probes = new HashMap<>();
+
+    /** The addresses whose latest probe failed although this process was not paused meanwhile. */
+    private final Set<HostPort> unresponsive = ConcurrentHashMap.newKeySet();
+
     private long polls;
     private long queriedPauses;
     private volatile boolean running;
@@ -61,9 +65,19 @@ public final class IdentityMonitor implements AutoCloseable {
     /** A refusal that is not stored yet. Its observation may be removed before the next check. */
     private final AtomicReference<@Nullable String> reported = new AtomicReference<>();
 
-    /** @param predecessors the peer addresses of the cluster that this directory's recovery has replaced; empty without a recovery */
+    /**
+     * @param predecessors the peer addresses of the cluster that this directory's recovery has replaced; empty without a recovery
+     * @param resumeTimeout how long this node waits for the other members after a pause
+     */
     public IdentityMonitor(
-            MemberIdentity identity, IdentityProbeClient client, Set<HostPort> predecessors, RefusalStore refusals) {
+            MemberIdentity identity,
+            IdentityProbeClient client,
+            Set<HostPort> predecessors,
+            RefusalStore refusals,
+            Duration resumeTimeout,
+            Clock clock) {
+        this.resumeTimeout = resumeTimeout;
+        this.clock = clock;
         this.refusals = refusals;
         this.predecessors = Set.copyOf(predecessors);
         this.identity = identity;
@@ -88,12 +102,12 @@ public final class IdentityMonitor implements AutoCloseable {
         client.retainConnections(targets);
         observations.keySet().retainAll(targets);
         probes.keySet().retainAll(targets);
+        unresponsive.retainAll(targets);
         boolean refresh = polls++ % POLLS_PER_REFRESH == 0;
         for (HostPort target : targets) {
             CompletableFuture<Boolean> last = probes.get(target);
             if (last == null || (last.isDone() && (refresh || !last.join()))) {
-                probes.put(
-                        target, client.probe(target, TIMEOUT).handle((response, failure) -> observe(target, response)));
+                probes.put(target, probe(target));
             }
         }
         if (running) {
@@ -102,7 +116,17 @@ public final class IdentityMonitor implements AutoCloseable {
         return Map.copyOf(probes);
     }
 
-    /** Ignores the probes in progress, whose responses may be from before the pause. Retries once, because a connection may have expired. */
+    private CompletableFuture<Boolean> probe(HostPort address) {
+        long pauses = identity.pauses().count();
+        return client.probe(address, TIMEOUT).handle((response, failure) -> {
+            if (response == null && identity.pauses().count() == pauses) {
+                unresponsive.add(address);
+            }
+            return observe(address, response);
+        });
+    }
+
+    /** Ignores the probes in progress, whose responses may be from before the pause. */
     private void queryAfterPause(Set<HostPort> addresses) {
         long pauses = identity.pauses().tick();
         if (pauses == queriedPauses) {
@@ -111,11 +135,19 @@ public final class IdentityMonitor implements AutoCloseable {
         queriedPauses = pauses;
         LOG.info("This process was paused: querying the other members before it takes part in Raft again");
         var unused = CompletableFuture.allOf(addresses.stream()
-                        .map(address -> client.probe(address, RESUME_TIMEOUT)
-                                .exceptionallyCompose(failure -> client.probe(address, RESUME_TIMEOUT))
-                                .handle((response, failure) -> observe(address, response)))
+                        .filter(address -> !unresponsive.contains(address))
+                        .map(this::probeAfterPause)
                         .toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> identity.pauses().onChecked(pauses));
+    }
+
+    /** Retries once within the timeout, because the connection may have expired during the pause. */
+    private CompletableFuture<Boolean> probeAfterPause(HostPort address) {
+        long startNanos = clock.monotonicNanos();
+        return client.probe(address, resumeTimeout)
+                .exceptionallyCompose(
+                        failure -> client.probe(address, resumeTimeout.minusNanos(clock.monotonicNanos() - startNanos)))
+                .handle((response, failure) -> response != null && observe(address, response));
     }
 
     private boolean observe(HostPort address, IdentityProbeClient.@Nullable Response response) {
@@ -124,6 +156,7 @@ public final class IdentityMonitor implements AutoCloseable {
             identity.conflictingCallers().remove(address);
             return false;
         }
+        unresponsive.remove(address);
         IdentityHeader header = response.header();
         IdentityConflict conflict = conflictWith(response);
         IdentityConflict own =

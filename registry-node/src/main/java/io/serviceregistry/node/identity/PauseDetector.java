@@ -28,6 +28,12 @@ final class PauseDetector {
         return pauses;
     }
 
+    /** Returns the number of pauses so far. */
+    synchronized long count() {
+        measure();
+        return pauses;
+    }
+
     /** Records that the other members were queried after the given number of pauses. */
     synchronized void onChecked(long count) {
         checked = Math.max(checked, count);

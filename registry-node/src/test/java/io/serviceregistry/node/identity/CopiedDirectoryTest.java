@@ -199,4 +199,24 @@ class CopiedDirectoryTest {
                         .isPresent())
                 .isEqualTo(replaced);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPausedProcessWaitsOneElectionTimeoutUnlessTheMemberWasAlreadyUnresponsive(boolean already)
+            throws IOException {
+        SimNode n1 = network.founder("n1", "real").ready(THREE);
+        network.founder("n2", "real").ready(THREE);
+        network.founder("n3", "real").ready(THREE).hung = true;
+        for (int second = 0; second < (already ? 4 : 1); second++) {
+            n1.monitor.poll(network.addresses());
+            n1.clock.advance(Duration.ofSeconds(1));
+        }
+
+        n1.clock.advance(Duration.ofSeconds(5)); // the pause, in which the pending probe times out
+        n1.monitor.poll(network.addresses());
+
+        assertThat(n1.identity.isSuspended()).isEqualTo(!already);
+        n1.clock.advance(SimIdentityNetwork.ELECTION_TIMEOUT);
+        assertThat(n1.identity.isSuspended()).isFalse();
+    }
 }

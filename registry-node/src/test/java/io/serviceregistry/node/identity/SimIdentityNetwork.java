@@ -2,6 +2,7 @@ package io.serviceregistry.node.identity;
 
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ManualScheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -9,10 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Nodes that query each other's identities in memory. */
 final class SimIdentityNetwork {
     static final Set<String> THREE = Set.of("n1", "n2", "n3");
+    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private final Map<HostPort, SimNode> nodes = new HashMap<>();
     private int processes;
@@ -42,6 +45,7 @@ final class SimIdentityNetwork {
         final MemberIdentity identity;
         final IdentityMonitor monitor;
         KnownVoters disk;
+        boolean hung;
         private boolean waiting = true;
         Optional<String> refused = Optional.empty();
 
@@ -52,7 +56,12 @@ final class SimIdentityNetwork {
             this.identity =
                     new MemberIdentity(voter, bootstrap, processes, address, stored, next -> disk = next, clock);
             this.monitor = new IdentityMonitor(
-                    identity, this, bootstrap.contains("recovery") ? Set.copyOf(nodes.keySet()) : Set.of(), this);
+                    identity,
+                    this,
+                    bootstrap.contains("recovery") ? Set.copyOf(nodes.keySet()) : Set.of(),
+                    this,
+                    ELECTION_TIMEOUT,
+                    clock);
             nodes.put(address, this);
         }
 
@@ -103,6 +112,15 @@ final class SimIdentityNetwork {
             SimNode other = nodes.get(target);
             if (other == null) {
                 return CompletableFuture.failedFuture(new IOException("connection refused"));
+            }
+            if (other.hung) {
+                CompletableFuture<IdentityProbeClient.Response> response = new CompletableFuture<>();
+                var unused = new ManualScheduler(clock)
+                        .schedule(
+                                () -> response.completeExceptionally(new IOException("timed out")),
+                                Math.max(0, timeout.toNanos()),
+                                TimeUnit.NANOSECONDS);
+                return response;
             }
             other.accepts(this);
             IdentityHeader header = IdentityHeader.parse(other.identity.headerFor(voter.nodeId()))

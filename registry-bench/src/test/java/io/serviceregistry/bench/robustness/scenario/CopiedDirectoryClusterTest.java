@@ -76,8 +76,7 @@ class CopiedDirectoryClusterTest {
 
             nodes.process("n2").resume();
 
-            // The deadline must end within the ten seconds for which n2 waits for n1. A longer partition is an accepted
-            // risk.
+            // The deadline must end while n2 waits for n1. A longer partition is an accepted risk.
             assertThatThrownBy(() -> call(
                             nodes.address("n2"),
                             channel -> DiscoveryServiceGrpc.newBlockingStub(channel)
