@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the name of the client in logs and thread names
  * @param addresses the seed nodes as "host:port", with IPv6 addresses in brackets. One is enough; more tolerate more node failures
  * @param callDeadline the maximum duration of a call, including all retries
- * @param attemptTimeout the maximum duration of one attempt, after which another node is tried
+ * @param attemptTimeout the initial time to wait for one node, after which another node is tried too
  * @param closeTimeout the maximum time that closing waits for deregistrations
  * @param learnMembers whether the client also uses the cluster members that it discovers
  * @param tls the TLS settings, or null for plaintext

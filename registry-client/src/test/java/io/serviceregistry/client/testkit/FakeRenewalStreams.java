@@ -19,7 +19,7 @@ public final class FakeRenewalStreams implements RenewalStreams {
     public enum Behavior {
         /** The node responds after the configured delay. */
         RESPONDS,
-        /** The node accepts the request and never responds. */
+        /** The node accepts the request, and handles it only when its behavior changes, like a suspended process. */
         HANGS,
         /** The connection fails immediately. */
         CONNECTION_REFUSED,
@@ -34,6 +34,7 @@ public final class FakeRenewalStreams implements RenewalStreams {
         Behavior behavior = Behavior.RESPONDS;
         Duration delay = Duration.ofMillis(2);
         int streamNumber;
+        final List<Runnable> held = new ArrayList<>();
     }
 
     private final ManualScheduler scheduler;
@@ -55,6 +56,9 @@ public final class FakeRenewalStreams implements RenewalStreams {
     /** Sets how a node handles later requests. */
     public void behavior(String node, Behavior behavior) {
         node(node).behavior = behavior;
+        List<Runnable> held = List.copyOf(node(node).held);
+        node(node).held.clear();
+        held.forEach(Runnable::run);
     }
 
     /** Sets the response latency of a node. */
@@ -79,6 +83,10 @@ public final class FakeRenewalStreams implements RenewalStreams {
     @Override
     public void send(String node, long correlationId, List<Long> leaseIds) {
         sent.add(new Sent(scheduler.nowNanos(), node, List.copyOf(leaseIds)));
+        handle(node, correlationId, leaseIds);
+    }
+
+    private void handle(String node, long correlationId, List<Long> leaseIds) {
         Node to = node(node);
         int stream = to.streamNumber;
         switch (to.behavior) {
@@ -95,13 +103,14 @@ public final class FakeRenewalStreams implements RenewalStreams {
                     to.streamNumber++;
                     renewer().onStreamBroken(node);
                 });
-            case HANGS -> {}
+            case HANGS -> to.held.add(() -> handle(node, correlationId, leaseIds));
         }
     }
 
     @Override
     public void reset(String node) {
         resets.add(node);
+        node(node).held.clear();
         node(node).streamNumber++;
     }
 

@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,12 +32,17 @@ public final class CallExecutor implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CallExecutor.class);
 
+    /** Minimum delay of a check for timeouts, which visits every call in flight. */
+    private static final long MIN_CHECK_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     final NodeTransport transport;
     final NodeSelector selector;
     private final SerialScheduler scheduler;
     private final Executor executor;
     final Backoff backoff;
     final RetryBudget budget;
+    final AttemptTimeouts timeouts;
+    private final AtomicReference<@Nullable Long> nextCheckNanos = new AtomicReference<>();
     final RegistryTimeTracker registryTime;
     private final Set<RetryingCall<?, ?>> inFlight = ConcurrentHashMap.newKeySet();
     private final RpcCounters counts;
@@ -79,6 +86,7 @@ public final class CallExecutor implements AutoCloseable {
         this.executor = executor;
         this.backoff = backoff;
         this.budget = new RetryBudget(scheduler.nowNanos());
+        this.timeouts = new AttemptTimeouts(scheduler.nowNanos());
         this.registryTime = registryTime;
     }
 
@@ -145,6 +153,24 @@ public final class CallExecutor implements AutoCloseable {
 
     long nowNanos() {
         return scheduler.nowNanos();
+    }
+
+    /** Ensures that the calls are checked for timeouts at the given time or earlier. They share a timer, because timers cannot be cancelled. */
+    void checkTimeoutsAt(long atNanos) {
+        Long mine = atNanos;
+        for (Long next = nextCheckNanos.get();
+                next == null || atNanos + MIN_CHECK_DELAY_NANOS - next < 0;
+                next = nextCheckNanos.get()) {
+            if (nextCheckNanos.compareAndSet(next, mine)) {
+                scheduler.schedule(Math.max(MIN_CHECK_DELAY_NANOS, atNanos - nowNanos()), () -> {
+                    if (nextCheckNanos.compareAndSet(mine, null)) {
+                        long now = nowNanos();
+                        inFlight.forEach(call -> call.checkTimeout(now));
+                    }
+                });
+                return;
+            }
+        }
     }
 
     void retryAfter(long delayNanos, Runnable attempt) {

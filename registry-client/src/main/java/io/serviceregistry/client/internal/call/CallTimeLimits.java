@@ -5,7 +5,7 @@ package io.serviceregistry.client.internal.call;
  *
  * @param startNanos the start time of the call, on the scheduler's clock
  * @param deadlineAtNanos the deadline of the whole call, on the scheduler's clock
- * @param attemptNanos the timeout of one attempt, after which another node is tried
+ * @param attemptNanos the initial timeout of one attempt, after which another node is tried too
  */
 record CallTimeLimits(long startNanos, long deadlineAtNanos, long attemptNanos) {
 

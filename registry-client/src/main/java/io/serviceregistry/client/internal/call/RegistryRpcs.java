@@ -156,13 +156,21 @@ public final class RegistryRpcs implements RegistrationRpcs {
         return other.equals(deadline) ? this : new RegistryRpcs(caller, ids, stamps, other, attemptTimeout);
     }
 
+    /** Returns the same RPCs for background work, which waits for a slow node until the deadline instead of trying another. */
+    public RegistryRpcs withoutHedging() {
+        return new RegistryRpcs(caller, ids, stamps, deadline, deadline);
+    }
+
     public CompletableFuture<RegisterResponse> register(RegisterRequest.Builder request) {
         return writeWithId(getRegisterMethod(), id -> request.setRequestId(id).build(), RegisterResponse::getHeader);
     }
 
     @Override
     public CompletableFuture<RegisterResponse> registerAs(RegisterRequest request) {
-        return write(getRegisterMethod(), request, RegisterResponse::getHeader, limits());
+        // No caller waits for this deadline. If it passed during overload, a lease might be granted that is never
+        // renewed.
+        RegistryRpcs rpcs = caller.timeouts.isSlow(caller.nowNanos()) ? withDeadline(deadline.multipliedBy(3)) : this;
+        return write(getRegisterMethod(), request, RegisterResponse::getHeader, rpcs.limits());
     }
 
     /** Renews leases. Renewal is idempotent, so it needs no request id. */

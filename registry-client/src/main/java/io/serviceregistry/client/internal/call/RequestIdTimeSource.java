@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestIdTimeSource {
 
-    private static final long MAX_QUERY_NANOS = TimeUnit.SECONDS.toNanos(3);
-    /** Timeout of one Status attempt. A node serves Status locally, so a slow response indicates a hung node. */
-    private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_QUERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** Maximum time to wait for one node before another is tried too, whatever the attempt timeout of the write. */
+    private static final long ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final CallExecutor caller;
     private @Nullable CompletableFuture<StatusResponse> pendingQuery;

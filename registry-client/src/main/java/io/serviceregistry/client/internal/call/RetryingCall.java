@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.call;
 
 import io.grpc.Status;
+import io.grpc.SynchronizationContext;
 import io.serviceregistry.client.ErrorDetails;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.IndeterminateException;
@@ -8,14 +9,18 @@ import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.tls.TlsFailure;
 import java.util.HashSet;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the attempts of one unary call. Attempts are sequential, so the fields need no lock. Only {@link #abandon} is called concurrently,
- * and it only completes the result.
+ * Runs the attempts of one unary call. An attempt that exceeds its timeout is hedged: the call also tries another node, and the first
+ * response wins. Cancelling the attempt would discard the work of a node that is only slow.
+ *
+ * <p>Events run one at a time in {@link #events}, which guards the fields that are neither volatile nor concurrent.
  *
  * <p>Invariant: once an attempt may have been applied, the call completes with a definitive response or as indeterminate, never as "not
  * applied".
@@ -33,11 +38,33 @@ final class RetryingCall<Q, R> {
     private final Set<String> tried = new HashSet<>();
     private final Set<String> rejectedByTls = new HashSet<>();
     private volatile boolean maybeApplied;
-    private volatile @Nullable CompletableFuture<R> current;
+    // A client bug must not leave the caller waiting.
+    private final SynchronizationContext events = new SynchronizationContext(
+            (thread, bug) -> result.completeExceptionally(GrpcExceptionMapper.clientBug(bug)));
+    private final Queue<Attempt> pending = new ConcurrentLinkedQueue<>();
+    private volatile @Nullable Attempt awaited; // the pending attempt whose timeout starts the next one
+    private boolean retryScheduled;
+    private @Nullable RegistryException finalError; // if set, the call only waits for its pending attempts
+    private int timeouts;
     private int failures;
     private @Nullable RegistryException unsupported; // from a node that lacks the federation method or the link
     private @Nullable RegistryException nodeError; // last node-specific error, such as NO_LEADER
     private @Nullable RegistryException tlsError; // last TLS handshake failure
+
+    private static final class Attempt {
+        final String address;
+        final CompletableFuture<?> response;
+        final long sentNanos;
+        final long hedgeAtNanos;
+        boolean hedged; // already counted as a failure
+
+        Attempt(String address, CompletableFuture<?> response, long sentNanos, long hedgeAtNanos) {
+            this.address = address;
+            this.response = response;
+            this.sentNanos = sentNanos;
+            this.hedgeAtNanos = hedgeAtNanos;
+        }
+    }
 
     RetryingCall(
             CallExecutor caller, UnaryCallSpec<Q, R> call, CallTimeLimits limits, RpcCounters.MethodCounters counts) {
@@ -52,31 +79,70 @@ final class RetryingCall<Q, R> {
     }
 
     void attempt() {
-        if (result.isDone()) {
-            return;
-        }
-        long now = caller.nowNanos();
-        String address = nextAddress(now);
-        // At least 1 ms, so that a deadline that has just passed is reported as a normal attempt timeout.
-        long timeout = Math.max(1_000_000, Math.min(limits.attemptNanos(), limits.deadlineAtNanos() - now));
-        counts.recordAttempt(failures > 0);
-        CompletableFuture<R> attempt = send(address, timeout);
-        current = attempt;
-        if (result.isDone()) {
-            attempt.cancel(false);
-        }
-        CompletableFuture<?> unused = attempt.whenComplete((answer, error) -> {
-            try {
-                if (error == null) {
-                    succeeded(address, answer);
-                } else {
-                    failed(address, error);
-                }
-            } catch (RuntimeException | Error e) {
-                result.completeExceptionally(
-                        GrpcExceptionMapper.clientBug(e)); // a client bug must not leave the caller waiting
+        events.execute(() -> {
+            retryScheduled = false;
+            if (!result.isDone() && finalError == null) {
+                attemptAt(nextAddress(caller.nowNanos()));
             }
         });
+    }
+
+    /** Hedges the latest attempt if it has timed out, or requests another check. Never blocks. */
+    void checkTimeout(long nowNanos) {
+        Attempt attempt = awaited;
+        if (attempt != null && nowNanos - attempt.hedgeAtNanos >= 0) {
+            caller.retryAfter(0, () -> events.execute(() -> hedge(attempt)));
+        } else if (attempt != null) {
+            caller.checkTimeoutsAt(attempt.hedgeAtNanos);
+        }
+    }
+
+    private void attemptAt(String address) {
+        long now = caller.nowNanos();
+        long remaining = limits.deadlineAtNanos() - now;
+        boolean pinned = call.pinnedTo() != null;
+        if (pinned && remaining / MAX_ATTEMPTS_AT_ONE_NODE > limits.attemptNanos()) {
+            remaining = MAX_ATTEMPTS_AT_ONE_NODE * limits.attemptNanos();
+        }
+        counts.recordAttempt(failures > 0);
+        // At least 1 ms, so that a deadline that has just passed is reported as a normal timeout.
+        CompletableFuture<R> response = send(address, Math.max(1_000_000, remaining));
+        long timeout = caller.timeouts.nanos(limits, timeouts, now);
+        Attempt attempt = new Attempt(address, response, now, now + timeout);
+        pending.add(attempt);
+        if (result.isDone()) {
+            response.cancel(false);
+        } else if (timeout < remaining && !pinned && call.kind() != CallRetrySafety.SINGLE_WRITE) {
+            awaited = attempt;
+            caller.checkTimeoutsAt(attempt.hedgeAtNanos);
+        }
+        CompletableFuture<?> unused = response.whenComplete((answer, error) -> events.execute(() -> {
+            if (result.isDone()) {
+                return;
+            }
+            awaited = null;
+            if (error == null) {
+                succeeded(attempt, answer);
+            } else {
+                failed(attempt, asAttemptFailure(error));
+            }
+        }));
+    }
+
+    private void hedge(Attempt attempt) {
+        if (result.isDone() || !attempt.equals(awaited)) {
+            return;
+        }
+        awaited = null;
+        long now = caller.nowNanos();
+        RegistryException error =
+                asException(attempt.address, new AttemptFailure(Status.DEADLINE_EXCEEDED, null, true), now);
+        caller.recordLastFailure(error);
+        caller.selector.markFailed(attempt.address, now);
+        attempt.hedged = true;
+        timeouts++;
+        failures++;
+        retryWithBackoff(error, 0, now);
     }
 
     /** Sends the request. An exception from the transport fails only this attempt, and the next one goes to another node. */
@@ -90,12 +156,13 @@ final class RetryingCall<Q, R> {
 
     /** Fails the call immediately, because the client is closed. */
     void abandon() {
-        CompletableFuture<R> attempt = current;
-        boolean inFlight = attempt != null && !attempt.isDone() && call.kind() != CallRetrySafety.READ;
+        boolean inFlight = !pending.isEmpty() && call.kind() != CallRetrySafety.READ;
         result.completeExceptionally(CallExecutor.abandoned(call.name(), maybeApplied || inFlight));
-        if (attempt != null) {
-            attempt.cancel(false);
-        }
+        cancelPending();
+    }
+
+    private void cancelPending() {
+        pending.forEach(attempt -> attempt.response.cancel(false));
     }
 
     private String nextAddress(long nowNanos) {
@@ -105,6 +172,7 @@ final class RetryingCall<Q, R> {
         }
         if (tried.size() >= caller.selector.ring().size()) {
             tried.clear(); // all nodes were tried: start a new round
+            pending.forEach(attempt -> tried.add(attempt.address));
         }
         String address = caller.selector.pick(call.kind() != CallRetrySafety.READ, tried, nowNanos);
         tried.add(address);
@@ -115,24 +183,27 @@ final class RetryingCall<Q, R> {
         return call.pinnedTo() == null && tried.size() < caller.selector.ring().size();
     }
 
-    private void succeeded(String address, R answer) {
+    private void succeeded(Attempt attempt, R answer) {
+        String address = attempt.address;
         boolean upToDate = call.upToDate().test(answer);
         if (call.upToDateOnly() && !upToDate) {
-            failed(address, new AttemptFailure(Status.UNAVAILABLE.withDescription("not up to date"), null, true));
+            failed(attempt, new AttemptFailure(Status.UNAVAILABLE.withDescription("not up to date"), null, true));
             return;
         }
         caller.recordLastFailure(null);
         caller.selector.markHealthy(address);
         caller.selector.observeHeader(address, call.header().apply(answer));
-        caller.registryTime.observe(call.header().apply(answer), upToDate, caller.nowNanos());
+        long now = caller.nowNanos();
+        caller.registryTime.observe(call.header().apply(answer), upToDate, now);
+        if (now - attempt.sentNanos > limits.attemptNanos()) {
+            caller.timeouts.onSlowCall(now);
+        }
+        cancelPending();
         result.complete(answer);
     }
 
-    private void failed(String address, Throwable thrown) {
-        if (result.isDone()) {
-            return;
-        }
-        AttemptFailure failure = asAttemptFailure(thrown);
+    private void failed(Attempt attempt, AttemptFailure failure) {
+        String address = attempt.address;
         long now = caller.nowNanos();
         RegistryException error = asException(address, failure, now);
         nodeError = GrpcExceptionMapper.isNodeSpecific(error) ? error : nodeError;
@@ -148,15 +219,24 @@ final class RetryingCall<Q, R> {
             caller.selector.markHealthy(address);
         }
         maybeApplied |= error.outcome() == Outcome.INDETERMINATE;
-        failures++;
+        pending.remove(attempt);
+        failures += attempt.hedged ? 0 : 1;
+        boolean timedOut = GrpcExceptionMapper.isTimeout(failure);
+        if (timedOut && timeouts > 0 && nodeError == null) {
+            caller.timeouts.onSlowCall(now);
+        }
         boolean enough = call.pinnedTo() != null
-                ? notANode || failures >= MAX_ATTEMPTS_AT_ONE_NODE
+                ? notANode || timedOut || failures >= MAX_ATTEMPTS_AT_ONE_NODE
                 : notANode && !caller.selector.mayFindNode();
         if (failure.getCause() instanceof TlsFailure tls) {
             tlsError = error;
             if (tls.isCertain()) {
                 rejectedByTls.add(address);
             }
+        }
+        if (finalError != null) {
+            failCall(finalError.isRetrySafe() || GrpcExceptionMapper.isDefinitive(error) ? error : finalError);
+            return;
         }
         if (call.isFederation() && handleUnsupported(error)) {
             return;
@@ -166,12 +246,18 @@ final class RetryingCall<Q, R> {
             return;
         }
         if (notANode && hasUntriedNodes()) {
-            caller.retryAfter(0, this::attempt); // no node was loaded, so no backoff is needed
+            retryAfter(0); // no node was loaded, so no backoff is needed
             return;
         }
         boolean elsewhere = GrpcExceptionMapper.isNodeSpecific(error) && hasUntriedNodes();
         long retryAfterNanos =
                 elsewhere ? 0 : GrpcExceptionMapper.retryDelay(failure).toNanos();
+        if (!retryScheduled) {
+            retryWithBackoff(error, retryAfterNanos, now);
+        }
+    }
+
+    private void retryWithBackoff(RegistryException error, long retryAfterNanos, long now) {
         long backoff = retryAfterNanos + caller.backoff.delayNanos(failures);
         // The first retry needs no token from the retry budget: if a node is lost, all its calls move to other nodes at
         // once, which does not increase the total load.
@@ -184,7 +270,14 @@ final class RetryingCall<Q, R> {
             failCall(error);
             return;
         }
-        caller.retryAfter(wait, this::attempt);
+        retryAfter(wait);
+    }
+
+    private void retryAfter(long delayNanos) {
+        if (!retryScheduled) {
+            retryScheduled = true;
+            caller.retryAfter(delayNanos, this::attempt);
+        }
     }
 
     /**
@@ -202,7 +295,7 @@ final class RetryingCall<Q, R> {
             return false;
         }
         if (hasUntriedNodes() && !caller.isClosed() && caller.nowNanos() - limits.deadlineAtNanos() < 0) {
-            caller.retryAfter(0, this::attempt);
+            retryAfter(0);
         } else {
             failCall(unsupported);
         }
@@ -243,7 +336,15 @@ final class RetryingCall<Q, R> {
         return reported != null && explains ? reported : last;
     }
 
+    /** Ends the retries. Fails the call now, unless a pending attempt may still succeed or decides whether a write was applied. */
     private void failCall(RegistryException last) {
+        finalError = last;
+        boolean decided =
+                GrpcExceptionMapper.isDefinitive(last) || (call.kind() == CallRetrySafety.READ && !last.isRetrySafe());
+        if (!decided && !pending.isEmpty()) {
+            return;
+        }
+        cancelPending();
         if (!maybeApplied || GrpcExceptionMapper.isDefinitive(last)) {
             result.completeExceptionally(reason(last));
             return;

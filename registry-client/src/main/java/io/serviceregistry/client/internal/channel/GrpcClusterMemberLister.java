@@ -25,7 +25,7 @@ public final class GrpcClusterMemberLister implements ClusterMemberLister {
 
     /** Creates a source that resolves host names on the {@code blocking} executor. */
     public GrpcClusterMemberLister(RegistryRpcs calls, NodeChannelPool channels, Executor blocking) {
-        this.calls = calls;
+        this.calls = calls.withoutHedging();
         this.channels = channels;
         this.blocking = blocking;
     }

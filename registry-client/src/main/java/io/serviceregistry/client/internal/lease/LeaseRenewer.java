@@ -30,13 +30,13 @@ import org.slf4j.LoggerFactory;
  * waiting --due: TTL/3 after the last renewal was sent--> sent to the current node
  * sent    --renewed or recovered--> waiting
  *         --replaced, unknown, or a response from another cluster--> dropped
- *         --an error, a broken stream, or no response within TTL/9--> sent to the next node
+ *         --an error, a broken stream, or a timeout of TTL/9 to TTL/3--> sent to the next node
  *         --all nodes were tried--> waiting, for at most TTL/9
  *         --access denied--> sent to the next node on a new stream; after all nodes, waiting with increasing delays
  * </pre>
  *
- * <p>A late response still counts, because a slow node renews leases too. Times are measured from the sending of a renewal, so the client
- * never assumes that a lease lasts longer than it does in the registry.
+ * <p>A late response still counts, so a renewal is not repeated at a node that has yet to respond to it. Times are measured from the
+ * sending of a renewal, so the client never assumes that a lease lasts longer than it does in the registry.
  *
  * <p>Confined to the scheduler's thread.
  */
@@ -48,9 +48,6 @@ public final class LeaseRenewer {
     static final int MAX_LEASES_PER_REQUEST = 10_000;
     /** Batching interval for renewals. Much shorter than the smallest attempt timeout, which is TTL/9 = 111 ms. */
     static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
-
-    /** Time without a response after which a renewal stream is reset, so that its requests do not pile up. */
-    static final long STREAM_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Maximum retry delay after access was denied, which bounds the time until a restored permission takes effect. */
     private static final long MAX_DENIED_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -64,6 +61,7 @@ public final class LeaseRenewer {
     private final Map<Long, TrackedLease> leases = new HashMap<>();
     private final RenewalQueue dueQueue = new RenewalQueue();
     private final OutstandingRenewals outstanding;
+    private final RenewalTimeouts timeouts = new RenewalTimeouts();
     private final Set<String> streamsTo = new HashSet<>();
 
     private long lastCorrelationId;
@@ -144,6 +142,12 @@ public final class LeaseRenewer {
     }
 
     private void applyResult(RenewalAttempt attempt, ClusterIdentity cluster, Map<Long, RenewalStatus> exceptions) {
+        if (attempt.isAwaited()) {
+            timeouts.onResponse(loop.nowNanos() - attempt.sentNanos);
+            if (attempt.timedOut || attempt.turn > 1) {
+                nodes.select(attempt.node); // the first of several nodes to respond
+            }
+        }
         double jitter = random.nextDouble(); // one jitter for the batch, so that its leases stay together
         for (TrackedLease lease : attempt.leases) {
             if (!lease.dropped) {
@@ -154,7 +158,17 @@ public final class LeaseRenewer {
         if (exceptions.containsValue(RenewalStatus.DENIED)) {
             abandonStream(attempt.node);
         }
+        closeUnusedStreams();
         scheduleTick();
+    }
+
+    private void closeUnusedStreams() {
+        for (String node : List.copyOf(streamsTo)) {
+            if (!node.equals(nodes.current()) && !outstanding.isAwaitedAt(node)) {
+                reset(node);
+                outstanding.removeAll(node);
+            }
+        }
     }
 
     /** Handles a node-specific error, such as no leader, that failed all leases of a renewal request. */
@@ -215,11 +229,9 @@ public final class LeaseRenewer {
         reset(node);
         nodes.onFailure(node);
         for (RenewalAttempt attempt : outstanding.removeAll(node)) {
-            for (TrackedLease lease : attempt.leases) {
-                if (!lease.dropped && lease.attempt == attempt) {
-                    lease.attempt = null;
-                    dueQueue.schedule(lease, loop.nowNanos());
-                }
+            for (TrackedLease lease : attempt.currentLeases()) {
+                lease.attempt = null;
+                dueQueue.schedule(lease, loop.nowNanos());
             }
         }
     }
@@ -250,28 +262,27 @@ public final class LeaseRenewer {
         long now = loop.nowNanos();
         for (RenewalAttempt attempt : outstanding.snapshot()) {
             if (!attempt.timedOut && now - attempt.timeoutNanos >= 0) {
-                attempt.timedOut = true; // stays outstanding, as a late response still counts
-                counts.unanswered(attempt.leases.size());
+                outstanding.markTimedOut(attempt);
                 tryNext(attempt);
             }
         }
-        List<String> members = nodes.all();
         for (String node : List.copyOf(streamsTo)) {
             RenewalAttempt oldest = outstanding.oldest(node);
-            if (oldest != null && now - oldest.sentNanos >= STREAM_TIMEOUT_NANOS) {
-                long millis = STREAM_TIMEOUT_NANOS / 1_000_000;
-                log.debug("Resetting the renewal stream to {}: no response for {} ms", node, millis);
+            if (oldest != null && now - oldest.sentNanos >= timeouts.streamNanos()) {
+                log.debug(
+                        "Resetting the renewal stream to {}: no response for {} ms",
+                        node,
+                        (now - oldest.sentNanos) / 1_000_000);
+                timeouts.onStreamTimeout();
                 reset(node);
                 failAttempts(node);
-            } else if (oldest == null && !members.contains(node)) {
-                reset(node); // the node has left the ring and has no pending requests
-                streamsTo.remove(node);
             }
         }
         sendDue(now);
     }
 
     private void reset(String node) {
+        streamsTo.remove(node);
         try {
             streams.reset(node);
         } catch (RuntimeException | Error e) {
@@ -296,11 +307,15 @@ public final class LeaseRenewer {
 
     private void send(List<TrackedLease> requested, String node, int turn) {
         long now = loop.nowNanos();
+        if (requested.stream().allMatch(lease -> outstanding.isOverdueAt(node, lease, now))) {
+            continueRound(requested, node, turn);
+            return;
+        }
         long timeout = Long.MAX_VALUE;
         List<Long> ids = new ArrayList<>(requested.size());
         for (TrackedLease lease : requested) {
             ids.add(lease.id);
-            timeout = Math.min(timeout, lease.attemptNanos());
+            timeout = Math.min(timeout, timeouts.attemptNanos(lease));
         }
         RenewalAttempt attempt = new RenewalAttempt(++lastCorrelationId, node, requested, turn, now, now + timeout);
         for (TrackedLease lease : requested) {
@@ -318,18 +333,16 @@ public final class LeaseRenewer {
 
     /** Sends the remaining leases of a failed attempt to the next node, or backs off if all nodes were tried. */
     private void tryNext(RenewalAttempt attempt) {
-        nodes.onFailure(attempt.node);
-        List<TrackedLease> waiting = new ArrayList<>();
-        for (TrackedLease lease : attempt.leases) {
-            if (!lease.dropped && lease.attempt == attempt) {
-                waiting.add(lease);
-            }
+        List<TrackedLease> waiting = attempt.currentLeases();
+        if (!waiting.isEmpty()) {
+            continueRound(waiting, attempt.node, attempt.turn);
         }
-        if (waiting.isEmpty()) {
-            return;
-        }
-        if (attempt.turn < nodes.all().size()) {
-            send(waiting, nodes.after(attempt.node), attempt.turn + 1);
+    }
+
+    private void continueRound(List<TrackedLease> waiting, String failedNode, int turn) {
+        nodes.onFailure(failedNode);
+        if (turn < nodes.all().size()) {
+            send(waiting, nodes.after(failedNode), turn + 1);
             return;
         }
         log.debug("No node renewed {} leases; trying again", waiting.size());
@@ -345,6 +358,7 @@ public final class LeaseRenewer {
         switch (status) {
             case RENEWED, RECOVERED -> {
                 lease.denials = 0;
+                lease.overdue.clear();
                 lease.attempt = null;
                 if (attempt.sentNanos - lease.renewedNanos > 0) {
                     lease.renewedNanos = attempt.sentNanos;
@@ -392,8 +406,8 @@ public final class LeaseRenewer {
             return;
         }
         long now = loop.nowNanos();
-        long due = dueQueue.earliestNanos(now + STREAM_TIMEOUT_NANOS);
-        long next = Math.max(0, outstanding.nextTimeoutNanos(due, STREAM_TIMEOUT_NANOS) - now);
+        long due = dueQueue.earliestNanos(now + timeouts.streamNanos());
+        long next = Math.max(0, outstanding.nextTimeoutNanos(due, timeouts.streamNanos()) - now);
         long delay = Math.max(TICK_NANOS, next);
         if (plannedNanos != null && plannedNanos - (now + delay) <= 0) {
             return; // the scheduled tick is early enough, and schedules the next one

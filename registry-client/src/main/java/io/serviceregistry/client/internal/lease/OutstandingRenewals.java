@@ -30,6 +30,29 @@ final class OutstandingRenewals {
         return List.copyOf(attempts.values());
     }
 
+    /** Records the timeout of an attempt. It stays outstanding, because a late response still counts. */
+    void markTimedOut(RenewalAttempt attempt) {
+        attempt.timedOut = true;
+        counts.unanswered(attempt.leases.size());
+        for (TrackedLease lease : attempt.currentLeases()) {
+            lease.overdue.removeIf(earlier -> !contains(earlier));
+            lease.overdue.add(attempt);
+        }
+    }
+
+    /** Returns true if a node has yet to respond to a renewal of the lease that was sent within the last TTL. */
+    boolean isOverdueAt(String node, TrackedLease lease, long nowNanos) {
+        return lease.overdue.stream()
+                .anyMatch(attempt -> attempt.node.equals(node)
+                        && contains(attempt)
+                        && nowNanos - attempt.sentNanos < lease.ttlNanos);
+    }
+
+    /** Returns true if a lease still needs a response from the node. */
+    boolean isAwaitedAt(String node) {
+        return attempts.values().stream().anyMatch(attempt -> attempt.node.equals(node) && attempt.isAwaited());
+    }
+
     /** Removes and returns all attempts at a node, and counts their renewals as unanswered. */
     List<RenewalAttempt> removeAll(String node) {
         List<RenewalAttempt> lost = attempts.values().stream()

@@ -21,4 +21,16 @@ final class RenewalAttempt {
         this.sentNanos = sentNanos;
         this.timeoutNanos = timeoutNanos;
     }
+
+    /** Returns the leases whose latest attempt this is. */
+    List<TrackedLease> currentLeases() {
+        return leases.stream()
+                .filter(lease -> !lease.dropped && lease.attempt == this)
+                .toList();
+    }
+
+    /** Returns true if a lease still needs the response. */
+    boolean isAwaited() {
+        return leases.stream().anyMatch(lease -> lease.awaits(this));
+    }
 }

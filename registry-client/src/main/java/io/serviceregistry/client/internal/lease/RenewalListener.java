@@ -5,6 +5,11 @@ import io.serviceregistry.client.AccessRefusedException;
 /** Receives the results of a lease's renewals. Called on the scheduler's thread. */
 public interface RenewalListener {
 
+    /** Returns true if a late renewal cannot restore the lease. The renewer then tries the next node early, even in a slow cluster. */
+    default boolean isLossFinal() {
+        return false;
+    }
+
     /** Called when the lease was renewed. {@code recovered} is true if it had already expired. */
     void onRenewed(long leaseId, boolean recovered);
 

@@ -24,6 +24,10 @@ final class RenewalNodeSelector {
         }
     }
 
+    void select(String node) {
+        current = node;
+    }
+
     String current() {
         List<String> all = nodes.get();
         if (!all.contains(current)) {

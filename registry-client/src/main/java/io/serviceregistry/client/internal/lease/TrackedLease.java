@@ -1,6 +1,8 @@
 package io.serviceregistry.client.internal.lease;
 
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,9 @@ final class TrackedLease {
 
     RenewalQueue.@Nullable Entry due; // the current queue entry; any others are stale
 
+    /** The attempts that have timed out since the last successful renewal. Those that are still outstanding may yet succeed. */
+    final List<RenewalAttempt> overdue = new ArrayList<>();
+
     boolean dropped;
     int denials; // since the last successful renewal
 
@@ -47,6 +52,11 @@ final class TrackedLease {
             cluster = responding;
         }
         return responding.sharesLease(id, cluster);
+    }
+
+    /** Returns true if the lease has not been renewed since the given outstanding attempt was sent. */
+    boolean awaits(RenewalAttempt sent) {
+        return !dropped && (attempt == sent || overdue.contains(sent));
     }
 
     long attemptNanos() {

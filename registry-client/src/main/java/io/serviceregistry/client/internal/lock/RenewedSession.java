@@ -154,6 +154,11 @@ final class RenewedSession implements RegistrySession, RenewalListener {
     }
 
     @Override
+    public boolean isLossFinal() {
+        return true;
+    }
+
+    @Override
     public synchronized void onRenewed(long leaseId, boolean recovered) {
         if (isOpen()) {
             expiresNanos = environment.renewer().renewedNanos(id) + ttlNanos;

@@ -20,6 +20,7 @@ import io.serviceregistry.client.internal.call.HomeRoute;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
+import io.serviceregistry.internal.ExponentialDelay;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
@@ -46,6 +47,9 @@ public final class ReconnectingWatch {
 
     /** Time without a response after which a watch stream is considered dead. Nodes send a message at least every five seconds. */
     static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    /** Limit for the timeout of a new stream, which doubles if streams time out while they wait at overloaded nodes. */
+    private static final long MAX_START_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** Staleness above which a node may be partitioned, so that the watch moves to another node. */
     static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -74,6 +78,7 @@ public final class ReconnectingWatch {
     private final WatchFreshness freshness = new WatchFreshness();
     private final Set<String> tried = new HashSet<>();
     private int failures;
+    private int startTimeouts; // streams in a row that timed out before they were established
     private int freshnessErrors;
     private long spreadNanos = DEFAULT_SPREAD_NANOS;
     private boolean freshWhenSynced;
@@ -266,7 +271,9 @@ public final class ReconnectingWatch {
             if (number != attempt || state().isFinal()) {
                 return;
             }
-            if (loop.nowNanos() - lastResponseNanos >= IDLE_TIMEOUT_NANOS) {
+            if (loop.nowNanos() - lastResponseNanos
+                    >= ExponentialDelay.nanos(IDLE_TIMEOUT_NANOS, startTimeouts, MAX_START_TIMEOUT_NANOS)) {
+                startTimeouts += established ? 0 : 1;
                 log.info("Watch stream from node {} timed out; switching to another node", node);
                 env.nodes().markFailed(node, loop.nowNanos());
                 reconnect(unavailable(ErrorReason.UNREACHABLE, "the stream timed out"), 0);
@@ -325,6 +332,7 @@ public final class ReconnectingWatch {
         if (!established) {
             established = true;
             failures = 0;
+            startTimeouts = 0;
             freshnessErrors = 0;
             olderNode = null;
             tried.clear();

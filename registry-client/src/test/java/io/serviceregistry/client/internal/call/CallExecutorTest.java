@@ -89,6 +89,39 @@ class CallExecutorTest {
         }
 
         @Test
+        void acceptsAResponseThatArrivesAfterTheAttemptTimeout() {
+            allNodes(request -> new Reply.After(Duration.ofSeconds(4), granted));
+            CompletableFuture<RegisterResponse> call = register();
+            scheduler.advance(Duration.ofSeconds(4));
+            assertThat(call).isCompletedWithValue(granted);
+            assertThat(nodes.sent()).extracting(Sent::address).containsExactly(first, second);
+        }
+
+        @Test
+        void sendsEachCallOnceWhileTheClusterIsSlow() {
+            allNodes(request -> new Reply.After(Duration.ofSeconds(4), granted));
+            for (int i = 0; i < 10; i++) {
+                register();
+                scheduler.advance(Duration.ofSeconds(5));
+            }
+            assertThat(nodes.sent()).as("only the first call is hedged").hasSize(11);
+
+            scheduler.advance(Duration.ofSeconds(15));
+            register();
+            scheduler.advance(ATTEMPT.plusMillis(200));
+            assertThat(nodes.sent()).as("the timeout is short again").hasSize(13);
+        }
+
+        @Test
+        void waitsForAHungNodeOnlyOnceDuringAnElection() {
+            allNodes(request -> response(TestResponses.notApplied(Status.Code.UNAVAILABLE, "NO_LEADER")));
+            nodes.node(first, request -> new Reply.NoResponse());
+            register();
+            scheduler.advance(DEADLINE);
+            assertThat(nodes.sent()).extracting(Sent::address).containsOnlyOnce(first);
+        }
+
+        @Test
         void laterCallsAvoidAHungNode() {
             nodes.node(first, request -> new Reply.NoResponse());
             nodes.node(second, request -> response(found));
@@ -428,7 +461,7 @@ class CallExecutorTest {
             scheduler.advance(Duration.ofMinutes(5));
             allNodes(request -> request instanceof StatusRequest ? new Reply.NoResponse() : response(granted));
             CompletableFuture<RegisterResponse> write = register();
-            scheduler.advance(Duration.ofSeconds(4));
+            scheduler.advance(DEADLINE.dividedBy(2).plusMillis(10));
             assertThat(write).isCompletedWithValue(granted);
             Sent last = nodes.sent().get(nodes.sent().size() - 1);
             assertThat(((RegisterRequest) last.request()).getRequestId().getIssuedAtMillis())

@@ -89,9 +89,10 @@ class LeaseCountersTest {
     @Test
     void countsALateResponse() {
         streams.delay("a", Duration.ofMillis(1_500));
+        streams.behavior("b", Behavior.HANGS);
         start("i-1");
         scheduler.advance(Duration.ofMillis(4_900));
-        assertThat(leases()).isEqualTo(new Leases(1, 2, 2, 0, 0, 0, 0, 1));
+        assertThat(leases()).isEqualTo(new Leases(1, 2, 1, 0, 0, 0, 0, 2));
     }
 
     @Test

@@ -185,11 +185,43 @@ class LeaseRenewerTest {
         }
 
         @Test
-        void resetsAStreamAfterTenSecondsWithoutAResponse() {
+        void resetsStreamsWithoutAResponseAfterGrowingTimeouts() {
             allNodes(Behavior.HANGS);
             addLease(1);
-            scheduler.advance(Duration.ofSeconds(30));
-            assertThat(nodes.resets()).contains("a", "b", "c");
+            scheduler.advance(Duration.ofSeconds(14));
+            assertThat(nodes.resets()).containsExactly("a");
+            scheduler.advance(Duration.ofSeconds(32));
+            assertThat(nodes.resets()).containsExactly("a", "b", "c");
+        }
+
+        @Test
+        void staysWithOneNodeOfASlowCluster() {
+            ring.forEach(node -> nodes.delay(node, Duration.ofMillis(2_400)));
+            addLease(1);
+            scheduler.advance(Duration.ofMinutes(1));
+            assertThat(nodes.sent().stream().skip(3)).extracting(Sent::node).containsOnly("a");
+            assertThat(nodes.resets()).containsExactlyInAnyOrder("b", "c");
+            assertThat(listener.unreachableCount).isZero();
+        }
+
+        @Test
+        void leavesAHungNodeOfASlowClusterWithinTheTtl() {
+            ring.forEach(node -> nodes.delay(node, Duration.ofMillis(2_400)));
+            addLease(1);
+            scheduler.advance(Duration.ofMinutes(1));
+            nodes.behavior("a", Behavior.HANGS);
+            for (int step = 0; step < 300; step++) {
+                scheduler.advance(Duration.ofMillis(100));
+                assertThat(scheduler.nowNanos() - renewer.renewedNanos(1)).isLessThan(TTL.toNanos());
+            }
+        }
+
+        @Test
+        void doesNotRepeatARenewalAtANodeThatHasYetToRespond() {
+            allNodes(Behavior.HANGS);
+            addLease(1);
+            scheduler.advance(Duration.ofSeconds(11));
+            assertThat(nodes.sent()).extracting(Sent::node).containsExactly("a", "b", "c");
         }
 
         @Test
