@@ -2,11 +2,13 @@ package io.serviceregistry.bench.cluster;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.serviceregistry.internal.file.FileMode;
+import io.serviceregistry.internal.file.StagedFile;
 import io.serviceregistry.testkit.Unchecked;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -111,9 +113,10 @@ public final class ClusterCertificates {
         }
     }
 
-    /** Replaces a file atomically. Only the owner can read it, because it is created as a temporary file. */
+    /** Replaces a file atomically. Only the owner can read it. */
     private void write(Path file, String text) {
-        Path staged = Unchecked.get(() -> Files.createTempFile(Files.createDirectories(directory), "staged", ""));
-        Unchecked.run(() -> Files.move(Files.writeString(staged, text), file, StandardCopyOption.ATOMIC_MOVE));
+        Unchecked.run(() -> Files.createDirectories(directory));
+        Unchecked.run(
+                () -> StagedFile.replaceWithoutFsync(file, text.getBytes(StandardCharsets.UTF_8), FileMode.OWNER_ONLY));
     }
 }

@@ -2,10 +2,11 @@ package io.serviceregistry.bench.report;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import io.serviceregistry.internal.file.FileMode;
+import io.serviceregistry.internal.file.StagedFile;
 import io.serviceregistry.testkit.Unchecked;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /** Writes benchmark results as JSON. */
 public final class JsonResults {
@@ -19,8 +20,7 @@ public final class JsonResults {
 
     /** Writes a value to a temporary file and renames it, so that a crash of this process leaves no partial result. Does not fsync. */
     public static void write(Path file, Object value) {
-        Path partial = file.resolveSibling(file.getFileName() + ".partial");
-        Unchecked.run(
-                () -> Files.move(Files.writeString(partial, text(value)), file, StandardCopyOption.REPLACE_EXISTING));
+        byte[] content = text(value).getBytes(StandardCharsets.UTF_8);
+        Unchecked.run(() -> StagedFile.replaceWithoutFsync(file, content, FileMode.DEFAULT));
     }
 }

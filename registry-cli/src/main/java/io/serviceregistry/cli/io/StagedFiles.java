@@ -1,13 +1,12 @@
 package io.serviceregistry.cli.io;
 
+import io.serviceregistry.internal.file.FileMode;
+import io.serviceregistry.internal.file.StagedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -15,56 +14,42 @@ import java.util.Objects;
  * certificate. Each rename is atomic. A node that reloads between two renames keeps its current certificate and retries later.
  */
 public final class StagedFiles implements AutoCloseable {
-    private final Map<Path, Path> temporaryByTarget = new LinkedHashMap<>();
+    private final List<StagedFile> staged = new ArrayList<>();
 
     /** Stages a file that only its owner can read, from the moment it is created. */
     public void addSecret(Path file, byte[] content) throws IOException {
-        add(file, content, "rw-------");
+        add(file, content, FileMode.OWNER_ONLY);
     }
 
     /** Stages a world-readable file, subject to the umask. */
     public void addPublic(Path file, byte[] content) throws IOException {
-        add(file, content, "rw-r--r--");
-    }
-
-    /** Stages an empty file that only its owner can read, and returns its temporary path for the caller to fill. */
-    public Path stage(Path file) throws IOException {
-        return stage(file, "rw-------");
+        add(file, content, FileMode.WORLD_READABLE);
     }
 
     /** Renames the staged files to their final names, in the order in which they were added. */
     public void commit() throws IOException {
-        for (Map.Entry<Path, Path> file : temporaryByTarget.entrySet()) {
-            Files.move(file.getValue(), file.getKey(), StandardCopyOption.ATOMIC_MOVE);
+        for (StagedFile file : staged) {
+            file.rename();
         }
     }
 
     @Override
     public void close() throws IOException {
-        for (Path temporary : temporaryByTarget.values()) {
-            Files.deleteIfExists(temporary);
+        for (StagedFile file : staged) {
+            file.close();
         }
     }
 
-    private void add(Path file, byte[] content, String permissions) throws IOException {
+    private void add(Path file, byte[] content, FileMode mode) throws IOException {
         Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
         if (!Files.isDirectory(folder)) {
             Files.createDirectory(folder);
         }
-        Path temporary = stage(file, permissions);
-        Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        if (Files.exists(file) && !Files.getOwner(file).equals(Files.getOwner(temporary))) {
-            Files.setOwner(temporary, Files.getOwner(file)); // root may renew the files of the node's user
+        StagedFile temporary = StagedFile.create(file, mode);
+        staged.add(temporary);
+        temporary.write(content);
+        if (Files.exists(file) && !Files.getOwner(file).equals(Files.getOwner(temporary.path()))) {
+            Files.setOwner(temporary.path(), Files.getOwner(file)); // root may renew the files of the node's user
         }
-    }
-
-    private Path stage(Path file, String permissions) throws IOException {
-        Path temporary = Files.createTempFile(
-                file.toAbsolutePath().getParent(),
-                file.getFileName() + ".",
-                ".unfinished",
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
-        temporaryByTarget.put(file, temporary);
-        return temporary;
     }
 }

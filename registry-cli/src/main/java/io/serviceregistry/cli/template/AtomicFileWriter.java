@@ -2,6 +2,8 @@ package io.serviceregistry.cli.template;
 
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.internal.file.FileMode;
+import io.serviceregistry.internal.file.StagedFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -9,15 +11,11 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +33,7 @@ public final class AtomicFileWriter {
             Path file,
             byte[] bytes,
             boolean inPlace,
-            @Nullable Path candidate) {}
+            @Nullable StagedFile candidate) {}
 
     /**
      * Creates a writer.
@@ -67,7 +65,7 @@ public final class AtomicFileWriter {
             } finally {
                 for (Change change : changes) {
                     if (change.candidate() != null) {
-                        Files.deleteIfExists(change.candidate());
+                        change.candidate().close();
                     }
                 }
             }
@@ -91,32 +89,28 @@ public final class AtomicFileWriter {
                 throw new AccessDeniedException(file.toString());
             }
             // Use the temporary directory, because in a container the target's folder is often read-only.
-            Path candidate = check == null ? null : Files.createTempFile("registryctl-", ".unfinished");
+            Path scratch = Path.of(System.getProperty("java.io.tmpdir"), "registryctl");
+            StagedFile candidate = check == null ? null : StagedFile.create(scratch, FileMode.OWNER_ONLY);
             changes.add(new Change(file, bytes, true, candidate));
-            return candidate == null ? file : Files.write(candidate, bytes);
+            return candidate == null ? file : Files.write(candidate.path(), bytes);
         }
-        // Use a hidden name, so that "include conf.d/*" does not match the temporary file.
-        Path temporary = file.resolveSibling("." + UUID.randomUUID() + ".unfinished");
-        changes.add(new Change(file, bytes, false, temporary));
+        StagedFile staged = StagedFile.create(file, exists ? FileMode.OWNER_ONLY : FileMode.DEFAULT);
+        changes.add(new Change(file, bytes, false, staged));
         if (exists) {
-            Files.copy(file, temporary, StandardCopyOption.COPY_ATTRIBUTES); // preserves the owner, if permitted
-            Files.setPosixFilePermissions(temporary, Set.of(PosixFilePermission.OWNER_WRITE));
+            // Copying preserves the owner, if permitted.
+            Files.copy(file, staged.path(), StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+            FileMode.OWNER_ONLY.applyTo(staged.path());
         }
-        Files.write(
-                temporary,
-                bytes,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.SYNC);
+        staged.write(bytes);
         if (exists) {
-            Files.setPosixFilePermissions(temporary, Files.getPosixFilePermissions(file));
+            FileMode.copy(file, staged.path());
         }
-        return temporary;
+        return staged.path();
     }
 
     private static void apply(Change change) throws IOException {
         if (!change.inPlace()) {
-            Files.move(Objects.requireNonNull(change.candidate()), change.file(), StandardCopyOption.ATOMIC_MOVE);
+            Objects.requireNonNull(change.candidate()).rename();
             return;
         }
         byte[] old = Files.readAllBytes(change.file());

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.backup;
 
+import io.serviceregistry.internal.file.FileMode;
+import io.serviceregistry.internal.file.StagedFile;
 import io.serviceregistry.node.backup.BackupFileNaming.Entry;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.codec.file.BackupMetadata;
@@ -12,14 +14,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -56,44 +53,34 @@ public record BackupDirectory(Path path, BackupFileNaming series, Path dataDir, 
      */
     Path write(CatalogView view, BackupMetadata origin, BooleanSupplier stillTrusted) throws IOException {
         if (!Files.isDirectory(path)) {
-            Files.createDirectories(path, permissions("rwx------"));
+            Files.createDirectories(path, FileMode.OWNER_ONLY_DIRECTORY.attributesFor(path));
         }
-        Path temporary = path.resolve(series.temporaryName());
         Path target = path.resolve(series.fileName(
                 Instant.ofEpochMilli(origin.takenAtUnixMillis()),
                 view.image().logIndex(),
                 view.image().instances()));
-        Files.deleteIfExists(temporary); // left by a crash
-        try {
-            writeContent(temporary, view, origin);
-            BackupFile.verify(temporary);
+        try (StagedFile staged = StagedFile.createNamed(target, series.temporaryName())) {
+            staged.write(channel -> writeContent(channel, view, origin));
+            BackupFile.verify(staged.path());
             if (!stillTrusted.getAsBoolean()) {
                 throw new IOException("this node's state has diverged from the majority");
             }
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
-        try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
-            directory.force(true);
+            staged.commit();
         }
         return target;
     }
 
-    private void writeContent(Path file, CatalogView view, BackupMetadata origin) throws IOException {
+    private void writeContent(FileChannel channel, CatalogView view, BackupMetadata origin) throws IOException {
         requireSpace(0);
-        try (FileChannel channel = FileChannel.open(
-                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions("rw-------"))) {
-            PeriodicFsyncStream.Syncable step = () -> {
-                channel.force(true);
-                requireSpace(channel.size());
-            };
-            BackupFile.write(
-                    view,
-                    origin,
-                    new BufferedOutputStream(new PeriodicFsyncStream(Channels.newOutputStream(channel), step)));
-            step.fsync();
-        }
+        PeriodicFsyncStream.Syncable step = () -> {
+            channel.force(true);
+            requireSpace(channel.size());
+        };
+        BackupFile.write(
+                view,
+                origin,
+                new BufferedOutputStream(new PeriodicFsyncStream(Channels.newOutputStream(channel), step)));
+        step.fsync();
     }
 
     /**
@@ -110,18 +97,8 @@ public record BackupDirectory(Path path, BackupFileNaming series, Path dataDir, 
 
     private boolean sharesFileSystemWithData() throws IOException {
         // Compare device ids, because two bind mounts of one device are different file stores.
-        return supports("unix")
+        return path.getFileSystem().supportedFileAttributeViews().contains("unix")
                 ? Files.getAttribute(path, "unix:dev").equals(Files.getAttribute(dataDir, "unix:dev"))
                 : Files.getFileStore(path).equals(Files.getFileStore(dataDir));
-    }
-
-    private FileAttribute<?>[] permissions(String mode) {
-        return supports("posix")
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
-                : new FileAttribute<?>[0];
-    }
-
-    private boolean supports(String attributeView) {
-        return path.getFileSystem().supportedFileAttributeViews().contains(attributeView);
     }
 }

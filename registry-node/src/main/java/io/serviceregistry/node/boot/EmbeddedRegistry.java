@@ -1,5 +1,6 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.internal.file.DurableFiles;
 import io.serviceregistry.node.boot.logging.EmbeddedLogLevels;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
@@ -7,7 +8,6 @@ import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
-import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.datadir;
 
+import io.serviceregistry.internal.file.DurableFiles;
 import io.serviceregistry.node.codec.UnknownCommandException;
 import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.config.NodeConfig;
@@ -11,7 +12,6 @@ import io.serviceregistry.node.datadir.BackupRestore.OldClusterProbe;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.raft.storage.LogSalvage;
-import io.serviceregistry.node.storage.file.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.datadir;
 
+import io.serviceregistry.internal.file.DurableFiles;
 import io.serviceregistry.node.config.cluster.NodeIdentityFile;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.fault.ExitCode;
@@ -7,7 +8,6 @@ import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.identity.RefusalStore;
 import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.storage.file.ChecksummedProperties;
-import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.storage.file.RedundantFile;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.Closeable;

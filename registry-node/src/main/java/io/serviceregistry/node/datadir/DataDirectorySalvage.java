@@ -1,5 +1,6 @@
 package io.serviceregistry.node.datadir;
 
+import io.serviceregistry.internal.file.StagedFile;
 import io.serviceregistry.node.codec.UnknownCommandException;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.codec.file.BackupMetadata;
@@ -12,16 +13,15 @@ import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.raft.storage.DamagedLogException;
 import io.serviceregistry.node.raft.storage.LogSalvage;
-import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -80,18 +80,9 @@ public final class DataDirectorySalvage {
         if (!Files.isDirectory(file.toAbsolutePath().resolveSibling(""))) {
             throw new StartException(ExitCode.USAGE, file + " cannot be written: its directory does not exist");
         }
-        Path unfinished = file.resolveSibling(file.getFileName() + ".unfinished");
-        try {
-            try {
-                try (OutputStream out = OwnerOnlyFiles.newOutputStream(unfinished)) {
-                    write(out);
-                }
-                DurableFiles.fsync(unfinished);
-                Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(unfinished);
-            }
-            DurableFiles.fsyncParent(file);
+        try (StagedFile staged = StagedFile.createNamed(file, file.getFileName() + ".unfinished")) {
+            staged.write(channel -> write(Channels.newOutputStream(channel)));
+            staged.commit();
         } catch (IOException e) {
             throw new StartException(ExitCode.START_FAILED, file + " cannot be written: " + e, e);
         }

@@ -1,12 +1,12 @@
 package io.serviceregistry.node.datadir;
 
+import io.serviceregistry.internal.file.FileMode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,16 +17,15 @@ import org.slf4j.LoggerFactory;
  */
 final class OwnerOnlyFiles {
     private static final Logger LOG = LoggerFactory.getLogger(OwnerOnlyFiles.class);
-    private static final String FILE = "rw-------";
-    private static final String DIRECTORY = "rwx------";
 
     private OwnerOnlyFiles() {}
 
     /** Restricts a directory or a regular file to its owner. Devices and pipes are left unchanged. */
     static void restrict(Path path) throws IOException {
-        if (isPosix(path) && (Files.isDirectory(path) || Files.isRegularFile(path))) {
-            Files.setPosixFilePermissions(
-                    path, PosixFilePermissions.fromString(Files.isDirectory(path) ? DIRECTORY : FILE));
+        if (Files.isDirectory(path)) {
+            FileMode.OWNER_ONLY_DIRECTORY.applyTo(path);
+        } else if (Files.isRegularFile(path)) {
+            FileMode.OWNER_ONLY.applyTo(path);
         }
     }
 
@@ -43,8 +42,8 @@ final class OwnerOnlyFiles {
 
     /** Opens a file for overwriting. A new file is created with owner-only permissions, so other users can never read it. */
     static OutputStream newOutputStream(Path file) throws IOException {
-        if (isPosix(file) && Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE)));
+        if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
+            Files.createFile(file, FileMode.OWNER_ONLY.attributesFor(file));
         } else if (Files.isRegularFile(file)) {
             tryRestrict(file);
         }
@@ -57,9 +56,5 @@ final class OwnerOnlyFiles {
         } catch (IOException e) {
             LOG.warn("Failed to restrict the file permissions of {}: {}", path, e.toString());
         }
-    }
-
-    private static boolean isPosix(Path path) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 }

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.datadir;
 
+import io.serviceregistry.internal.file.DurableFiles;
 import io.serviceregistry.node.identity.RefusalStore;
-import io.serviceregistry.node.storage.file.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -11,8 +11,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.serviceregistry.internal.file.DurableFiles;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.testkit.LogCapture;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.NodeTlsFiles;
 import io.serviceregistry.node.testkit.PartitionableTcpProxy;
@@ -168,11 +170,18 @@ class SecuredMirrorClusterTest {
     void aFileThatCannotBeWrittenHarmsNeitherTheMirrorNorTheNode() throws Exception {
         Path files = directory.resolve("local/n1/mirrors");
         String name = patiently().ignoreExceptions().until(() -> files.toFile().list()[0], it -> !it.endsWith(".tmp"));
-        Path obstacle = Files.createDirectory(files.resolve(name + ".tmp"));
+        Path obstacle = files.resolve(name + ".tmp");
+        Files.createDirectories(obstacle.resolve("not-empty"));
 
-        grant("token:link", "orders");
+        try (LogCapture log = new LogCapture("io.serviceregistry.node.federation")) {
+            grant("token:link", "orders");
+            patiently()
+                    .untilAsserted(() ->
+                            assertThat(log.lines).anyMatch(line -> line.startsWith("Failed to save the mirror file")));
+        } finally {
+            DurableFiles.deleteTree(obstacle);
+        }
 
-        patiently().until(() -> Files.notExists(obstacle)); // the failed write deletes its temporary file
         awaitMirror(mirror -> mirror.getInstances() == 1 && mirror.getState() == MirrorState.MIRROR_STATE_FRESH);
         assertThat(local.status(NODE).getReady()).isTrue();
     }

@@ -1,15 +1,17 @@
 package io.serviceregistry.bench.robustness.inject;
 
 import io.serviceregistry.bench.cluster.DirectoryDeleter;
+import io.serviceregistry.internal.file.FileMode;
+import io.serviceregistry.internal.file.StagedFile;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.SystemCommand;
 import io.serviceregistry.testkit.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,9 +81,8 @@ public record FakeWallClocks(NodeEnvironment site, Path directory, Path library)
 
     /** Sets the offset of a node's wall clock from real time. The offset may be negative. */
     public void shift(String nodeId, Duration offset) {
-        Path next = directory.resolve(nodeId + ".clock.next");
-        Unchecked.run(() -> Files.writeString(next, "%+d%n".formatted(offset.toSeconds())));
-        Unchecked.run(() -> Files.move(next, file(nodeId), StandardCopyOption.ATOMIC_MOVE));
+        byte[] content = "%+d%n".formatted(offset.toSeconds()).getBytes(StandardCharsets.UTF_8);
+        Unchecked.run(() -> StagedFile.replaceWithoutFsync(file(nodeId), content, FileMode.DEFAULT));
     }
 
     private Path file(String nodeId) {

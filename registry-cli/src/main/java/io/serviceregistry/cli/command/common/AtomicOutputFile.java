@@ -1,13 +1,12 @@
 package io.serviceregistry.cli.command.common;
 
-import io.serviceregistry.cli.io.StagedFiles;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.internal.file.FileMode;
+import io.serviceregistry.internal.file.StagedFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /** An output file that is written atomically, through a temporary file, and that only its owner can read. */
 public final class AtomicOutputFile {
@@ -57,13 +56,10 @@ public final class AtomicOutputFile {
         if (directory == null || !Files.isDirectory(directory)) {
             throw new CliException(CliExitCode.USAGE, "NO_DIRECTORY", directory + " is not a directory");
         }
-        try (StagedFiles files = new StagedFiles()) {
-            T written = writer.write(files.stage(file));
+        try (StagedFile staged = StagedFile.create(file, FileMode.OWNER_ONLY)) {
+            T written = writer.write(staged.path());
             checkTarget();
-            files.commit();
-            try (FileChannel directoryChannel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                directoryChannel.force(true);
-            }
+            staged.commit();
             return written;
         }
     }

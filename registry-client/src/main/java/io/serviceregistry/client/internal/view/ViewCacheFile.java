@@ -6,6 +6,8 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.client.internal.model.InstanceProtoEncoder;
+import io.serviceregistry.internal.file.FileMode;
+import io.serviceregistry.internal.file.StagedFile;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.io.IOException;
@@ -14,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
@@ -59,15 +60,8 @@ final class ViewCacheFile {
         ByteBuffer content = ByteBuffer.allocate(HEADER_BYTES + response.length);
         content.putLong(MAGIC).putInt(0).putLong(view.savedAt().toEpochMilli()).put(response);
         content.putInt(Long.BYTES, checksum(content));
-        Path directory = file.toAbsolutePath().getParent();
-        Files.createDirectories(directory);
-        Path fresh = Files.createTempFile(directory, "view-", ".tmp");
-        try {
-            Files.write(fresh, content.array());
-            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(fresh);
-        }
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        StagedFile.replaceWithoutFsync(file, content.array(), FileMode.OWNER_ONLY);
     }
 
     /** Returns the saved view, or empty if the file is missing, unreadable or corrupt. */

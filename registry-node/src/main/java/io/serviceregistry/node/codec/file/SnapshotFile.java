@@ -3,6 +3,8 @@ package io.serviceregistry.node.codec.file;
 import static io.serviceregistry.node.codec.file.ChecksummedFormat.FOOTER_BYTES;
 import static io.serviceregistry.node.codec.file.ChecksummedFormat.HEADER_BYTES;
 
+import io.serviceregistry.internal.file.DurableFiles;
+import io.serviceregistry.internal.file.StagedFile;
 import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.codec.StateImageCodec;
 import io.serviceregistry.node.core.state.RegistryState;
@@ -15,7 +17,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
@@ -35,27 +36,16 @@ public final class SnapshotFile {
      * @return the length of the file
      */
     public static long write(Path file, StateImage image, String clusterId) throws IOException {
-        Path target = file.toAbsolutePath();
-        Path unfinished = target.resolveSibling(target.getFileName() + UNFINISHED);
-        long length;
-        try {
-            try (FileChannel channel = FileChannel.open(
-                    unfinished,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.WRITE)) {
+        try (StagedFile staged = StagedFile.createNamed(file, file.getFileName() + UNFINISHED)) {
+            staged.write(channel -> {
                 OutputStream out =
                         new PeriodicFsyncStream(Channels.newOutputStream(channel), () -> channel.force(false));
                 FILE.write(out, content -> StateImageCodec.write(image, clusterId, content));
-                channel.force(true);
-                length = channel.size();
-            }
-            Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(unfinished);
+            });
+            long length = Files.size(staged.path());
+            staged.commit();
+            return length;
         }
-        force(directoryOf(target), StandardOpenOption.READ);
-        return length;
     }
 
     /**
@@ -133,28 +123,10 @@ public final class SnapshotFile {
      * have been moved into place together with the file.
      */
     public static void fsync(Path file) throws IOException {
-        Path target = file.toAbsolutePath();
-        Path directory = directoryOf(target);
-        force(target, StandardOpenOption.WRITE);
-        force(directory, StandardOpenOption.READ);
-        Path above = directory.getParent();
-        if (above != null) {
-            force(above, StandardOpenOption.READ);
-        }
-    }
-
-    private static Path directoryOf(Path file) {
-        Path directory = file.getParent();
-        if (directory == null) {
-            throw new IllegalArgumentException("file: " + file + " (expected: a file in a directory)");
-        }
-        return directory;
-    }
-
-    private static void force(Path path, StandardOpenOption access) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, access)) {
-            channel.force(true);
-        }
+        Path directory = file.toAbsolutePath().resolveSibling("");
+        DurableFiles.fsync(file);
+        DurableFiles.fsync(directory);
+        DurableFiles.fsyncParent(directory);
     }
 
     /** Deletes the temporary files of interrupted snapshot writes. Must not be called while a snapshot is being written. */

@@ -1,11 +1,11 @@
 package io.serviceregistry.node.federation.importer;
 
+import io.serviceregistry.internal.file.StagedFile;
 import io.serviceregistry.node.mirror.MirrorCheckpoint;
 import io.serviceregistry.node.mirror.MirrorContent;
 import io.serviceregistry.node.mirror.MirrorImportException;
 import io.serviceregistry.node.mirror.MirrorQuota;
 import io.serviceregistry.node.mirror.NamespaceMirror;
-import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.time.Clock;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -13,10 +13,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -177,12 +177,10 @@ public final class MirrorFiles {
             if (now == null || !equals(slots.get(file))) {
                 return;
             }
-            Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
             try {
-                write(now, temporary);
+                write(now);
                 failing = false;
             } catch (IOException | RuntimeException e) {
-                temporary.toFile().delete();
                 if (!failing) {
                     LOG.warn("Failed to save the mirror file {}: {}. The mirror is still served", file, e.toString());
                 }
@@ -191,17 +189,19 @@ public final class MirrorFiles {
             }
         }
 
-        private void write(MirrorCheckpoint now, Path temporary) throws IOException {
+        private void write(MirrorCheckpoint now) throws IOException {
             Files.createDirectories(directory);
             if (directory.toFile().getUsableSpace() < now.content().bytes() + MIN_FREE_BYTES) {
                 throw new IOException("the disk is nearly full");
             }
-            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(temporary), 64 << 10)) {
-                MirrorFileCodec.write(out, now, Math.max(logIndex, loadedLogIndex), clock.monotonicNanos());
+            try (StagedFile staged = StagedFile.createNamed(file, file.getFileName() + ".tmp")) {
+                staged.write(channel -> {
+                    OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), 64 << 10);
+                    MirrorFileCodec.write(out, now, Math.max(logIndex, loadedLogIndex), clock.monotonicNanos());
+                    out.flush();
+                });
+                staged.commit();
             }
-            DurableFiles.fsync(temporary);
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-            DurableFiles.fsyncParent(file);
         }
     }
 

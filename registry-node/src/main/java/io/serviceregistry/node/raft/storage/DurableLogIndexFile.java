@@ -1,6 +1,6 @@
 package io.serviceregistry.node.raft.storage;
 
-import io.serviceregistry.node.storage.file.DurableFiles;
+import io.serviceregistry.internal.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -5,8 +5,8 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.serviceregistry.internal.file.DurableFiles;
 import io.serviceregistry.node.storage.file.ChecksummedProperties;
-import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder.Kind;
 import java.io.IOException;

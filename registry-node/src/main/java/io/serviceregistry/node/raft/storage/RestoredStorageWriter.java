@@ -1,9 +1,9 @@
 package io.serviceregistry.node.raft.storage;
 
+import io.serviceregistry.internal.file.DurableFiles;
 import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.raft.storage.DurableLogIndexFile.Mark;
-import io.serviceregistry.node.storage.file.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

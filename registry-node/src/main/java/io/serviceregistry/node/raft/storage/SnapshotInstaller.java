@@ -1,7 +1,7 @@
 package io.serviceregistry.node.raft.storage;
 
+import io.serviceregistry.internal.file.DurableFiles;
 import io.serviceregistry.node.codec.file.SnapshotFile;
-import io.serviceregistry.node.storage.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.raft.storage;
 
+import io.serviceregistry.internal.file.DurableFiles;
 import io.serviceregistry.node.raft.storage.DurableLogIndexFile.Mark;
 import io.serviceregistry.node.storage.file.DamagedFileException;
-import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.storage.file.RedundantFile;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.storage.file;
 
+import io.serviceregistry.internal.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.LogCapture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.http.HttpResponse;
@@ -43,7 +44,7 @@ class ConsulKvApiTest {
     @Test
     void withoutABridgeReadsFindNothingAsInAnEmptyConsulAndAreLogged() throws Exception {
         agent = new ConsulApiFixture();
-        try (ConsulLogCapture log = new ConsulLogCapture()) {
+        try (LogCapture log = new LogCapture(ConsulApiServer.class.getName())) {
             for (String path : List.of("kv/config/app/?recurse", "kv/config/app/?keys", "kv/a?raw", "kv/?recurse")) {
                 assertThat(agent.send("GET " + path)).as(path).isEqualTo("404 ");
                 assertThat(agent.index(path)).isEqualTo(1);

@@ -19,6 +19,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.http.UnescapedQueries;
 import io.serviceregistry.node.replication.NoQuorumException;
+import io.serviceregistry.node.testkit.LogCapture;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +62,7 @@ class ConsulWritesTest {
 
     @Test
     void ignoresAnUntrustedProxyHeaderAndLogsAReplacementByAnotherHost() {
-        try (ConsulLogCapture log = new ConsulLogCapture()) {
+        try (LogCapture log = new LogCapture(ConsulApiServer.class.getName())) {
             for (String host : List.of("192.0.2.1", "192.0.2.1", "192.0.2.2")) {
                 agent.register("'Name':'web','Address':'" + host + "'", "X-Forwarded-For", host);
             }

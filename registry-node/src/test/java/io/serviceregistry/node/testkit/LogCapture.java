@@ -1,4 +1,4 @@
-package io.serviceregistry.node.protocol.consul;
+package io.serviceregistry.node.testkit;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
 
-/** Captures the log messages of the Consul API until it is closed. */
-final class ConsulLogCapture extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-    final List<String> lines = new CopyOnWriteArrayList<>();
+/** Captures the log messages of a class or package until it is closed. */
+public final class LogCapture extends AppenderBase<ILoggingEvent> implements AutoCloseable {
+    public final List<String> lines = new CopyOnWriteArrayList<>();
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(ConsulApiServer.class);
+    private final Logger logger;
 
-    ConsulLogCapture() {
+    public LogCapture(String loggerName) {
+        logger = (Logger) LoggerFactory.getLogger(loggerName);
         start();
         logger.addAppender(this);
     }

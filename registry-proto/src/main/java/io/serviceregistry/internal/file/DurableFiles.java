@@ -1,4 +1,4 @@
-package io.serviceregistry.node.storage.file;
+package io.serviceregistry.internal.file;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
