@@ -71,6 +71,9 @@ public final class UnaryResponder {
         if (observer instanceof ServerCallStreamObserver<R> call) {
             // With a cancel handler set, gRPC ignores a response to a cancelled call instead of throwing.
             call.setOnCancelHandler(() -> {});
+            if (call.isCancelled()) {
+                return; // the client gave up while the call was queued
+            }
         }
         CompletableFuture<R> answer;
         try {

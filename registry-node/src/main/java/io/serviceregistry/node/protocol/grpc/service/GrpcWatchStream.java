@@ -57,6 +57,9 @@ final class GrpcWatchStream implements FederatedWatchSink {
             boolean federated,
             Supplier<WatchParameters> query,
             Starter starter) {
+        if (caller.isCancelled()) {
+            return; // the client gave up while the call was queued
+        }
         try {
             GrpcWatchStream stream = new GrpcWatchStream(caller, mapper, mapper.local(federated), query.get());
             caller.setOnReadyHandler(stream::wake);
