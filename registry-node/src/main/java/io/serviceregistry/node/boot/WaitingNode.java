@@ -73,6 +73,7 @@ final class WaitingNode {
             throws IOException, PortInUseException, InterruptedException {
         close();
         PortQuotas quotas = PortQuotas.of(config, clock);
+        quotas.clients().backlog().attach(List.of(), () -> true);
         OriginSource self =
                 new OriginSource(config.cluster().id(), config.node().id(), identity);
         peerServer = new PeerServer(

@@ -27,6 +27,7 @@ public final class ConnectionQuota {
     private final boolean forNodes;
     private final PortLimits limits;
     private final ConnectionRejectionCounter rejections;
+    private final ClientBacklog backlog = new ClientBacklog();
     private final AtomicLong requestBytes = new AtomicLong();
     private final SlotsByAddress waiting = new SlotsByAddress();
     private final SlotsByAddress served = new SlotsByAddress();
@@ -46,6 +47,10 @@ public final class ConnectionQuota {
 
     public PortLimits limits() {
         return limits;
+    }
+
+    public ClientBacklog backlog() {
+        return backlog;
     }
 
     public ConnectionRejectionCounter rejections() {

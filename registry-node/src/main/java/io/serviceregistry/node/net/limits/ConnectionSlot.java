@@ -39,6 +39,26 @@ public final class ConnectionSlot {
     /** Starts the handshake timeout on the connection's event loop, where {@code close} also runs if the connection is evicted. */
     public void attach(ScheduledExecutorService eventLoop, Runnable close) {
         var unused = evicted.thenRunAsync(close, eventLoop);
+        quota.backlog().pacerOf(eventLoop); // so that the delay of this event loop is measured
+        startHandshakeTimer(eventLoop);
+    }
+
+    /** Queues the handshake, and returns an action that cancels it. The time in the queue does not count toward the timeout. */
+    public Runnable queueHandshake(ScheduledExecutorService eventLoop, Runnable handshake) {
+        cancelHandshakeTimer();
+        return quota.backlog().pacerOf(eventLoop).submit(() -> {
+            startHandshakeTimer(eventLoop);
+            handshake.run();
+        });
+    }
+
+    private void cancelHandshakeTimer() {
+        if (handshakeTimer != null) {
+            handshakeTimer.cancel(false);
+        }
+    }
+
+    private void startHandshakeTimer(ScheduledExecutorService eventLoop) {
         Duration time = limits().handshakeTime();
         Runnable evict = () -> quota.evict(
                 this, PortLimitKind.HANDSHAKE_TIME, "handshake not completed within " + time.toSeconds() + " s");
@@ -88,9 +108,7 @@ public final class ConnectionSlot {
 
     /** Frees the slot after the socket has been closed. */
     public void onClosed() {
-        if (handshakeTimer != null) {
-            handshakeTimer.cancel(false);
-        }
+        cancelHandshakeTimer();
         quota.onClosed(this);
     }
 

@@ -17,10 +17,12 @@ import java.util.concurrent.TimeUnit;
 public abstract class TlsDetectionHandler extends ChannelInboundHandlerAdapter {
     private final TlsHandshakeMonitor handshakes;
     private final Duration grace;
+    private final boolean acceptsTls;
 
     protected TlsDetectionHandler(NodeTls tls) {
         this.handshakes = tls.handshakes();
         this.grace = tls.connectionGrace();
+        this.acceptsTls = tls.mode().acceptsTls();
     }
 
     /**
@@ -32,10 +34,10 @@ public abstract class TlsDetectionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
-        boolean encrypted = bytes.getByte(bytes.readerIndex()) == TlsHandshakeMonitor.TLS_HANDSHAKE_BYTE;
+        boolean encrypted = acceptsTls && bytes.getByte(bytes.readerIndex()) == TlsHandshakeMonitor.TLS_HANDSHAKE_BYTE;
         String connection =
                 "from " + ctx.channel().remoteAddress() + " to " + ctx.channel().localAddress();
-        if (!encrypted && !handshakes.admitPlaintext(connection)) {
+        if (acceptsTls && !encrypted && !handshakes.admitPlaintext(connection)) {
             bytes.release();
             var unused = ctx.close();
             return;

@@ -8,6 +8,7 @@ import io.serviceregistry.node.net.http.AcceptorEventLoop;
 import io.serviceregistry.node.net.http.HttpTlsHandler;
 import io.serviceregistry.node.net.limits.PortLimits;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.net.listener.HandshakePacingHandler;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.listener.ProtocolServer;
@@ -69,6 +70,10 @@ public final class HttpServer implements ProtocolServer {
         }
         connection.addFirst(new ReadBackpressureHandler());
         connection.addFirst(new StalledReaderWatchdog());
+        if (tls.mode().acceptsTls()) {
+            // Without TLS, there is no handshake: the first bytes are a request, and often a heartbeat.
+            connection.addFirst(new HandshakePacingHandler());
+        }
     }
 
     @Override

@@ -1,0 +1,89 @@
+package io.serviceregistry.node.net.limits;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Holds the {@link HandshakePacer} of each event loop of the client ports, and detects that the node is behind with its clients. Thread-safe.
+ */
+public final class ClientBacklog {
+
+    /** The interval at which {@link #tick} must be called. */
+    public static final Duration TICK = Duration.ofMillis(500);
+
+    /** The number of ticks for which work must have waited. Counting ticks ignores a pause of the whole process. */
+    static final int BEHIND_TICKS = 3;
+
+    private final ConcurrentMap<ScheduledExecutorService, HandshakePacer> pacers = new ConcurrentHashMap<>();
+
+    private volatile List<Executor> pools = List.of();
+    private volatile BooleanSupplier starting = () -> false;
+    private volatile boolean behind;
+
+    // Confined to the thread that calls tick.
+    private CompletableFuture<?> probe = CompletableFuture.completedFuture(true);
+    private int probeTicks;
+
+    /**
+     * Connects the backlog to its node.
+     *
+     * @param callPools the pools whose queues delay client calls
+     * @param isStarting returns true while the node can serve no request yet
+     */
+    public void attach(List<Executor> callPools, BooleanSupplier isStarting) {
+        pools = List.copyOf(callPools);
+        starting = isStarting;
+    }
+
+    public HandshakePacer pacerOf(ScheduledExecutorService eventLoop) {
+        return pacers.computeIfAbsent(eventLoop, loop -> new HandshakePacer(loop, this));
+    }
+
+    /** Measures the backlog. Must be called by one thread. */
+    public void tick() {
+        if (probe.isDone()) {
+            probeTicks = 0;
+            probe = drain(Stream.concat(pools.stream(), pacers.keySet().stream()));
+        } else {
+            probeTicks++;
+        }
+        int waitedTicks = probeTicks;
+        for (HandshakePacer pacer : pacers.values()) {
+            waitedTicks = Math.max(waitedTicks, pacer.tick());
+        }
+        behind = waitedTicks >= BEHIND_TICKS;
+    }
+
+    /** Returns true if new connections, or the tasks of an event loop or pool, have been waiting for over a second. */
+    public boolean isBehind() {
+        return behind;
+    }
+
+    /** Returns the number of connections that wait for their handshake. */
+    public int queuedHandshakes() {
+        return pacers.values().stream().mapToInt(HandshakePacer::queued).sum();
+    }
+
+    boolean isStarting() {
+        return starting.getAsBoolean();
+    }
+
+    /** Returns a future that completes when the pools have started all tasks that are queued now. */
+    CompletableFuture<?> drainPools() {
+        return drain(pools.stream());
+    }
+
+    /** An executor that has been shut down fails its future, instead of throwing. */
+    private static CompletableFuture<?> drain(Stream<Executor> executors) {
+        return CompletableFuture.allOf(executors
+                .map(executor -> CompletableFuture.completedFuture(true).thenRunAsync(() -> {}, executor))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+}

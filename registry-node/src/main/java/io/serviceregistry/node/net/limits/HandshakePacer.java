@@ -1,0 +1,94 @@
+package io.serviceregistry.node.net.limits;
+
+import java.time.Duration;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Starts the handshakes of one event loop only as fast as the node finishes its other work. It starts a few in each round, and a round ends
+ * when the call pools and the event loop have processed their queues. So established connections come first, and no rate needs tuning.
+ *
+ * <p>It alternates between the oldest and the newest waiting connection. The oldest cannot starve, and the newest has a caller that has not
+ * given up yet, such as a health probe. Confined to the event loop, except for {@link #tick} and {@link #queued}.
+ */
+public final class HandshakePacer {
+
+    static final int MAX_PER_ROUND = 4;
+
+    /** Maximum duration of a round, so that a stuck pool does not close the ports. */
+    static final Duration MAX_ROUND = Duration.ofMillis(500);
+
+    private final ScheduledExecutorService eventLoop;
+    private final ClientBacklog backlog;
+    private final NavigableMap<Long, Runnable> queue = new TreeMap<>();
+    private final AtomicInteger ticksSinceEmpty = new AtomicInteger();
+
+    private volatile int queued;
+    private long arrivals;
+    private int startedInRound;
+
+    HandshakePacer(ScheduledExecutorService eventLoop, ClientBacklog backlog) {
+        this.eventLoop = eventLoop;
+        this.backlog = backlog;
+    }
+
+    /** Runs a handshake now or in a later round. Returns an action that cancels it. */
+    public Runnable submit(Runnable handshake) {
+        long arrival = arrivals++;
+        queue.put(arrival, handshake);
+        startQueued();
+        return () -> {
+            queue.remove(arrival);
+            publishSize();
+        };
+    }
+
+    /** Returns the number of calls since the queue was last empty. */
+    int tick() {
+        return queued == 0 ? 0 : ticksSinceEmpty.incrementAndGet();
+    }
+
+    int queued() {
+        return queued;
+    }
+
+    private void startQueued() {
+        while (startedInRound < MAX_PER_ROUND && !queue.isEmpty()) {
+            Runnable handshake = (startedInRound % 2 == 0 ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
+            if (++startedInRound == MAX_PER_ROUND) {
+                scheduleNextRound();
+            }
+            handshake.run();
+        }
+        publishSize();
+    }
+
+    private void scheduleNextRound() {
+        Future<?> timeout = eventLoop.schedule(this::startRound, MAX_ROUND.toNanos(), TimeUnit.NANOSECONDS);
+        // A starting node could only reject the calls, and their retries would take the CPU from its start.
+        if (!backlog.isStarting()) {
+            var unused = backlog.drainPools().thenRun(() -> {
+                if (timeout.cancel(false)) {
+                    // Unlike an ordinary task, a scheduled one runs only after the event loop has polled its sockets.
+                    var next = eventLoop.schedule(this::startRound, 0, TimeUnit.NANOSECONDS);
+                }
+            });
+        }
+    }
+
+    private void startRound() {
+        startedInRound = 0;
+        startQueued();
+    }
+
+    private void publishSize() {
+        queued = queue.size();
+        if (queue.isEmpty()) {
+            ticksSinceEmpty.set(0);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.serviceregistry.node.net.listener;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.serviceregistry.node.net.limits.ClientBacklog;
+import io.serviceregistry.node.net.limits.HandshakePacer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class HandshakePacingTest {
+
+    private final EmbeddedChannel loop = new EmbeddedChannel();
+    private final Queue<Runnable> pool = new ArrayDeque<>();
+    private final ClientBacklog backlog = new ClientBacklog();
+    private final HandshakePacer pacer = backlog.pacerOf(loop.eventLoop());
+    private final List<Integer> started = new ArrayList<>();
+    private boolean starting;
+
+    HandshakePacingTest() {
+        loop.freezeTime();
+        backlog.attach(List.of(pool::add), () -> starting);
+    }
+
+    @Test
+    void startsTheOldestAndNewestHandshakesWhenThePoolsHaveCaughtUp() {
+        submit(20);
+        loop.runPendingTasks();
+        assertThat(started).containsExactly(0, 1, 2, 3);
+
+        catchUp();
+
+        assertThat(started).containsExactly(0, 1, 2, 3, 4, 19, 5, 18);
+        assertThat(backlog.queuedHandshakes()).isEqualTo(12);
+    }
+
+    @Test
+    void skipsAConnectionThatWasClosed() {
+        submit(6).get(4).run();
+
+        catchUp();
+
+        assertThat(started).containsExactly(0, 1, 2, 3, 5);
+    }
+
+    @Test
+    void aStartingNodeRunsTwoRoundsPerSecond() {
+        starting = true;
+        submit(20);
+        catchUp();
+        assertThat(started).hasSize(4);
+
+        loop.advanceTimeBy(500, TimeUnit.MILLISECONDS);
+        loop.runPendingTasks();
+
+        assertThat(started).hasSize(8);
+    }
+
+    @Test
+    void theNodeIsBehindWhileHandshakesKeepWaiting() {
+        submit(16);
+        List<Boolean> behind = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            backlog.tick();
+            behind.add(backlog.isBehind());
+            catchUp();
+        }
+
+        assertThat(behind).containsExactly(false, false, true, false);
+    }
+
+    @Test
+    void theNodeIsBehindWhileAPoolIsStuck() {
+        for (int i = 0; i < 4; i++) {
+            assertThat(backlog.isBehind()).isFalse();
+            backlog.tick();
+            loop.runPendingTasks();
+        }
+        assertThat(backlog.isBehind()).isTrue();
+
+        catchUp();
+        backlog.tick();
+
+        assertThat(backlog.isBehind()).isFalse();
+    }
+
+    private List<Runnable> submit(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> pacer.submit(() -> started.add(i)))
+                .toList();
+    }
+
+    private void catchUp() {
+        while (!pool.isEmpty()) {
+            pool.remove().run();
+        }
+        loop.runPendingTasks();
+    }
+}
