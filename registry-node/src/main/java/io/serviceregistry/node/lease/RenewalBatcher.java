@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 /**
  * Batches the lease renewals from all connections of this node into one command per tick. Thread-safe.
  *
- * <p>Renewals are idempotent, so they are not deduplicated. A renewal that is not written within a second is dropped, because by then the
- * client has tried another node.
+ * <p>Renewals are idempotent, so they are not deduplicated. A renewal is written even if its caller has given up, because it
+ * shows that the caller was alive.
  *
  * <p>Apply time grows with the number of leases, so that number is limited for the commands in flight. Requests are queued and limited by
  * their order of magnitude, so a flood of large ones neither builds a backlog in the log nor displaces smaller ones.
@@ -40,7 +40,8 @@ public final class RenewalBatcher {
     /** The number of ticks after which a queued renewal is rejected. */
     static final int MAX_WAITING_TICKS = 10;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    /** The default timeout of a call. A renewal that is much older could revive a dead instance. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private record Waiter(long[] leaseIds, long accessRevision, long tick, CompletableFuture<CommandResult> done) {}
 

@@ -14,6 +14,8 @@ import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.RenewRequest;
+import io.serviceregistry.proto.v1.RenewResponse;
 import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.Strace;
 import java.nio.file.Path;
@@ -53,6 +55,30 @@ class LeaderStallClusterTest {
                     .ignoreExceptions()
                     .until(() -> instance(address).getLapses() == 1);
             assertThat(Duration.ofNanos(System.nanoTime() - recoveredNanos)).isGreaterThan(Duration.ofMillis(4_500));
+        }
+    }
+
+    @Test
+    void aRenewalWaitsForASlowDisk(@TempDir Path directory) {
+        Strace.unavailableReason().ifPresent(reason -> abort("strace cannot trace processes: " + reason));
+        try (NodeProcesses nodes = NodeProcesses.started(1, directory)) {
+            String address = nodes.address("n1");
+            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> register(address, KEY, TIMEOUT));
+            RenewRequest renewal = RenewRequest.newBuilder()
+                    .addLeaseIds(instance(address).getLeaseId())
+                    .build();
+
+            try (Strace slow = Strace.record(
+                    nodes.process("n1").pid(), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=1200000")) {
+                RenewResponse renewed = call(
+                        address,
+                        channel ->
+                                RegistrationServiceGrpc.newBlockingStub(channel).renew(renewal));
+
+                assertThat(renewed.hasHeader()).isTrue();
+                assertThat(slow.calls()).isNotEmpty();
+            }
+            assertThat(instance(address).getLapses()).isZero();
         }
     }
 

@@ -160,7 +160,7 @@ class RenewalBatcherTest {
         public CompletableFuture<CommandResult> submit(
                 WritePriority priority, LoggedCommand command, Duration timeout) {
             assertThat(priority).isEqualTo(WritePriority.RENEWAL);
-            assertThat(timeout).isEqualTo(Duration.ofSeconds(1));
+            assertThat(timeout).isEqualTo(Duration.ofSeconds(10));
             commands.add(command.command());
             CompletableFuture<CommandResult> outcome = new CompletableFuture<>();
             outcomes.add(outcome);

@@ -10,8 +10,7 @@ import java.time.Duration;
  * @param maxEntryBytes maximum size of the commands in an entry; one large command may exceed it
  * @param maxEntryCommands maximum number of commands in an entry
  * @param maxInFlight maximum number of entries proposed but not yet applied
- * @param forwardTimeout timeout of a forwarded batch while the leader is unchanged; long enough that a slow leader does not receive every
- *     write twice
+ * @param forwardTimeout minimum timeout of a forwarded batch while the leader is unchanged; it also waits for its latest deadline
  * @param retryDelay the delay before a command is retried
  * @param settings the cluster settings that this node proposes when it becomes the leader
  */

@@ -56,10 +56,10 @@ final class WriteForwarder {
     /** Runs one round. Returns false if nothing was sent, because no batch is ready or no leader is known. */
     boolean runOnce(long nowNanos) {
         String leader = consensus.leaderId().orElse(consensus.nodeId());
+        abandonStaleBatches(leader);
         if (leader.equals(consensus.nodeId())) {
             return false;
         }
-        abandonStaleBatches(leader);
         Set<WriteCost.Kind> batching = batchingKinds(nowNanos);
         List<PendingWrite> writes =
                 queues.take(config.maxEntryCommands(), config.maxEntryBytes(), cost -> !batching.contains(cost.kind()));
@@ -74,11 +74,13 @@ final class WriteForwarder {
 
     private void forward(String leader, WriteCost.Kind kind, List<PendingWrite> writes, long nowNanos) {
         List<ForwardedCommand> commands = new ArrayList<>(writes.size());
+        Duration timeout = config.forwardTimeout();
         for (PendingWrite write : writes) {
             Duration remaining = Duration.ofNanos(Math.max(0, write.deadlineNanos() - nowNanos));
             commands.add(new ForwardedCommand(write.priority(), write.command(), remaining));
+            timeout = remaining.compareTo(timeout) > 0 ? remaining : timeout;
         }
-        CompletableFuture<List<ForwardedOutcome>> response = peers.forward(leader, commands, config.forwardTimeout());
+        CompletableFuture<List<ForwardedOutcome>> response = peers.forward(leader, commands, timeout);
         Batch batch = new Batch(leader, kind, nowNanos, response);
         inFlight.add(batch);
         CompletionBatch<Integer> callers = CompletionBatch.ofWrites(writes, completions);
