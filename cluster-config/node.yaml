@@ -102,8 +102,8 @@ backup:
 lease:
   # The interval at which received renewals are written to the log and leases are checked for expiry.
   tick: 50ms  # 5ms to 500ms
-  # Cluster-wide: the grace period after a leader change or stall. A lease that was valid before it does not expire
-  # during this period. For a lease with a shorter TTL, the period is one TTL.
+  # Cluster-wide: the grace period after a leader change, a stall or the overload of a node. No valid lease expires
+  # during this period. After a leader change, it is at most one TTL. Below 1s, it does not protect against overload.
   grace: 5s  # 0ms to 5m
 
 # Request deduplication. These settings are cluster-wide. The cluster retains the outcome of each write, so that a
@@ -144,7 +144,7 @@ watch:
   history-size: 64MB  # 1MB to 4GB
   # The maximum number of concurrent watches on this node. At the limit, a new watch evicts a watch
   # (docs/operations/sizing.md#fair-share-of-watches) of the caller that has the most.
-  max-watches: 10000  # 1 to 1000000
+  max-watches: 30000  # 1 to 1000000
 
 # Key-value store.
 kv:

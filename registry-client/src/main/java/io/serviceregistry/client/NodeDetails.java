@@ -42,4 +42,9 @@ public final class NodeDetails<T> {
     public String locksSuspendedReason() {
         return status.getLocksSuspendedReason();
     }
+
+    /** Returns why the node has suspended lease expiry, or an empty string if it has not or is not the leader. */
+    public String expirySuspendedReason() {
+        return status.getExpirySuspendedReason();
+    }
 }

@@ -2,6 +2,7 @@ package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.fault.FaultKind;
+import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.raft.RaftMemberMonitor;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
 import io.serviceregistry.node.time.CacheSweeper;
@@ -13,6 +14,8 @@ final class NodeBackgroundTasks {
     private static final Duration TICK_PERIOD = Duration.ofSeconds(1);
     private static final Duration ADDRESSES_PERIOD = Duration.ofSeconds(1);
     private static final Duration WATCHDOG_PERIOD = Duration.ofSeconds(1);
+
+    private static final Duration OVERLOAD_REPORT_TIMEOUT = Duration.ofSeconds(5);
 
     private final NodeComponents node;
     private final NodeThreads threads;
@@ -33,6 +36,8 @@ final class NodeBackgroundTasks {
         proposer.start();
         threads.timer().scheduleAtFixedRate(this::periodicTick, 0, TICK_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         threads.timer().scheduleWithFixedDelay(node.addresses, 0, ADDRESSES_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        long backlogTickNanos = ClientBacklog.TICK.toNanos();
+        threads.timer().scheduleWithFixedDelay(this::reportOverload, 0, backlogTickNanos, TimeUnit.NANOSECONDS);
         long diskTickNanos = DiskMonitor.TICK.toNanos();
         threads.timer()
                 .scheduleWithFixedDelay(node.diskMonitor::tick, diskTickNanos, diskTickNanos, TimeUnit.NANOSECONDS);
@@ -84,6 +89,22 @@ final class NodeBackgroundTasks {
         } catch (RuntimeException | Error e) {
             node.faults.onFault(FaultKind.BROKEN_INVARIANT, "the proposer thread failed", e);
         }
+    }
+
+    /** Tells the leader if this node is behind with its client connections, and may therefore miss renewals. */
+    private void reportOverload() {
+        ClientBacklog backlog = node.quotas.clients().backlog();
+        backlog.tick();
+        if (!backlog.isBehind()) {
+            return;
+        }
+        node.raft.consensus().leaderId().ifPresent(leader -> {
+            if (leader.equals(node.config.node().id())) {
+                node.replica.writes().onOverload(leader);
+            } else {
+                node.peers.announceOverload(leader, OVERLOAD_REPORT_TIMEOUT);
+            }
+        });
     }
 
     /** Runs once a second: ticks the components, refreshes the view with a read barrier, and publishes the node's readiness. */

@@ -218,6 +218,7 @@ final class NodeComponents {
                 auth,
                 homes::failures,
                 clock);
+        quotas.clients().backlog().attach(threads.forClientCalls(), self::isStarting);
         this.eventLog = new ClusterEventLog(self::status, this::peerIds, raft::isInContact, peers, clock);
         this.reads = new ConsistentViewProvider(
                 hooks.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
@@ -237,7 +238,8 @@ final class NodeComponents {
                                 replica.readIndexes()::readIndex,
                                 state.digests()::at,
                                 self::status,
-                                eventLog::onStopping),
+                                eventLog::onStopping,
+                                replica.writes()::onOverload),
                         new HealthCheckGrpcService(roster, checks),
                         new DiskReplacementGrpcService(
                                 roster.id(),

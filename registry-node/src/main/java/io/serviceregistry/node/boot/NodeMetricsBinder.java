@@ -13,6 +13,7 @@ import io.serviceregistry.node.health.HealthCheckCounters;
 import io.serviceregistry.node.lease.RenewalBatcher;
 import io.serviceregistry.node.metrics.MetricDefinition;
 import io.serviceregistry.node.metrics.NodeMetrics;
+import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.limits.ConnectionQuota;
 import io.serviceregistry.node.net.limits.PortLimitKind;
 import io.serviceregistry.node.net.limits.PortQuotas;
@@ -129,6 +130,9 @@ final class NodeMetricsBinder {
     }
 
     private void bindPorts(PortQuotas quotas) {
+        ClientBacklog backlog = quotas.clients().backlog();
+        metrics.gauge(MetricDefinition.PORT_HANDSHAKES_QUEUED, backlog::queuedHandshakes);
+        metrics.gauge(MetricDefinition.PORT_OVERLOADED, () -> backlog.isBehind() ? 1 : 0);
         for (ConnectionQuota quota : quotas.all()) {
             metrics.gauge(MetricDefinition.PORT_CONNECTIONS, quota::served, "port", quota.name());
             metrics.gauge(MetricDefinition.PORT_CAPACITY, quota.limits()::connections, "port", quota.name());
@@ -194,6 +198,9 @@ final class NodeMetricsBinder {
         for (ChangeReason reason : ChangeReason.values()) {
             metrics.counter(MetricDefinition.CHANGES, () -> changes.of(reason), "reason", tag(reason));
         }
+        metrics.counter(
+                MetricDefinition.EXPIRY_SUSPENDED,
+                () -> writes.suspension().total().toSeconds());
         metrics.counter(MetricDefinition.RENEWALS, renewals::renewals);
         metrics.counter(MetricDefinition.RENEWAL_BATCHES, renewals::batches);
         metrics.counter(MetricDefinition.RENEWALS_SHED, renewals::rejected);

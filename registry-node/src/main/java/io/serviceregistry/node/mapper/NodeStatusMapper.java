@@ -39,6 +39,7 @@ public final class NodeStatusMapper {
                 .setRepairing(status.repairing())
                 .setConsulAddress(status.consulAddress())
                 .setLocksSuspendedReason(status.locksSuspendedReason())
+                .setExpirySuspendedReason(status.expirySuspendedReason())
                 .setDiskSlowMillis(status.diskSlowMillis())
                 .setFeatureLevel(status.featureLevel())
                 .setSupportedFeatureLevel(status.supportedFeatureLevel())
@@ -89,7 +90,8 @@ public final class NodeStatusMapper {
                 status.getAccessMode() == AccessMode.ACCESS_MODE_CLOSED,
                 status.getRepairing(),
                 status.getConsulAddress(),
-                status.getLocksSuspendedReason());
+                status.getLocksSuspendedReason(),
+                status.getExpirySuspendedReason());
     }
 
     public static AccessMode accessMode(boolean closed) {

@@ -66,6 +66,8 @@ public enum MetricDefinition {
     PORT_CAPACITY("registry_port_capacity", "Maximum number of connections, by port"),
     /** See docs/operations/sizing.md#ports. Labels: {@code port}, {@code limit}. */
     PORT_REFUSALS("registry_port_refusals_total", "Connections and requests rejected by a port limit"),
+    PORT_HANDSHAKES_QUEUED("registry_port_handshakes_queued", "Client connections that wait for their handshake"),
+    PORT_OVERLOADED("registry_port_overloaded", "1 if this node is behind with its client connections, 0 otherwise"),
     ACCESS_CLOSED("registry_access_closed", "1 if access control is enforced, 0 otherwise"),
     ANONYMOUS_CALLS("registry_anonymous_calls_total", "Requests without a token or client certificate"),
     AUDIT_LOST("registry_audit_lost_lines_total", "Audit log lines that could not be written"),
@@ -110,6 +112,10 @@ public enum MetricDefinition {
     CHANGES("registry_changes_total", "Instance changes that this node applied, by reason"),
 
     RENEWALS("registry_renewals_total", "Lease renewals that this node accepted"),
+    /** See docs/concepts/guarantees.md#leases-never-expire-early. */
+    EXPIRY_SUSPENDED(
+            "registry_expiry_suspended_seconds_total",
+            "Time for which this node, as the leader, suspended lease expiry"),
     RENEWAL_BATCHES("registry_renewal_batches_total", "Batches of lease renewals that this node submitted"),
     RENEWALS_SHED("registry_renewals_shed_total", "Lease renewals rejected because too many were pending"),
 

@@ -116,6 +116,15 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
                 .handle((response, failure) -> null);
     }
 
+    /** Notifies the leader that this node is behind with its client connections. Ignores failures, because the caller repeats it. */
+    public void announceOverload(String leaderId, Duration timeout) {
+        PeerStatusRequest request = PeerStatusRequest.newBuilder()
+                .setOrigin(origin.to(leaderId))
+                .setOverloaded(true)
+                .build();
+        var unused = call(leaderId, PeerServiceGrpc.getPeerStatusMethod(), request, timeout);
+    }
+
     @Override
     public void close() {
         links.values().forEach(link -> link.channel().close());

@@ -62,6 +62,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     private final LongFunction<OptionalLong> digests;
     private final Supplier<NodeStatusReport> ownStatus;
     private final Consumer<String> onPeerStopping;
+    private final Consumer<String> onPeerOverloaded;
     private final ResponseHeaderMapper headers;
 
     public PeerGrpcService(
@@ -71,7 +72,8 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
             ReadIndexProvider readIndexes,
             LongFunction<OptionalLong> digests,
             Supplier<NodeStatusReport> ownStatus,
-            Consumer<String> onPeerStopping) {
+            Consumer<String> onPeerStopping,
+            Consumer<String> onPeerOverloaded) {
         this.cluster = cluster;
         this.consensus = consensus;
         this.writes = writes;
@@ -79,6 +81,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         this.digests = digests;
         this.ownStatus = ownStatus;
         this.onPeerStopping = onPeerStopping;
+        this.onPeerOverloaded = onPeerOverloaded;
         this.headers = new ResponseHeaderMapper(cluster, consensus, () -> 0); // Peers do not read the bootstrap id.
     }
 
@@ -123,6 +126,9 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
             if (request.getStopping()) {
                 onPeerStopping.accept(request.getOrigin().getNodeId());
+            }
+            if (request.getOverloaded()) {
+                onPeerOverloaded.accept(request.getOrigin().getNodeId());
             }
             var status = NodeStatusMapper.toSchema(ownStatus.get(), headers);
             PeerResponses.send(

@@ -193,7 +193,8 @@ class CallMultiplexerTest {
                         () -> {
                             throw new UnsupportedOperationException();
                         },
-                        stopping -> {})
+                        stopping -> {},
+                        overloaded -> {})
                 .bindService();
     }
 

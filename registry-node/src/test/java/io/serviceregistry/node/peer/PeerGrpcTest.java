@@ -250,7 +250,8 @@ class PeerGrpcTest {
                         (caller, term) -> CompletableFuture.completedFuture(readIndex),
                         index -> OptionalLong.empty(),
                         server::status,
-                        stopping -> {})));
+                        stopping -> {},
+                        overloaded -> {})));
         try {
             restarted.start();
             awaitAdvancingClock(

@@ -54,6 +54,7 @@ public final class NodeStatusCommand extends CliCommand {
         Set<String> denied = new HashSet<>();
         Set<String> repairing = new HashSet<>();
         List<String> suspensions = new ArrayList<>();
+        List<String> expirySuspensions = new ArrayList<>();
         List<String> holders = new ArrayList<>();
         Map<String, List<RemoteLinkStatus>> links = new LinkedHashMap<>();
         CliCredentials credentials = nodes.isEmpty()
@@ -68,6 +69,9 @@ public final class NodeStatusCommand extends CliCommand {
                     statuses.put(address, details.value());
                     if (!details.locksSuspendedReason().isEmpty()) {
                         suspensions.add(details.locksSuspendedReason());
+                    }
+                    if (!details.expirySuspendedReason().isEmpty()) {
+                        expirySuspensions.add(details.expirySuspendedReason());
                     }
                     NodeStatus status = details.value();
                     if (details.holdsFeatureLevel() && status.featureLevel() < status.supportedFeatureLevel()) {
@@ -92,11 +96,13 @@ public final class NodeStatusCommand extends CliCommand {
         // Only the leader adds why a remote cannot be queried.
         Optional<String> suspension = suspensions.stream().max(Comparator.comparingInt(String::length));
         suspension.ifPresent(reason -> json.put("locks_suspended_reason", reason));
+        expirySuspensions.forEach(reason -> json.put("expiry_suspended_reason", reason));
         holders.forEach(node -> json.withArrayProperty("feature_level_held_by").add(node));
         session.print(json, () -> {
             session.terminal().print(NodeStatusFormatter.table(addresses, statuses, denied));
             FederationFormatter.summary(links.values()).ifPresent(session.terminal()::print);
             suspension.ifPresent(reason -> session.terminal().print("Locks are suspended: " + reason));
+            expirySuspensions.forEach(reason -> session.terminal().print("Lease expiry is suspended: " + reason));
             if (!holders.isEmpty()) {
                 session.terminal()
                         .print("The feature level is held by " + String.join(", ", holders)

@@ -14,6 +14,7 @@ import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
+import io.serviceregistry.node.replication.write.ExpirySuspension;
 import io.serviceregistry.node.time.Clock;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
     private final ViewPublisher views;
     private final CoalescedReadBarrier barrier;
     private final StaleReadPolicy staleReads;
+    private final ExpirySuspension suspension;
     private final Supplier<NodeTlsStatus> tls;
     private final AuthServices auth;
     private final Supplier<Map<String, LinkFailure.Kind>> remoteFailures;
@@ -76,6 +78,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
         this.views = replica.state().views();
         this.barrier = replica.barrier();
         this.staleReads = staleReads;
+        this.suspension = replica.writes().suspension();
         this.tls = tls;
         this.auth = auth;
         this.remoteFailures = remoteFailures;
@@ -99,6 +102,11 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
     /** Records that every enabled port listens. Until then, the open ports serve requests, but the status is not ready. */
     public void onListening() {
         listening = true;
+    }
+
+    /** Returns true until this node can serve any read, even a stale one. */
+    public boolean isStarting() {
+        return !hasCaughtUp() && !staleReads.areServed();
     }
 
     private boolean isRestoring() {
@@ -190,7 +198,8 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
                 LockSuspensionFormatter.describe(
                         image.locks().fence(),
                         image.timeMillis(),
-                        leader.equals(consensus.nodeId()) ? remoteFailures.get() : Map.of()));
+                        leader.equals(consensus.nodeId()) ? remoteFailures.get() : Map.of()),
+                suspension.reason());
     }
 
     private ConsistencyCheckStatus consistencyStatus(DigestComparison compared) {

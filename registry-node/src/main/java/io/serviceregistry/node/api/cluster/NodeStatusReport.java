@@ -25,6 +25,7 @@ import java.util.function.Predicate;
  * @param repairing true while the node restores a damaged log from the leader
  * @param consulAddress {@code host:port} of the Consul API; empty if the node does not serve it
  * @param locksSuspendedReason why a restored cluster does not grant locks yet; empty if it does
+ * @param expirySuspendedReason why this node, as the leader, has suspended lease expiry; empty if it has not
  */
 public record NodeStatusReport(
         String nodeId,
@@ -52,7 +53,8 @@ public record NodeStatusReport(
         boolean closed,
         boolean repairing,
         String consulAddress,
-        String locksSuspendedReason) {
+        String locksSuspendedReason,
+        String expirySuspendedReason) {
     /** Maximum number of services in self-preservation that a status lists. More would not help, as so many share one cause. */
     public static final int MAX_HELD = 100;
 
@@ -84,6 +86,7 @@ public record NodeStatusReport(
                 tls,
                 false,
                 false,
+                "",
                 "",
                 "");
     }
@@ -120,6 +123,7 @@ public record NodeStatusReport(
                 closed,
                 repairing,
                 consulAddress,
-                locksSuspendedReason);
+                locksSuspendedReason,
+                expirySuspendedReason);
     }
 }

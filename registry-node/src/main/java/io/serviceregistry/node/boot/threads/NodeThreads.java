@@ -5,6 +5,7 @@ import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.net.listener.GrpcTransport;
 import io.serviceregistry.node.protocol.ui.UiDataRoutes;
 import io.serviceregistry.node.replica.ReplicaThreads;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -147,6 +148,11 @@ public record NodeThreads(
     /** Returns an executor that runs each task on a new thread, for one-time work. */
     public static Executor threadPerTask(String name) {
         return task -> named(name).newThread(task).start();
+    }
+
+    /** Returns the pools through which ordinary client calls pass. */
+    public List<Executor> forClientCalls() {
+        return List.of(rpc, rpcRenewals, completions, watchMarks, watchFanout);
     }
 
     public ReplicaThreads forReplica() {

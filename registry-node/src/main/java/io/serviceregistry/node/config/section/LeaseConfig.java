@@ -12,7 +12,7 @@ public record LeaseConfig(Duration tick, Duration grace) {
                 section.duration("lease.tick", "50ms", "5ms..500ms", """
                         The interval at which received renewals are written to the log and leases are checked for expiry."""),
                 section.duration("lease.grace", "5s", "0ms..5m", """
-                        Cluster-wide: the grace period after a leader change or stall. A lease that was valid before it does not expire
-                        during this period. For a lease with a shorter TTL, the period is one TTL."""));
+                        Cluster-wide: the grace period after a leader change, a stall or the overload of a node. No valid lease expires
+                        during this period. After a leader change, it is at most one TTL. Below 1s, it does not protect against overload."""));
     }
 }

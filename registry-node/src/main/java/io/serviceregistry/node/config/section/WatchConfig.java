@@ -15,7 +15,7 @@ public record WatchConfig(int historyChanges, long historyBytes, int maxWatches)
                 section.size("watch.history-size", "64MB", "1MB..4GB", """
                         The approximate memory limit of the history. Old changes are dropped when either this limit or
                         `watch.history-changes` is reached."""),
-                section.number("watch.max-watches", 10_000, "1..1_000_000", """
+                section.number("watch.max-watches", 30_000, "1..1_000_000", """
                         The maximum number of concurrent watches on this node. At the limit, a new watch
                         [evicts a watch](../operations/sizing.md#fair-share-of-watches) of the caller that has the most."""));
     }

@@ -5,7 +5,7 @@ import io.serviceregistry.node.core.common.Fingerprint;
 
 /**
  * Marks the start of a leader's term, and starts the lease grace period. The leader cannot expire leases until this command is applied.
- * It repeats the command after a stall, to start another grace period.
+ * Release 1.0.0 repeats the command after a stall, to start another grace period.
  *
  * @param proposerTerm the leader's term; the command is ignored in a log entry of another term
  */

@@ -94,7 +94,13 @@ public final class ConsulApiServer implements ProtocolServer {
     @Override
     public void start() {
         ConsulCatalogUpdater updater = new ConsulCatalogUpdater(
-                catalogs, synchronizer, node.operations().registrations(), node.consensus(), index, node.clock());
+                catalogs,
+                synchronizer,
+                node.operations().registrations(),
+                node.consensus(),
+                index,
+                node.clock(),
+                () -> node.operations().watches().now().state().timeMillis());
         BlockingQueryNotifier notifier =
                 new BlockingQueryNotifier(catalogs, waiters, updater::update, index, node.clock());
         catalogs.start(() -> {

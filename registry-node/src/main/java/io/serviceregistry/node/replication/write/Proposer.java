@@ -51,6 +51,7 @@ final class Proposer {
     private final WriteBatchConfig config;
     private final Executor completions;
     private final BiConsumer<PendingWrite, @Nullable Throwable> onFailure;
+    private final ExpirySuspension suspension;
     private final RegistryClock clock;
     private final CommitStallDetector stalls = new CommitStallDetector();
     private final LongSupplier wallMillis;
@@ -91,7 +92,9 @@ final class Proposer {
         this.wallMillis = wallMillis;
         this.completions = completions;
         this.onFailure = onFailure;
-        this.clock = new RegistryClock(config.tick().toNanos());
+        this.suspension =
+                new ExpirySuspension(Duration.ofMillis(config.settings().graceMillis()));
+        this.clock = new RegistryClock(config.tick().toNanos(), suspension);
     }
 
     /** Runs one round. Returns false if there was nothing to propose, or if it must wait for entries in flight. */
@@ -106,8 +109,10 @@ final class Proposer {
         // Read the view after the leader tasks have started, so that it is no older than any view they saw.
         CatalogView view = views.current();
         StateImage image = view.image();
+        if (stalls.poll(image, inFlight.get() > 0, nowNanos)) {
+            suspension.onStall();
+        }
         long timeMillis = clock.read(image.timeMillis(), nowNanos);
-        stalls.poll(image, timeMillis, nowNanos);
         boolean allowsHeavy = heavyCommands.poll(nowNanos);
         boolean hasMore = hasMore();
         tasksWaiting = hasMore || nowNanos - tasksAtNanos >= config.tick().toNanos();
@@ -132,12 +137,6 @@ final class Proposer {
         if (commands.isEmpty() && nowNanos - proposedAtNanos < timeEntryNanos(image)) {
             return hasMore();
         }
-        if (own == 0 && stalls.needsGracePeriod(image)) {
-            // Repeated in each entry until one is applied, so that a lost entry lets no expiry precede it.
-            commands.add(0, LoggedCommand.internal(new BeginTerm(term)));
-            own = 1;
-        }
-        stalls.onProposed(timeMillis);
         proposedAtNanos = nowNanos;
         boolean dated = !commands.isEmpty() && image.featureLevel() >= FeatureLevel.ACCESS_CONTROL;
         propose(new LogEntry(now, timeMillis, commands, dated ? wallMillis.getAsLong() : 0), writes, own);
@@ -221,6 +220,7 @@ final class Proposer {
     void endTerm() {
         if (isLeader) {
             isLeader = false;
+            suspension.end();
             tasks.forEach(LeaderTask::endTerm);
         }
     }
@@ -278,6 +278,10 @@ final class Proposer {
 
     private static long timeEntryNanos(StateImage image) {
         return image.leases().isEmpty() ? IDLE_ENTRY_NANOS : TIME_ENTRY_NANOS;
+    }
+
+    ExpirySuspension suspension() {
+        return suspension;
     }
 
     /** Returns the number of log entries proposed. May be called from any thread. */

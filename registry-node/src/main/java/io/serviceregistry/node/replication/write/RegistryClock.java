@@ -5,19 +5,21 @@ package io.serviceregistry.node.replication.write;
  *
  * <p>It follows the monotonic clock, but advances by at most two ticks per reading. The rest of a process pause is discarded for good,
  * because no renewal could be received during the pause. It also stays at most one second ahead of the last applied entry, so it stops
- * while nothing commits.
+ * while nothing commits. It also stops during an {@link ExpirySuspension}.
  */
 final class RegistryClock {
     static final long MAX_AHEAD_MILLIS = 1_000;
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final long maxStepNanos;
+    private final ExpirySuspension suspension;
     private long timeMillis;
     private long fractionNanos;
     private long readAtNanos;
     private long sleepNanos;
 
-    RegistryClock(long tickNanos) {
+    RegistryClock(long tickNanos, ExpirySuspension suspension) {
+        this.suspension = suspension;
         this.maxStepNanos = 2 * tickNanos;
     }
 
@@ -36,7 +38,7 @@ final class RegistryClock {
 
     /** Returns the registry time in milliseconds. Must be called at least once per tick, except after {@link #expectSleep}. */
     long read(long appliedMillis, long nowNanos) {
-        fractionNanos += Math.min(nowNanos - readAtNanos, maxStepNanos + sleepNanos);
+        fractionNanos += suspension.elapse(Math.min(nowNanos - readAtNanos, maxStepNanos + sleepNanos));
         sleepNanos = 0;
         readAtNanos = nowNanos;
         timeMillis += fractionNanos / NANOS_PER_MILLI;

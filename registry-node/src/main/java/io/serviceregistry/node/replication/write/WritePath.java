@@ -3,6 +3,7 @@ package io.serviceregistry.node.replication.write;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.DeadlineTracker;
 import io.serviceregistry.node.replication.EventLoopLookup;
@@ -40,6 +41,9 @@ public final class WritePath implements CommandSubmitter {
 
     /** Maximum wait for a limit if the forwarding node may run an older version, which sends its renewals in the same call. */
     private static final Duration MAX_THROTTLED_DURING_UPGRADE = Duration.ofMillis(100);
+
+    /** Longer than a usual election, so that a renewal waits for the new leader. */
+    private static final Duration LEADER_CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final WriteQueues queues;
     private final ViewPublisher views;
@@ -91,6 +95,17 @@ public final class WritePath implements CommandSubmitter {
         }
         return submit(forwarded.priority(), forwarded.command(), forwarded.remaining(), true)
                 .handle((result, failure) -> outcome(result, failure));
+    }
+
+    /** Suspends lease expiry if this node is the leader, because a member is behind with its client connections. */
+    public void onOverload(String nodeId) {
+        if (consensus.isLeaderReady()) {
+            proposer.suspension().onOverload(nodeId);
+        }
+    }
+
+    public ExpirySuspension suspension() {
+        return proposer.suspension();
     }
 
     /** Returns the number of writes in the queue of the given priority. */
@@ -170,11 +185,25 @@ public final class WritePath implements CommandSubmitter {
             write.shed();
         } else {
             deadlines.add(write.done(), timeout, () -> write.fail(timeoutReason()));
+            if (command.command() instanceof RenewLeases) {
+                failWithoutLeader(write);
+            }
             if (priority == WritePriority.KEY_VALUE || cost.isHeavy()) {
                 deadlines.add(write.done(), maxThrottled(timeout, forwarded), () -> queues.shedIfThrottled(write));
             }
         }
         return write.done();
+    }
+
+    /** Fails a renewal early if this node has no leader, so that its client has time to try another node. */
+    private void failWithoutLeader(PendingWrite renewal) {
+        deadlines.add(renewal.done(), LEADER_CHECK_INTERVAL, () -> {
+            if (consensus.leaderId().isEmpty()) {
+                renewal.fail(Reason.NO_LEADER);
+            } else {
+                failWithoutLeader(renewal);
+            }
+        });
     }
 
     /** Returns how long a write may wait for a limit. The rest of its timeout is left for the commit, so that its outcome is known. */

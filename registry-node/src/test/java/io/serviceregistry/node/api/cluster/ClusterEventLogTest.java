@@ -201,6 +201,7 @@ class ClusterEventLogTest {
                 false,
                 false,
                 "",
+                "",
                 "");
     }
 }

@@ -270,7 +270,8 @@ public final class GrpcApiFixture implements AutoCloseable {
                         readIndexes,
                         index -> index == 0 ? OptionalLong.empty() : OptionalLong.of(index + 1),
                         this::status,
-                        stopping -> {})));
+                        stopping -> {},
+                        overloaded -> {})));
         peers.start();
         server.start();
         channel = NettyChannelBuilder.forAddress(loopback("", server.port()).address())
@@ -376,6 +377,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 NodeTlsStatus.OFF,
                 false,
                 false,
+                "",
                 "",
                 "");
     }

@@ -133,6 +133,7 @@ public final class HttpServerFixture implements AutoCloseable {
                 false,
                 false,
                 "",
+                "",
                 "");
     }
 

@@ -252,6 +252,7 @@ class HttpServerIntegrationTest {
                 false,
                 false,
                 "",
+                "",
                 "");
     }
 }

@@ -362,34 +362,23 @@ class ProposerTest {
         }
 
         @Test
-        void grantsAGracePeriodAfterAPause() {
+        void stopsRegistryTimeForAGracePeriodAfterAPause() {
+            run(TICK, log::commitAll);
             clock.advance(Duration.ofSeconds(1));
-            task.due = List.of(TASK_COMMAND);
-            runRound();
+            run(Duration.ofMillis(500), log::commitAll);
 
-            assertThat(log.lastCommands()).containsExactly(new BeginTerm(1), TASK_COMMAND);
+            assertThat(registryMillisDuring(Duration.ofMillis(4_400))).isZero();
+            assertThat(proposer.suspension().reason()).contains("stalled");
+            assertThat(registryMillisDuring(Duration.ofSeconds(2))).isGreaterThan(1_400);
         }
 
         @Test
-        void grantsAGracePeriodAfterNothingCommitted() {
-            run(Duration.ofSeconds(3), () -> {});
-            run(Duration.ofMillis(200), log::commitAll);
+        void stopsRegistryTimeForAGracePeriodAfterNothingCommitted() {
+            run(Duration.ofSeconds(30), () -> {});
+            run(Duration.ofMillis(500), log::commitAll);
 
-            assertThat(remainingGraceMillis()).isBetween(4_800L, 5_000L);
-
-            run(Duration.ofSeconds(6), log::commitAll);
-            assertThat(remainingGraceMillis()).isNegative();
-        }
-
-        @Test
-        void repeatsTheGrantIfItsEntryIsRejected() {
-            clock.advance(Duration.ofSeconds(1));
-            runRound();
-            log.reject();
-            task.due = List.of(TASK_COMMAND);
-            run(TICK, () -> {});
-
-            assertThat(log.lastCommands()).containsExactly(new BeginTerm(1), TASK_COMMAND);
+            assertThat(registryMillisDuring(Duration.ofMillis(4_400))).isZero();
+            assertThat(registryMillisDuring(Duration.ofSeconds(2))).isGreaterThan(1_400);
         }
 
         @Test
@@ -397,9 +386,15 @@ class ProposerTest {
             for (int ticks = 1; ticks <= 10; ticks++) {
                 clock.advance(Duration.ofMillis(900));
                 run(TICK.multipliedBy(ticks), log::commitAll);
-
-                assertThat(remainingGraceMillis()).isNegative();
             }
+
+            assertThat(proposer.suspension().total()).isZero();
+        }
+
+        private long registryMillisDuring(Duration duration) {
+            long beforeMillis = log.views().current().image().timeMillis();
+            run(duration, log::commitAll);
+            return log.views().current().image().timeMillis() - beforeMillis;
         }
 
         private void run(Duration duration, Runnable afterRound) {
@@ -408,11 +403,6 @@ class ProposerTest {
                 runRound();
                 afterRound.run();
             }
-        }
-
-        private long remainingGraceMillis() {
-            StateImage image = log.views().current().image();
-            return image.scalars().graceUntilMillis() - image.timeMillis();
         }
     }
 

@@ -3,6 +3,7 @@ package io.serviceregistry.node.replication.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.testkit.ManualClock;
+import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -10,7 +11,7 @@ class RegistryClockTest {
     private static final long TICK_NANOS = 50_000_000;
     private static final long MILLI = 1_000_000;
 
-    private final RegistryClock clock = new RegistryClock(TICK_NANOS);
+    private final RegistryClock clock = new RegistryClock(TICK_NANOS, new ExpirySuspension(Duration.ZERO));
     private long nowNanos = ManualClock.START_NANOS;
 
     @Test

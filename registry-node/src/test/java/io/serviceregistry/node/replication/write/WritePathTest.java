@@ -111,6 +111,22 @@ class WritePathTest {
         assertThat(second).isCompleted();
     }
 
+    @Test
+    void aRenewalWaitsForASlowLeaderButFailsEarlyWithoutOne() {
+        consensus.becomeFollower("n2", 1);
+        LoggedCommand renewal = LoggedCommand.internal(new RenewLeases(new long[] {5}, RenewLeases.ANY_POLICY));
+        CompletableFuture<CommandResult> renewed =
+                writes.submit(WritePriority.RENEWAL, renewal, Duration.ofSeconds(10));
+        writes.runOnce();
+        clock.advance(Duration.ofSeconds(6));
+        assertThat(renewed).isNotDone();
+
+        consensus.becomeFollower(null, 1);
+        clock.advance(Duration.ofSeconds(1));
+
+        assertThat(renewed).isCompletedExceptionally();
+    }
+
     @Nested
     class OnTheLeader {
         @Test

@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,10 +34,13 @@ public final class ConsulCatalogUpdater {
             RegistrationOperations registrations,
             ConsensusView consensus,
             ScheduledExecutorService thread,
-            Clock clock) {
+            Clock clock,
+            LongSupplier registryMillis) {
         this.catalogs = catalogs;
-        this.longTimers = new TtlCheckTimers(TtlCheckTimers.Group.LONG, registrations, consensus, clock);
-        this.shortTimers = new TtlCheckTimers(TtlCheckTimers.Group.SHORT, registrations, consensus, clock);
+        this.longTimers =
+                new TtlCheckTimers(TtlCheckTimers.Group.LONG, registrations, consensus, clock, registryMillis);
+        this.shortTimers =
+                new TtlCheckTimers(TtlCheckTimers.Group.SHORT, registrations, consensus, clock, registryMillis);
         this.nodes = nodes;
         this.thread = thread;
     }

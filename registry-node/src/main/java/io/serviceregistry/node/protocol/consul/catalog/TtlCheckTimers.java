@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Expires the Consul TTL checks that are not backed by their instance's lease. An instance has one lease of a second to a day, but a Consul
@@ -31,6 +32,9 @@ final class TtlCheckTimers {
      * After a leader election, a TTL check gets a grace period of its TTL, up to this limit, so that its client can reach the new leader.
      */
     private static final long MAX_GRACE_MILLIS = 60_000;
+
+    /** The most by which registry time is behind on a healthy node, which advances it only with each log entry. */
+    private static final long REGISTRY_TIME_LAG_MILLIS = 1_000;
 
     /** Maximum number of concurrent writes that expire checks. Further checks are expired at the next tick. */
     private static final int MAX_CONCURRENT_WRITES = 256;
@@ -48,23 +52,32 @@ final class TtlCheckTimers {
     }
 
     /** The time at which this node first saw the current heartbeat count of each TTL check of an instance. */
-    private record InstanceTimers(ConsulInstance listing, Map<ConsulInstanceData.CheckLabel, Long> sinceNanos) {}
+    private record InstanceTimers(ConsulInstance listing, Map<ConsulInstanceData.CheckLabel, Heartbeat> since) {}
+
+    private record Heartbeat(long nanos, long registryMillis) {}
 
     private final Group group;
     private final RegistrationOperations registrations;
     private final ConsensusView consensus;
     private final Clock clock;
+    private final LongSupplier registryMillis;
     private final Map<InstanceKey, InstanceTimers> timers = new HashMap<>();
     private final Semaphore writes = new Semaphore(MAX_CONCURRENT_WRITES);
     private long term = -1;
     private long leaderSinceNanos;
     private long lastTickNanos;
 
-    TtlCheckTimers(Group group, RegistrationOperations registrations, ConsensusView consensus, Clock clock) {
+    TtlCheckTimers(
+            Group group,
+            RegistrationOperations registrations,
+            ConsensusView consensus,
+            Clock clock,
+            LongSupplier registryMillis) {
         this.group = group;
         this.registrations = registrations;
         this.consensus = consensus;
         this.clock = clock;
+        this.registryMillis = registryMillis;
     }
 
     void tick(ConsulCatalog catalog) {
@@ -85,9 +98,10 @@ final class TtlCheckTimers {
     long nanosToNextExpiry(long maxNanos) {
         long nowNanos = clock.monotonicNanos();
         return timers.values().stream()
-                .flatMap(instance -> instance.sinceNanos().entrySet().stream())
-                .filter(timer -> !isOverdue(timer.getKey().ttlMillis(), timer.getValue(), lastTickNanos))
-                .mapToLong(timer -> Math.max(timer.getValue() - nowNanos, leaderSinceNanos - nowNanos)
+                .flatMap(instance -> instance.since().entrySet().stream())
+                .filter(timer ->
+                        !isOverdue(timer.getKey().ttlMillis(), timer.getValue().nanos(), lastTickNanos))
+                .mapToLong(timer -> Math.max(timer.getValue().nanos() - nowNanos, leaderSinceNanos - nowNanos)
                         + TimeUnit.MILLISECONDS.toNanos(timer.getKey().ttlMillis() + 1))
                 .reduce(maxNanos, Math::min);
     }
@@ -100,12 +114,13 @@ final class TtlCheckTimers {
             return known;
         }
         ConsulInstance listing = ConsulInstance.of(view);
-        Map<ConsulInstanceData.CheckLabel, Long> before =
-                known != null && known.listing().leaseId() == listing.leaseId() ? known.sinceNanos() : Map.of();
+        Map<ConsulInstanceData.CheckLabel, Heartbeat> before =
+                known != null && known.listing().leaseId() == listing.leaseId() ? known.since() : Map.of();
         InstanceTimers current = new InstanceTimers(listing, new HashMap<>());
         listing.document().checks().stream()
                 .filter(label -> label.hasTimer() && Group.of(label) == group)
-                .forEach(label -> current.sinceNanos().put(label, before.getOrDefault(label, nowNanos)));
+                .forEach(label -> current.since()
+                        .put(label, before.getOrDefault(label, new Heartbeat(nowNanos, registryMillis.getAsLong()))));
         timers.put(listing.key(), current);
         return current;
     }
@@ -113,8 +128,12 @@ final class TtlCheckTimers {
     /** Expires at most one overdue check of the instance, because each write changes the revision that the next one would expect. */
     private void expireOverdue(InstanceTimers instance, long nowNanos) {
         ConsulInstance listing = instance.listing();
-        instance.sinceNanos().entrySet().stream()
-                .filter(timer -> isOverdue(timer.getKey().ttlMillis(), timer.getValue(), nowNanos))
+        instance.since().entrySet().stream()
+                .filter(timer ->
+                        isOverdue(timer.getKey().ttlMillis(), timer.getValue().nanos(), nowNanos))
+                // Registry time stops while the cluster may miss heartbeats.
+                .filter(timer -> registryMillis.getAsLong() + REGISTRY_TIME_LAG_MILLIS
+                        > timer.getValue().registryMillis() + timer.getKey().ttlMillis())
                 .map(Map.Entry::getKey)
                 .filter(label -> listing.findCheck(label)
                         .filter(check -> check.status() != CheckStatus.CRITICAL)

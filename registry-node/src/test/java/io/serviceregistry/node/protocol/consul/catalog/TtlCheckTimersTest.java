@@ -13,8 +13,13 @@ import org.junit.jupiter.api.Test;
 class TtlCheckTimersTest {
     private final ConsulApiFixture agent = new ConsulApiFixture();
     private final ManualClock clock = new ManualClock();
+    private long registryMillis;
     private final TtlCheckTimers timers = new TtlCheckTimers(
-            TtlCheckTimers.Group.LONG, agent.node.useCases.registrations(), agent.node.consensus, clock);
+            TtlCheckTimers.Group.LONG,
+            agent.node.useCases.registrations(),
+            agent.node.consensus,
+            clock,
+            () -> registryMillis);
 
     TtlCheckTimersTest() throws Exception {
         agent.register("'Name':'web','Checks':[{'TTL':'1h'},{'CheckID':'job','TTL':'10s','Status':'passing'}]");
@@ -41,6 +46,14 @@ class TtlCheckTimersTest {
     }
 
     @Test
+    void aCheckDoesNotExpireWhileRegistryTimeIsStopped() {
+        clock.advance(Duration.ofMinutes(1));
+
+        assertThat(statusAfter(8, catalog())).isEqualTo(CheckStatus.PASSING);
+        assertThat(statusAfter(2, catalog())).isEqualTo(CheckStatus.CRITICAL);
+    }
+
+    @Test
     void aLaggingNodeDoesNotExpireARenewedCheck() {
         ConsulCatalog stale = catalog();
         agent.put("agent/check/pass/job");
@@ -51,7 +64,11 @@ class TtlCheckTimersTest {
     void aTtlBelowOneSecondExpiresAtItsDeadline() {
         agent.register("'Name':'fast','Check':{'TTL':'100ms','Status':'passing'}");
         TtlCheckTimers precise = new TtlCheckTimers(
-                TtlCheckTimers.Group.SHORT, agent.node.useCases.registrations(), agent.node.consensus, clock);
+                TtlCheckTimers.Group.SHORT,
+                agent.node.useCases.registrations(),
+                agent.node.consensus,
+                clock,
+                () -> registryMillis);
         precise.tick(catalog());
         Duration left = Duration.ofNanos(precise.nanosToNextExpiry(Long.MAX_VALUE));
         assertThat(left).hasMillis(101);
@@ -63,6 +80,7 @@ class TtlCheckTimersTest {
 
     private CheckStatus statusAfter(int seconds, ConsulCatalog view) {
         clock.advance(Duration.ofSeconds(seconds));
+        registryMillis += seconds * 1_000L;
         timers.tick(view);
         return agent.spec("web").findCheck("ttl-2").orElseThrow().status();
     }

@@ -1,0 +1,107 @@
+package io.serviceregistry.node.replication.write;
+
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when the leader stops registry time, because renewals may not have reached the log through no fault of their clients. Stopping
+ * the clock delays all deadlines alike, so it needs no command, and does not split a mass expiry.
+ *
+ * <p>A suspension lasts for one grace period after its cause. The total is limited for each cause, and that allowance is restored at a tenth
+ * of the speed at which it is used. A cause that never ends therefore slows registry time by at most a tenth. Thread-safe.
+ */
+public final class ExpirySuspension {
+
+    /** Maximum total suspension for overloaded nodes. Enough for cold nodes to accept the largest supported fleet. */
+    static final Duration MAX_FOR_OVERLOAD = Duration.ofMinutes(5);
+
+    /** Maximum total suspension for stalls, in grace periods. Low, because every commit of a slow disk is a stall. */
+    static final int MAX_STALL_GRACE_PERIODS = 3;
+
+    private static final int RESTORE_DIVISOR = 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ExpirySuspension.class);
+
+    private final long graceNanos;
+    private final Cause stall;
+    private final Cause overload;
+
+    private volatile String reason = "";
+    private long totalNanos;
+
+    ExpirySuspension(Duration grace) {
+        this.graceNanos = grace.toNanos();
+        this.stall = new Cause(MAX_STALL_GRACE_PERIODS * graceNanos);
+        this.overload = new Cause(MAX_FOR_OVERLOAD.toNanos());
+    }
+
+    /** Records that a member is behind with its client connections. */
+    synchronized void onOverload(String nodeId) {
+        overload.start("node " + nodeId + " is behind with its client connections");
+    }
+
+    /** Records that the leader commits again after a stall. */
+    synchronized void onStall() {
+        stall.start("the leader has stalled");
+    }
+
+    /** Ends the suspension when this node loses leadership. Does not restore the allowances. */
+    synchronized void end() {
+        stall.remainingNanos = 0;
+        overload.remainingNanos = 0;
+        reason = "";
+    }
+
+    /** Returns the part of an elapsed interval by which registry time advances. */
+    synchronized long elapse(long nanos) {
+        long suspendedNanos = Math.max(stall.elapse(nanos), overload.elapse(nanos));
+        totalNanos += suspendedNanos;
+        String current =
+                overload.remainingNanos > 0 ? overload.description : stall.remainingNanos > 0 ? stall.description : "";
+        if (reason.isEmpty() && !current.isEmpty()) {
+            LOG.info("Lease expiry is suspended: {}", current);
+        } else if (!reason.isEmpty() && current.isEmpty()) {
+            LOG.info("Lease expiry has resumed");
+        }
+        reason = current;
+        return nanos - suspendedNanos;
+    }
+
+    /** Returns why expiry is suspended, or an empty string if it is not, or if this node is not the leader. */
+    public String reason() {
+        return reason;
+    }
+
+    /** Returns how long this node has suspended expiry since it started. */
+    public synchronized Duration total() {
+        return Duration.ofNanos(totalNanos);
+    }
+
+    private final class Cause {
+
+        private final long maxNanos;
+        private long usedNanos;
+        private long remainingNanos;
+        private String description = "";
+
+        Cause(long maxNanos) {
+            this.maxNanos = maxNanos;
+        }
+
+        void start(String newDescription) {
+            if (usedNanos + graceNanos <= maxNanos) {
+                remainingNanos = graceNanos;
+                description = newDescription;
+            }
+        }
+
+        /** Returns the suspended part of an elapsed interval. */
+        long elapse(long nanos) {
+            long suspendedNanos = Math.min(nanos, remainingNanos);
+            remainingNanos -= suspendedNanos;
+            usedNanos = Math.max(0, usedNanos + suspendedNanos - (nanos - suspendedNanos) / RESTORE_DIVISOR);
+            return suspendedNanos;
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.serviceregistry.node.boot;
+
+import static io.serviceregistry.node.testkit.NodeProcessSteps.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.GetInstanceRequest;
+import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.proto.v1.InstanceKey;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.StatusRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a follower with a blocked event loop. {@code registry-bench fleet} causes the overload with real clients. */
+class OverloadedMemberClusterTest {
+
+    private static final InstanceKey KEY =
+            InstanceKey.newBuilder().setService("orders").setInstanceId("a").build();
+
+    private final Map<String, PortQuotas> quotas = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor();
+    private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+
+    private final NodeTestHooks hooks = new NodeTestHooks() {
+        @Override
+        public PortQuotas quotas(NodeConfig config, Clock clock) {
+            return quotas.computeIfAbsent(config.node().id(), id -> PortQuotas.of(config, clock));
+        }
+    };
+
+    @Test
+    void aLeaseExpiresOnlyAfterTheFollowerHasCaughtUp(@TempDir Path directory) throws Exception {
+        try (InProcessCluster cluster = new InProcessCluster(3, directory, InProcessCluster.QUICK_STOP, id -> hooks)) {
+            String leader = await().atMost(TIMEOUT)
+                    .until(
+                            () -> cluster.admin("n1").status(StatusRequest.getDefaultInstance()),
+                            status -> status.getReady()
+                                    && !status.getHeader().getLeaderId().isEmpty())
+                    .getHeader()
+                    .getLeaderId();
+            String follower = cluster.others(leader).get(0);
+            eventLoop.execute(unblocked::join);
+            quotas.get(follower).clients().backlog().pacerOf(eventLoop);
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(reasons(cluster)).contains("node " + follower + " is behind"));
+
+            RegisterRequest.Builder request = RegisterRequest.newBuilder();
+            request.getInstanceBuilder().setKey(KEY).getLeaseBuilder().setTtlMillis(1_000);
+            RegistrationServiceGrpc.newBlockingStub(cluster.channel("n1")).register(request.build());
+            await().atMost(TIMEOUT)
+                    .during(Duration.ofSeconds(3))
+                    .untilAsserted(
+                            () -> assertThat(instance(cluster).getLapses()).isZero());
+
+            unblocked.complete(true);
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(
+                            () -> assertThat(instance(cluster).getLapses()).isOne());
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(reasons(cluster)).isEmpty());
+        } finally {
+            unblocked.complete(true);
+            eventLoop.shutdown();
+        }
+    }
+
+    private static String reasons(InProcessCluster cluster) {
+        return cluster.ids().stream()
+                .map(id -> cluster.admin(id)
+                        .status(StatusRequest.getDefaultInstance())
+                        .getExpirySuspendedReason())
+                .collect(Collectors.joining());
+    }
+
+    private static Instance instance(InProcessCluster cluster) {
+        return DiscoveryServiceGrpc.newBlockingStub(cluster.channel("n1"))
+                .getInstance(GetInstanceRequest.newBuilder().setKey(KEY).build())
+                .getInstance();
+    }
+}
