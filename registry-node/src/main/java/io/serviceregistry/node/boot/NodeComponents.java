@@ -57,6 +57,7 @@ import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.peer.AddressGossipGrpcClient;
+import io.serviceregistry.node.peer.CoalescedPeerStatus;
 import io.serviceregistry.node.peer.DiskReplacementGrpcService;
 import io.serviceregistry.node.peer.HealthCheckGrpcClient;
 import io.serviceregistry.node.peer.HealthCheckGrpcService;
@@ -281,7 +282,7 @@ final class NodeComponents {
                         roster,
                         raft.consensus(),
                         self::status,
-                        this::statusOf,
+                        new CoalescedPeerStatus(this::statusOf, threads.timer(), threads.rpc()),
                         eventLog,
                         control,
                         finalizer::finalizeUpgrade,
