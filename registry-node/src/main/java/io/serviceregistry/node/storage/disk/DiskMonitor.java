@@ -4,11 +4,10 @@ import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p><b>A leader transfers leadership</b> if an entry has been pending on its own disk for {@code slowAfter}, and the followers that have
- * persisted the entry by then form a majority on their own. Entries are then committed without this disk. The target is the follower with
+ * persisted it several times faster ({@link FollowerLeadTracker}) form a majority on their own. The target is the follower with
  * the highest acknowledged index. If the majority needs this disk, because other nodes are as slow or down, the leader stays: a transfer
  * would not help, and a new term adds writes on every disk. A slow node may still be elected, since it may be the only one with a
  * sufficiently up-to-date log; it transfers leadership again as soon as that helps.
@@ -59,7 +58,7 @@ public final class DiskMonitor {
     private final DiskBacklogTracker votes = new DiskBacklogTracker();
     private final DiskBacklogTracker polls = new DiskBacklogTracker();
     private final AtomicLong pollsDone = new AtomicLong();
-    private final SortedSet<String> ahead = new TreeSet<>();
+    private final FollowerLeadTracker followers;
     private volatile DiskProgress lastProgress = DiskProgress.NONE;
     private volatile boolean stopped;
     private volatile long nowNanos;
@@ -68,7 +67,7 @@ public final class DiskMonitor {
     private long readAtNanos;
     private long pollsStarted;
     private long lastSlowNanos;
-    private long evaluatedEntry = -1;
+
     private long nextAttemptNanos;
 
     /**
@@ -85,6 +84,7 @@ public final class DiskMonitor {
             Executor blockingExecutor) {
         this.disk = disk;
         this.slowAfter = slowAfter;
+        this.followers = new FollowerLeadTracker(slowAfter);
         this.failedAfter = failedAfter;
         this.faults = faults;
         this.clock = clock;
@@ -104,7 +104,7 @@ public final class DiskMonitor {
         votes.observe(nowNanos, progress.votesStarted(), progress.votesWritten());
         polls.observe(nowNanos, pollsStarted, pollsDone.get());
         updateSlowState(Math.max(log.ageNanos(nowNanos), votes.ageNanos(nowNanos)));
-        maybeTransferLeadership();
+        maybeTransferLeadership(progress);
         failIfStuck();
     }
 
@@ -144,22 +144,10 @@ public final class DiskMonitor {
         }
     }
 
-    private void maybeTransferLeadership() {
-        boolean late = log.ageNanos(nowNanos) >= slowAfter.toNanos();
-        if (!late) {
-            ahead.clear();
-            return;
-        }
-        Map<String, Long> acknowledged = disk.followerIndexes();
-        if (evaluatedEntry != log.awaited()) {
-            evaluatedEntry = log.awaited();
-            ahead.clear();
-            acknowledged.forEach((follower, index) -> {
-                if (index >= evaluatedEntry) {
-                    ahead.add(follower);
-                }
-            });
-        }
+    private void maybeTransferLeadership(DiskProgress progress) {
+        Map<String, Long> acknowledged =
+                progress.logAppended() > progress.logFlushed() ? disk.followerIndexes() : Map.of();
+        List<String> ahead = followers.observe(nowNanos, progress, acknowledged);
         int voters = acknowledged.size() + 1;
         if (ahead.size() <= voters / 2) {
             return; // the majority needs this disk to commit
@@ -168,17 +156,14 @@ public final class DiskMonitor {
                 .filter(follower -> ahead.contains(follower.getKey()))
                 .max(Map.Entry.<String, Long>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
                 .map(Map.Entry::getKey);
-        if (best.isPresent() && nowNanos - nextAttemptNanos >= 0) {
+        if (slow && best.isPresent() && nowNanos - nextAttemptNanos >= 0) {
             nextAttemptNanos = nowNanos + RETRY_AFTER.toNanos();
             startTransfer(best.get());
         }
     }
 
     private void startTransfer(String follower) {
-        LOG.warn(
-                "The disk is slow: transferring leadership to {}, which has already persisted entry {}",
-                follower,
-                evaluatedEntry);
+        LOG.warn("The disk is slow: transferring leadership to {}, whose disk is faster", follower);
         blockingExecutor.execute(() -> {
             var unused = disk.transferLeadership(follower).whenComplete((done, failure) -> {
                 if (failure == null) {

@@ -9,6 +9,8 @@ import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskMonitorTest {
     private static final Duration SLOW = Duration.ofSeconds(1);
@@ -240,6 +242,19 @@ class DiskMonitorTest {
         elapse(FAILED.multipliedBy(2));
 
         assertThat(faults.faults()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {600, 1_100, 2_050})
+    void keepsLeadershipIfTheFollowersAreOnlyOneFsyncAhead(long fsyncMillis) {
+        disk.log(10, 9);
+        elapse(Duration.ofMillis(fsyncMillis));
+        disk.follower("n2", 10);
+        disk.follower("n3", 10);
+        elapse(Duration.ofMillis(fsyncMillis));
+
+        assertThat(monitor.slowMillis()).isPresent();
+        assertThat(disk.transfers()).isEmpty();
     }
 
     private void elapse(Duration time) {
