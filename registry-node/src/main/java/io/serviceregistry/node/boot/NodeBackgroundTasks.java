@@ -4,6 +4,7 @@ import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.raft.RaftMemberMonitor;
+import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
 import io.serviceregistry.node.time.CacheSweeper;
 import java.time.Duration;
@@ -120,7 +121,7 @@ final class NodeBackgroundTasks {
         publishReadiness.run();
         var unused = node.replica
                 .barrier()
-                .await(TICK_PERIOD.multipliedBy(2))
+                .await(CoalescedReadBarrier.RESPONSE_TIMEOUT)
                 .whenComplete((view, failure) -> publishReadiness.run());
     }
 }

@@ -75,7 +75,8 @@ public final class Replica {
                 threads.completions(),
                 threads.loops());
         this.renewals = new RenewalBatcher(writes);
-        this.readIndexes = new ReadIndexHandler(consensus, peers, settings.readIndexTimeout(), clock, threads.timer());
+        this.readIndexes =
+                new ReadIndexHandler(consensus, peers, CoalescedReadBarrier.RESPONSE_TIMEOUT, clock, threads.timer());
         this.barrier = new CoalescedReadBarrier(
                 consensus,
                 readIndexes,

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -31,10 +32,16 @@ import org.jspecify.annotations.Nullable;
  * {@link #READ_INDEX_ATTEMPTS} failures it writes a barrier command to the log instead, which is always safe. It then waits until this node
  * has applied that index.
  *
+ * <p>An attempt without a timely response is repeated but not abandoned, so a slow link or a busy leader only delays the reads. Every
+ * attempt starts after the round's reads have arrived, so the response to any of them is valid.
+ *
  * <p>Reads are completed on their {@link EventLoopLookup}, in one task per loop. The next round starts after that task, so rounds grow with the
  * load and an idle node adds no delay.
  */
 public final class CoalescedReadBarrier implements ReadBarrier {
+    /** How long a late response is still accepted. Limits the requests that are pending at an unresponsive node. */
+    public static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+
     static final int READ_INDEX_ATTEMPTS = 3;
 
     private static final long RETRY_MILLIS = 10;
@@ -150,6 +157,7 @@ public final class CoalescedReadBarrier implements ReadBarrier {
     private final class Round {
         private final CompletionBatch<CompletableFuture<CatalogView>> reads = new CompletionBatch<>(executor);
         private final CompletableFuture<Void> started = new CompletableFuture<>();
+        private final AtomicBoolean decided = new AtomicBoolean();
         private long startedAtNanos;
         private int retries;
 
@@ -160,30 +168,48 @@ public final class CoalescedReadBarrier implements ReadBarrier {
         }
 
         private void attempt() {
-            if (reads.allMatch(CompletableFuture::isDone)) {
-                finish(null); // all reads of the round have timed out or were cancelled
+            if (decided.get()) {
                 return;
             }
-            var unused = confirm().whenComplete((index, failure) -> {
-                if (failure == null && index != null) {
+            if (reads.allMatch(CompletableFuture::isDone)) {
+                if (decided.compareAndSet(false, true)) {
+                    finish(null); // all reads of the round have timed out or were cancelled
+                }
+                return;
+            }
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            CompletableFuture<@Nullable Long> response;
+            if (retries >= READ_INDEX_ATTEMPTS) {
+                retries = 0;
+                response = logBarrier(attemptTimeout.multipliedBy(4));
+            } else {
+                response = requestIndex();
+                if (!response.isDone()) {
+                    deadlines.add(ended, attemptTimeout, () -> retryOnce(ended));
+                }
+            }
+            var unused = response.whenComplete((index, failure) -> {
+                if (failure != null || index == null) {
+                    retryOnce(ended);
+                } else if (decided.compareAndSet(false, true)) {
+                    ended.complete(null);
                     awaitApplied(index);
-                } else {
-                    retries++;
-                    totalRetries.increment();
-                    var retry =
-                            timer.schedule(() -> executor.execute(this::attempt), RETRY_MILLIS, TimeUnit.MILLISECONDS);
                 }
             });
+        }
+
+        private void retryOnce(CompletableFuture<Void> attempt) {
+            if (attempt.complete(null) && !decided.get()) {
+                retries++;
+                totalRetries.increment();
+                var unused = timer.schedule(() -> executor.execute(this::attempt), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            }
         }
 
         /**
          * Obtains the log index that this node must apply before it serves the reads. Completes with null if the attempt must be retried.
          */
-        private CompletableFuture<@Nullable Long> confirm() {
-            if (retries >= READ_INDEX_ATTEMPTS) {
-                retries = 0;
-                return logBarrier();
-            }
+        private CompletableFuture<@Nullable Long> requestIndex() {
             long term = consensus.confirmedTerm();
             String leader = consensus.leaderId().orElse(null);
             if (leader == null) {
@@ -191,7 +217,7 @@ public final class CoalescedReadBarrier implements ReadBarrier {
             }
             CompletableFuture<ReadIndexResult> response = leader.equals(consensus.nodeId())
                     ? ownReadIndex.readIndex(leader, term)
-                    : peers.readIndex(leader, term, attemptTimeout);
+                    : peers.readIndex(leader, term, RESPONSE_TIMEOUT);
             return response.thenCompose(this::index);
         }
 
@@ -199,14 +225,13 @@ public final class CoalescedReadBarrier implements ReadBarrier {
             if (response instanceof ReadIndexResult.Index index) {
                 return CompletableFuture.completedFuture(index.commitIndex());
             }
-            return response instanceof ReadIndexResult.UseLogBarrier
-                    ? logBarrier()
+            return response instanceof ReadIndexResult.UseLogBarrier && !decided.get()
+                    ? logBarrier(RESPONSE_TIMEOUT)
                     : CompletableFuture.completedFuture(null);
         }
 
-        private CompletableFuture<@Nullable Long> logBarrier() {
-            return writes.submit(
-                            WritePriority.READ, LoggedCommand.internal(new Barrier()), attemptTimeout.multipliedBy(4))
+        private CompletableFuture<@Nullable Long> logBarrier(Duration timeout) {
+            return writes.submit(WritePriority.READ, LoggedCommand.internal(new Barrier()), timeout)
                     .thenApply(result -> result.position().logIndex());
         }
 

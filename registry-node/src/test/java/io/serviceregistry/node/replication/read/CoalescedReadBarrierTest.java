@@ -358,6 +358,21 @@ class CoalescedReadBarrierTest {
         assertThat(barrier.ageMillis()).hasValue(1);
     }
 
+    @Test
+    void repeatsASlowAttemptAndAcceptsItsLateResponseForThatRoundOnly() {
+        CompletableFuture<CatalogView> read = barrier.await(TIMEOUT);
+        clock.advance(Duration.ofMillis(300));
+        CompletableFuture<CatalogView> later = barrier.await(TIMEOUT);
+        assertThat(peers.readIndexes()).hasSize(2);
+
+        respond(0, new ReadIndexResult.Index(0));
+        assertThat(read).isCompleted();
+
+        respond(1, new ReadIndexResult.Index(0));
+        assertThat(later).isNotDone();
+        assertThat(barrier.confirmedRounds()).isOne();
+    }
+
     private void respond(int request, ReadIndexResult respond) {
         peers.readIndexes().get(request).response().complete(respond);
         clock.runReady();
