@@ -45,6 +45,9 @@ public record MembershipChanger(
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
+    /** The invited node has just responded, and now writes to its disk. By default, only a failed disk takes this long. */
+    private static final Duration INVITE_TIMEOUT = Duration.ofSeconds(90);
+
     @Override
     public CompletableFuture<Void> transferLeadership(Optional<String> nodeId) {
         return consensus.isLeaderReady() ? electorate.transferLeadership(nodeId, TRANSFER_TIMEOUT) : notLeader();
@@ -169,7 +172,7 @@ public record MembershipChanger(
         var bootstrapNodes = membership.info().record().bootstrapNodes();
         long joinIndex =
                 views.current().image().featureLevel() >= FeatureLevel.VOTER_IDENTITY ? consensus.commitIndex() : 0;
-        return node.invite(member.id(), incarnation, bootstrapNodes, replacement, joinIndex, REQUEST_TIMEOUT)
+        return node.invite(member.id(), incarnation, bootstrapNodes, replacement, joinIndex, INVITE_TIMEOUT)
                 .thenApply(accepted -> new VoterId(member.id(), accepted, incarnation))
                 .whenComplete((done, failure) -> node.close())
                 .exceptionallyCompose(

@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class LogRepairMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(LogRepairMonitor.class);
     private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(5);
+    private static final int MAX_TIMEOUT_FACTOR = 12;
     private static final int WARN_EVERY_TICKS = 30;
 
     private final RatisNode raft;
@@ -33,6 +34,7 @@ public final class LogRepairMonitor {
     private final FaultHandler faults;
     private final AtomicBoolean hasBarrier = new AtomicBoolean();
     private int ticksWithoutLeader;
+    private int timeoutFactor;
 
     /**
      * @param disk executor for tasks that block on disk I/O
@@ -57,7 +59,12 @@ public final class LogRepairMonitor {
                             + " or damaged too, keep all data directories and run: registry-node --config FILE --salvage BACKUP");
         }
         if (hasBarrier.compareAndSet(false, true)) {
-            var unused = writes.submit(WritePriority.READ, LoggedCommand.internal(new Barrier()), BARRIER_TIMEOUT)
+            // Each attempt waits longer, because a commit may take any time on slow disks.
+            timeoutFactor = raft.consensus().leaderId().isEmpty() ? 1 : Math.min(timeoutFactor + 1, MAX_TIMEOUT_FACTOR);
+            var unused = writes.submit(
+                            WritePriority.READ,
+                            LoggedCommand.internal(new Barrier()),
+                            BARRIER_TIMEOUT.multipliedBy(timeoutFactor))
                     .thenCompose(result -> views.awaitIndex(result.position().logIndex()))
                     .thenAcceptAsync(view -> finish(view.image().logIndex()), disk)
                     .whenComplete((done, failure) -> hasBarrier.set(false));

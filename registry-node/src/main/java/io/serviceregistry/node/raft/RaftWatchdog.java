@@ -9,8 +9,9 @@ package io.serviceregistry.node.raft;
  * <ul>
  *   <li><b>Closed</b>: Ratis closes a member after an error in its own threads, and leaves the process running.
  *   <li><b>Leader not ready</b>: Ratis can move a follower's position back and forth for minutes, so that the leader's first entry never
- *       commits. Ratis deposes a leader that loses its majority, so this is not a network problem. The leader steps down once, and the node
- *       exits if that does not help. A leader that makes any progress, such as applying a long log after a restart or sending a snapshot to
+ *       commits. Ratis deposes a leader that loses its majority, so this is not a network problem. The leader steps down, and waits
+ *       twice as long in its next term, because slow disks or a lack of CPU look the same. The node exits if three terms make no
+ *       progress. A leader that makes any progress, such as applying a long log after a restart or sending a snapshot to
  *       a follower, is not stuck.
  *   <li><b>Left out</b>: the member is waiting to be added, or has never seen an election, although a majority is reachable.
  * </ul>
@@ -21,8 +22,10 @@ public final class RaftWatchdog {
     /** Consecutive checks before a closed member is reported. The delay lets the failed component report a more specific error. */
     static final int CLOSED_CHECKS = 2;
 
-    static final int STEP_DOWN_CHECKS = 5;
-    static final int NOT_READY_CHECKS = 10;
+    static final int STEP_DOWN_CHECKS = 10;
+
+    /** The last wait is then 40 checks, which is longer than a working disk may take for a write by default. */
+    private static final int MAX_STEP_DOWNS = 2;
     /** Consecutive checks before a member counts as left out. A first election takes seconds, even if machines start one after another. */
     static final int LEFT_OUT_CHECKS = 30;
 
@@ -31,12 +34,13 @@ public final class RaftWatchdog {
     private int closedChecks;
     private int notReadyChecks;
     private int leftOutChecks;
-    private boolean steppedDown;
+    private int stepDownsWithoutProgress;
+    private int allowedChecks = STEP_DOWN_CHECKS;
 
     /** The action to take after a watchdog check. */
     public enum Verdict {
         FINE,
-        /** Step down, so that another node can become the leader. Returned only once until there is progress. */
+        /** Step down, so that another node can become the leader. */
         STEP_DOWN,
         /** Stop the node, because Ratis has closed the member. */
         CLOSED,
@@ -64,26 +68,28 @@ public final class RaftWatchdog {
         if (leftOutChecks >= LEFT_OUT_CHECKS) {
             return Verdict.LEFT_OUT;
         }
-        if (notReadyChecks >= NOT_READY_CHECKS) {
+        if (notReadyChecks < allowedChecks) {
+            return Verdict.FINE;
+        }
+        if (stepDownsWithoutProgress == MAX_STEP_DOWNS) {
             return Verdict.NOT_READY;
         }
-        if (notReadyChecks >= STEP_DOWN_CHECKS && !steppedDown) {
-            steppedDown = true;
-            return Verdict.STEP_DOWN;
-        }
-        return Verdict.FINE;
+        stepDownsWithoutProgress++;
+        notReadyChecks = 0;
+        allowedChecks = Math.min(2 * allowedChecks, STEP_DOWN_CHECKS << MAX_STEP_DOWNS);
+        return Verdict.STEP_DOWN;
     }
 
-    /**
-     * Counts the checks in which the leader was not ready. Before the step-down they must fall in one term, which gives Ratis time to
-     * depose a leader without a majority. After it, the count continues if the node is re-elected and is still stuck.
-     */
+    /** Counts the consecutive checks of one term in which the leader was not ready, and made no progress. */
     private void countNotReady(RaftMemberStatus member) {
         boolean stuck = member.isLeader() && !member.ready();
+        if (member.ready()) {
+            allowedChecks = STEP_DOWN_CHECKS;
+        }
         if (member.ready() || member.progress() != progress) {
             notReadyChecks = 0;
-            steppedDown = false;
-        } else if (!steppedDown && (!stuck || member.term() != term)) {
+            stepDownsWithoutProgress = 0;
+        } else if (!stuck || member.term() != term) {
             notReadyChecks = 0;
         }
         if (stuck) {

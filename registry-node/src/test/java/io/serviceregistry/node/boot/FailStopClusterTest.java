@@ -7,6 +7,7 @@ import io.serviceregistry.node.boot.NodeProcessRunner.ExitResult;
 import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.raft.InvalidLogEntryWriter;
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,8 +70,14 @@ class FailStopClusterTest {
     }
 
     @Test
+    @LongForm
     void exitsIfTheLeaderNeverBecomesReady() throws Exception {
-        assertFault(run(Fault.THE_LOG_WRITER_HANGS), ExitCode.NOT_LEADING, "does not become ready", "stepping down");
+        // By default, the node would report the hanging log writer as a failed disk first.
+        Path config = nodes().config("data", SHORT_STOP_TIMEOUTS + "disk: {failed-after: 1h}\n");
+        Process process = nodes().start(FatalErrorInjector.class, Fault.THE_LOG_WRITER_HANGS.name(), config.toString());
+        nodes().awaitListening(process);
+
+        assertFault(nodes().awaitExit(process), ExitCode.NOT_LEADING, "does not become ready", "stepping down");
     }
 
     @Test

@@ -21,28 +21,31 @@ class RaftWatchdogTest {
     }
 
     @Test
-    void aLeaderThatIsNotReadyStepsDownOnceAndThenExits() {
-        List<Verdict> verdicts = runChecks(10, stuckLeader(7, 100));
-        assertThat(verdicts.subList(0, 9))
-                .containsOnlyOnce(Verdict.STEP_DOWN)
-                .allMatch(verdict -> verdict == Verdict.FINE || verdict == Verdict.STEP_DOWN);
-        assertThat(verdicts.indexOf(Verdict.STEP_DOWN)).isEqualTo(4);
-        assertThat(verdicts.get(9)).isEqualTo(Verdict.NOT_READY);
+    void aLeaderThatIsNotReadyStepsDownTwiceAndThenExits() {
+        List<Verdict> verdicts = runChecks(70, stuckLeader(7, 100));
+
+        assertThat(verdicts)
+                .filteredOn(verdict -> verdict != Verdict.FINE)
+                .containsExactly(Verdict.STEP_DOWN, Verdict.STEP_DOWN, Verdict.NOT_READY);
     }
 
     @Test
-    void theCountContinuesIfAStuckLeaderIsReelected() {
-        runChecks(5, stuckLeader(7, 100));
+    void aStuckLeaderWaitsTwiceAsLongInEachTerm() {
+        assertThat(runChecks(10, stuckLeader(7, 100)).indexOf(Verdict.STEP_DOWN))
+                .isEqualTo(9);
         runChecks(3, follower(8, 100));
-        assertThat(runChecks(4, stuckLeader(9, 100))).containsOnly(Verdict.FINE);
-        assertThat(watchdog.check(stuckLeader(9, 100), true)).isEqualTo(Verdict.NOT_READY);
+
+        assertThat(runChecks(20, stuckLeader(9, 100)).indexOf(Verdict.STEP_DOWN))
+                .isEqualTo(19);
+        assertThat(runChecks(40, stuckLeader(10, 100)).indexOf(Verdict.NOT_READY))
+                .isEqualTo(39);
     }
 
     @Test
-    void progressAfterSteppingDownResetsTheCount() {
-        runChecks(5, stuckLeader(7, 100));
-        runChecks(1, follower(8, 102)); // another leader commits
-        assertThat(runChecks(4, stuckLeader(9, 102))).containsOnly(Verdict.FINE);
+    void aSlowLeaderThatMakesProgressNeverExits() {
+        for (int term = 1; term < 100; term++) {
+            assertThat(runChecks(60, stuckLeader(term, 100 + term))).doesNotContain(Verdict.NOT_READY);
+        }
     }
 
     @Test
