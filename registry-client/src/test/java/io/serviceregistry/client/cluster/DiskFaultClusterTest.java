@@ -20,18 +20,20 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the behavior that docs/operations/runbooks.md describes for a slow or failing disk, by injecting faults into the system calls of real nodes.
  */
 class DiskFaultClusterTest {
     private static final int DISK_FAILED = 72;
-    private static final String RENAMES = "?rename,?renameat,?renameat2";
 
     private final NodeProcesses nodes;
     private final ClusterObserver observer;
@@ -126,40 +128,59 @@ class DiskFaultClusterTest {
         assertExitsOnFault(faulty, "fdatasync", "log_inprogress", "-e", "inject=fdatasync:error=EIO:when=1");
         assertExitsOnFault(faulty, "fdatasync", "stuck", "-e", "inject=fdatasync:delay_enter=60000000");
 
-        String votes = raftFiles(faulty).resolve("raft-meta.tmp").toString();
+        String votes = raftFiles(faulty).resolve("raft-meta").toString();
         assertExitsOnFault(faulty, "fsync", "raft-meta", "-P", votes, "-e", "inject=fsync:error=EIO");
         assertExitsOnFault(
                 faulty, "write,pwrite64", "raft-meta", "-P", votes, "-e", "inject=write,pwrite64:error=ENOSPC");
-        assertExitsOnFault(faulty, RENAMES, "raft-meta", "-P", votes, "-e", "inject=" + RENAMES + ":error=EIO");
+        assertExitsOnFault(faulty, "fsync", "raft-meta", "-P", votes + ".copy", "-e", "inject=fsync:error=EIO");
     }
 
-    /** The rename of the vote file is not durable until its directory is fsynced, so a power loss could otherwise undo a granted vote. */
-    @Test
-    void fsyncsTheDirectoryBeforeGrantingAVote() {
+    /** A power loss could otherwise undo a granted vote. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/raft-meta>", "/raft-meta.copy>"})
+    void fsyncsEachCopyOfAVote(String file) {
         String voter = follower();
-        String current = raftFiles(voter).toString();
 
-        // Check the next system call of the renaming thread, which also sends the vote response.
-        try (Strace seen = Strace.record(nodes.process(voter).pid(), "-e", "trace=fsync,sendmsg,writev," + RENAMES)) {
+        try (Strace seen = Strace.record(nodes.process(voter).pid(), "-e", "trace=fsync,sendmsg,writev,write")) {
             transferLeadershipExcluding(voter);
             await().atMost(WAIT_TIMEOUT).untilAsserted(() -> {
                 List<String> calls = seen.calls();
-                int renamed = IntStream.range(0, calls.size())
-                        .filter(i -> isRenameOfVote(calls.get(i)))
+                int written = IntStream.range(0, calls.size())
+                        .filter(i ->
+                                calls.get(i).contains("write(") && calls.get(i).contains(file))
                         .findFirst()
                         .orElseThrow(() -> new AssertionError("no vote yet"));
-                String thread = thread(calls.get(renamed));
-                assertThat(calls.subList(renamed + 1, calls.size()).stream()
+                String thread = thread(calls.get(written));
+                assertThat(calls.subList(written + 1, calls.size()).stream()
                                 .filter(call -> thread(call).equals(thread) && !call.contains("resumed>"))
                                 .findFirst())
-                        .hasValueSatisfying(
-                                next -> assertThat(next).contains("fsync(").contains(current + ">"));
+                        .hasValueSatisfying(next -> assertThat(next).contains("fsync(", file));
             });
         }
     }
 
-    private static boolean isRenameOfVote(String call) {
-        return call.contains("rename") && call.contains("raft-meta.tmp");
+    /** Each fsync takes as long as the longest election round on fast disks. */
+    @Test
+    void nodesWithSlowDisksReplaceAKilledLeader() {
+        String killed = leader();
+        List<Strace> slow = new ArrayList<>();
+        try {
+            nodes.ids().stream()
+                    .filter(id -> !id.equals(killed))
+                    .forEach(id -> slow.add(Strace.attach(
+                            nodes.process(id).pid(),
+                            "-e",
+                            "trace=fsync,fdatasync",
+                            "-e",
+                            "inject=fsync,fdatasync:delay_enter=1000000")));
+            nodes.kill(killed);
+
+            await().atMost(WAIT_TIMEOUT).ignoreExceptions().untilAsserted(this::register);
+        } finally {
+            slow.forEach(Strace::close);
+            nodes.start(killed);
+            observer.awaitReady();
+        }
     }
 
     private static String thread(String call) {

@@ -20,6 +20,7 @@ import io.serviceregistry.node.raft.storage.VoteBlockAfterLogLoss;
 import io.serviceregistry.node.raft.workaround.LogReadFailureListener;
 import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import io.serviceregistry.node.raft.workaround.election.CandidacyPeriod;
+import io.serviceregistry.node.raft.workaround.election.ElectionBackoff;
 import io.serviceregistry.node.replication.LogApplier;
 import io.serviceregistry.node.replication.UnsupportedFeatureLevelException;
 import java.io.IOException;
@@ -108,7 +109,10 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
 
     private void open(RaftServer server, RaftServer.Division division, RaftStorage raftStorage) throws IOException {
         RaftFileSync.makeDurable(raftStorage);
-        votes = TermAndVoteFile.install(raftStorage, server.getId(), () -> beforeOwnVote(division), faults);
+        TermAndVoteFile file =
+                TermAndVoteFile.install(raftStorage, server.getId(), () -> beforeOwnVote(division), faults);
+        file.setListener(ElectionBackoff.install(division)::onVoteWritten);
+        votes = file;
         SnapshotInstaller ours =
                 SnapshotInstaller.in(raftStorage.getStorageDir().getRoot().toPath());
         install = ours;

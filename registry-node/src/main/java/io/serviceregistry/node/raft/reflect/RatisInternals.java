@@ -4,6 +4,8 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.server.DivisionProperties;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
@@ -27,6 +29,8 @@ public final class RatisInternals {
     private final Field entryStream = field(appenderStreams.getType(), "appendLog", CallStreamObserver.class);
     private final Field cacheEviction = field(SegmentedRaftLog.class, "cacheEviction", AwaitToRun.class);
     private final Method catchUp = method("org.apache.ratis.server.impl.FollowerInfoImpl", "catchUp");
+    private final Field timeouts =
+            field("org.apache.ratis.server.impl.RaftServerImpl", "divisionProperties", DivisionProperties.class);
 
     private RatisInternals() {}
 
@@ -48,6 +52,15 @@ public final class RatisInternals {
     @SuppressWarnings("unchecked")
     public void replaceMetadataFile(RaftStorage storage, RaftStorageMetadataFile file) {
         ((AtomicReference<Object>) read(metadataReference, read(metadataHolder, storage))).set(file);
+    }
+
+    /** Replaces the object from which a member reads its election timeouts. */
+    public void replaceTimeouts(RaftServer.Division division, DivisionProperties replacement) {
+        try {
+            timeouts.set(division, replacement);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("failed to set " + timeouts, e);
+        }
     }
 
     /** Returns the stream on which the appender sends entries, or null if none is open. */
@@ -75,6 +88,14 @@ public final class RatisInternals {
             return field.get(owner);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException("failed to read " + field, e);
+        }
+    }
+
+    private static Field field(String owner, String name, Class<?> type) {
+        try {
+            return field(Class.forName(owner), name, type);
+        } catch (ClassNotFoundException e) {
+            throw unsupported(owner, name, e);
         }
     }
 

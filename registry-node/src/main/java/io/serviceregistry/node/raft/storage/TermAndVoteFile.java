@@ -4,10 +4,12 @@ import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.raft.reflect.RatisInternals;
 import io.serviceregistry.node.storage.file.RedundantFile;
+import io.serviceregistry.node.storage.file.SingleSectorFile;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,6 +18,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.apache.ratis.util.Daemon;
+import org.apache.ratis.util.Timestamp;
 
 /**
  * Persists the Raft term and vote in place of Ratis' own class, so that they survive a power loss and a failed write stops the node.
@@ -25,19 +29,21 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
  * votes twice in one term can cause two leaders.
  *
  * <p><b>Why it is sufficient.</b> Ratis persists before it replies to a vote request or to the leader of a new term, and before it requests
- * votes, always through {@link RaftStorage#getMetadataFile()}. {@link #persist} returns only when the file and its directory entry are on
- * disk. On failure, the fault handler halts the process before control returns to Ratis, and the old file remains. The stored term never
+ * votes, always through {@link RaftStorage#getMetadataFile()}. {@link #persist} returns only when both copies of the file are on
+ * disk. On failure, the fault handler halts the process before control returns to Ratis. The stored term never
  * decreases, and the vote never changes within a term.
  *
  * <p>Because every candidacy passes through this class, it also makes a vote for this node wait for the {@code AppendVoteOrderGuard}.
  *
- * <p>The file has a checksum and a second copy ({@link RedundantFile}). Ratis and older releases can still read it.
+ * <p>The file has a checksum and a second copy ({@link RedundantFile}). Ratis and older releases can still read it. A vote
+ * takes the time of one fsync ({@link SingleSectorFile}), because an election round waits for it.
  */
 public final class TermAndVoteFile implements RaftStorageMetadataFile {
     private static final String NAME = "raft-meta";
     private static final RaftPeerId NO_VOTE = RaftStorageMetadata.getDefault().getVotedFor();
 
     private final Path file;
+    private final SingleSectorFile copies;
     private final RaftPeerId self;
     private final BooleanSupplier beforeOwnVote;
     private final FaultHandler faults;
@@ -45,6 +51,12 @@ public final class TermAndVoteFile implements RaftStorageMetadataFile {
     private final AtomicLong writesCompleted = new AtomicLong();
     private RaftStorageMetadata onDisk;
     private volatile long lastCandidateTerm = -1;
+    private volatile WriteListener listener = (term, duration) -> {};
+
+    /** Is notified of each write of the term and vote, before Ratis continues. Must not block. */
+    public interface WriteListener {
+        void onWritten(long term, Duration duration);
+    }
 
     private TermAndVoteFile(
             Path file,
@@ -53,6 +65,12 @@ public final class TermAndVoteFile implements RaftStorageMetadataFile {
             BooleanSupplier beforeOwnVote,
             FaultHandler faults) {
         this.file = file;
+        this.copies = stored(file.resolveSibling(""))
+                .inOneSector(task -> Daemon.newBuilder()
+                        .setName(self + "-vote-copy")
+                        .setRunnable(task)
+                        .build()
+                        .start());
         this.self = self;
         this.beforeOwnVote = beforeOwnVote;
         this.onDisk = onDisk;
@@ -82,6 +100,10 @@ public final class TermAndVoteFile implements RaftStorageMetadataFile {
         return votes;
     }
 
+    public void setListener(WriteListener listener) {
+        this.listener = listener;
+    }
+
     @Override
     public synchronized RaftStorageMetadata getMetadata() {
         return onDisk;
@@ -101,6 +123,7 @@ public final class TermAndVoteFile implements RaftStorageMetadataFile {
             return;
         }
         writesStarted.incrementAndGet();
+        Timestamp start = Timestamp.currentTime();
         try {
             writeUninterruptibly(metadata);
         } catch (IOException | RuntimeException e) {
@@ -109,6 +132,7 @@ public final class TermAndVoteFile implements RaftStorageMetadataFile {
         }
         onDisk = metadata;
         writesCompleted.incrementAndGet();
+        listener.onWritten(metadata.getTerm(), Duration.ofMillis(start.elapsedTimeMs()));
     }
 
     /**
@@ -146,16 +170,19 @@ public final class TermAndVoteFile implements RaftStorageMetadataFile {
     }
 
     private void write(RaftStorageMetadata metadata) throws IOException {
-        String votedFor = metadata.getVotedFor().toString();
-        write(file.resolveSibling(""), metadata.getTerm(), votedFor);
+        copies.write(properties(metadata.getTerm(), metadata.getVotedFor().toString()));
     }
 
     /** Writes and fsyncs the term and vote in Ratis' {@code current} directory. */
     public static void write(Path current, long term, String votedFor) throws IOException {
+        stored(current).write(properties(term, votedFor));
+    }
+
+    private static Properties properties(long term, String votedFor) {
         Properties properties = new Properties();
         properties.setProperty("term", Long.toString(term));
         properties.setProperty("votedFor", votedFor);
-        stored(current).write(properties);
+        return properties;
     }
 
     /** Repairs the file of a Raft group from its copy if necessary. Returns the term, or 0 if there is no file yet. */

@@ -29,6 +29,7 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
@@ -173,8 +174,21 @@ public final class MemberIdTransport implements GrpcServices {
         return ratis.async();
     }
 
+    /** Repeats a request that times out before its round ends, because the voter may be waiting for its disk. It then repeats its vote. */
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+        while (true) {
+            try {
+                return requestVoteOnce(request);
+            } catch (StatusRuntimeException e) {
+                if (e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED || !rounds.isAwaited(request)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private RequestVoteReplyProto requestVoteOnce(RequestVoteRequestProto request) throws IOException {
         if (isFenced.getAsBoolean()) {
             throw new IOException("vote request not sent: this node is repairing its log");
         }

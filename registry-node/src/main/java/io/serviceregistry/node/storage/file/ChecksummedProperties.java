@@ -84,7 +84,7 @@ public final class ChecksummedProperties {
                 && new String(content, 0, HEADER_BYTES, ISO_8859_1).equals(header(content, HEADER_BYTES));
     }
 
-    private static byte[] encode(Properties properties, String comment) throws IOException {
+    static byte[] encode(Properties properties, String comment) throws IOException {
         StringWriter stored = new StringWriter();
         properties.store(stored, null);
         // Omit the date comment that store() adds: RedundantFile uses it to recognize files of older releases.

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 
 /**
@@ -78,6 +79,11 @@ public final class RedundantFile {
     /** Writes and fsyncs both copies of the file. */
     public void write(Properties properties) throws IOException {
         ChecksummedProperties.write(properties, comment, copy, file);
+    }
+
+    /** Returns a faster writer for this file, which writes the second copy on the given executor. */
+    public SingleSectorFile inOneSector(Executor executor) {
+        return new SingleSectorFile(file, copy, comment, executor);
     }
 
     public void delete() throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.fault.FaultKind;
+import io.serviceregistry.node.storage.file.ChecksummedProperties;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,6 +114,7 @@ class TermAndVoteFileTest {
     @Test
     void aFailedWriteIsFatalAndKeepsTheOldFile() throws IOException {
         votes.persist(VOTE);
+        Files.delete(current().resolve("raft-meta.copy")); // so that the files are replaced
         Files.createDirectory(current().resolve("raft-meta.tmp")); // cannot be opened for writing
 
         assertThatThrownBy(() -> votes.persist(RaftStorageMetadata.valueOf(8, RaftPeerId.valueOf("n3"))))
@@ -136,6 +138,20 @@ class TermAndVoteFileTest {
         assertThat(Thread.interrupted()).isTrue();
         assertThat(faults.faults()).isEmpty();
         assertThat(Files.readString(current().resolve("raft-meta"))).contains("term=7");
+    }
+
+    @Test
+    void aVoteOverwritesOneSectorOfEachCopyInPlace() throws IOException {
+        Path file = Files.createLink(directory.resolve("file"), current().resolve("raft-meta"));
+        Path copy = Files.createLink(directory.resolve("copy"), current().resolve("raft-meta.copy"));
+
+        votes.persist(VOTE);
+        votes.persist(RaftStorageMetadata.valueOf(8, null));
+
+        assertThat(file).hasSize(512).hasSameBinaryContentAs(copy);
+        assertThat(ChecksummedProperties.read(file).orElseThrow())
+                .containsEntry("term", "8")
+                .containsEntry("votedFor", "");
     }
 
     private RaftStorage open() throws IOException {

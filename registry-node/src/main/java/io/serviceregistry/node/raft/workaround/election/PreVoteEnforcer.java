@@ -38,4 +38,12 @@ public final class PreVoteEnforcer {
         }
         return allowed && request.getCandidateTerm() == term; // requests of earlier rounds are obsolete
     }
+
+    /** Returns whether the request is a binding one of the round in which this node is still a candidate. */
+    public synchronized boolean isAwaited(RequestVoteRequestProto request) {
+        return !request.getPreVote()
+                && request.getCandidateTerm() == term
+                && lastCandidacy != null
+                && lastCandidacy.isOngoing();
+    }
 }
