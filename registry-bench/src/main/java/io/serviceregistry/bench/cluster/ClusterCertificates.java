@@ -68,17 +68,20 @@ public final class ClusterCertificates {
         return directory.resolve("clients-ca.pem");
     }
 
-    /** Returns the {@code tls} section of a node's configuration. */
+    /** Returns the {@code tls} section of a node that reloads its files every second, and limits the age of connections. */
     public String settings(String node, Duration connectionAge) {
+        return settings(node) + "  reload-every: 1s\n  connection-age: " + connectionAge.toSeconds() + "s\n";
+    }
+
+    /** Returns the {@code tls} section of a node's configuration, with the default intervals. */
+    public String settings(String node) {
         return """
                 tls:
                   mode: required
                   cert: "%1$s/%2$s.pem"
                   key: "%1$s/%2$s.key"
                   ca: "%1$s/ca.pem"
-                  reload-every: 1s
-                  connection-age: %3$ss
-                """.formatted(directory, node, connectionAge.toSeconds());
+                """.formatted(directory, node);
     }
 
     private void issue() {

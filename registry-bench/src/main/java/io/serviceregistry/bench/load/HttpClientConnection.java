@@ -6,6 +6,7 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -63,7 +64,24 @@ public final class HttpClientConnection {
         }
     }
 
+    /** The failure of a request whose response has a status other than 2xx or 304. */
+    public static final class HttpStatusException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private final int status;
+
+        HttpStatusException(int status) {
+            super("status " + status);
+            this.status = status;
+        }
+
+        public int status() {
+            return status;
+        }
+    }
+
     private final EventLoop loop;
+    private final ChannelFactory<Channel> sockets;
     private final String host;
     private final int port;
     private final @Nullable SslContext tls;
@@ -77,7 +95,19 @@ public final class HttpClientConnection {
 
     /** Creates a connection that is opened by its first request, with TLS unless {@code tls} is null. */
     public HttpClientConnection(EventLoop loop, String host, int port, @Nullable SslContext tls, boolean gzip) {
+        this(loop, NioSocketChannel::new, host, port, tls, gzip);
+    }
+
+    /** Creates a connection whose sockets come from the given factory. */
+    public HttpClientConnection(
+            EventLoop loop,
+            ChannelFactory<Channel> sockets,
+            String host,
+            int port,
+            @Nullable SslContext tls,
+            boolean gzip) {
         this.loop = loop;
+        this.sockets = sockets;
         this.host = host;
         this.port = port;
         this.tls = tls;
@@ -114,7 +144,7 @@ public final class HttpClientConnection {
         private CompletableFuture<Response> pending = new CompletableFuture<>();
         private final ChannelFuture connected = new Bootstrap()
                 .group(loop)
-                .channel(NioSocketChannel.class)
+                .channelFactory(sockets)
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -154,7 +184,7 @@ public final class HttpClientConnection {
                 pending = new CompletableFuture<>(); // Otherwise each client would retain its last response body.
             } else {
                 pending.completeExceptionally(
-                        new IOException("status " + response.status().code()));
+                        new HttpStatusException(response.status().code()));
             }
             if (!HttpUtil.isKeepAlive(response)) {
                 context.close();

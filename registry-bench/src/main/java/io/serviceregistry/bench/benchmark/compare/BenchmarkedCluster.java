@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /** A cluster of three server processes that a comparison puts under load. */
-interface BenchmarkedCluster extends AutoCloseable {
+public interface BenchmarkedCluster extends AutoCloseable {
     /** Connections to each node; enough that a single connection is not the bottleneck. */
     int CONNECTIONS_PER_NODE = 2;
 

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A benchmarked cluster of three processes with a gRPC API (the registry or etcd), whose nodes can be killed and restarted. */
-abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
+public abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
     private final Path directory;
     private final Map<String, ServerProcess> processes = new ConcurrentSkipListMap<>();
 
@@ -27,17 +27,20 @@ abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
         this.directory = directory;
     }
 
-    abstract List<String> ids();
+    public abstract List<String> ids();
 
     /** Returns the client addresses of the nodes, in the order of {@link #ids}. */
-    abstract List<String> addresses();
+    public abstract List<String> addresses();
 
     abstract List<String> command(String id);
 
     /** Returns the credentials with which clients connect. */
-    ClientCredentials credentials() {
+    public ClientCredentials credentials() {
         return ClientCredentials.NONE;
     }
+
+    /** Makes the nodes require TLS from clients. Must be called before they start. */
+    public abstract void enableTls();
 
     /** Performs a linearizable read. Throws {@code StatusRuntimeException} on failure. */
     abstract void read(Channel channel, Duration deadline);
@@ -54,12 +57,12 @@ abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
     abstract void write(Channel channel, long number, Duration deadline);
 
     /** Starts a node that is not running, with its existing data, and returns immediately. */
-    final void start(String id) {
+    public final void start(String id) {
         processes.put(id, ServerProcess.start(id, command(id), directory, log(id)));
     }
 
     /** Starts all nodes, and returns the seconds until all of them had served a linearizable read. */
-    final double startAll() {
+    public final double startAll() {
         return startAndAwait(ids());
     }
 
@@ -75,7 +78,7 @@ abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
      * Blocks until a node serves a linearizable read. Polls with a plain socket first, because failing gRPC calls would
      * take CPU from the nodes whose startup is being timed.
      */
-    final void awaitReady(String id) {
+    public final void awaitReady(String id) {
         String address = addresses().get(ids().indexOf(id));
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
         Polling.await(id + " to listen: see " + log(id), () -> {
@@ -87,14 +90,15 @@ abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
     }
 
     /** Returns the id of the leader, waiting until there is one. */
-    final String leader() {
+    public final String leader() {
         AtomicInteger polls = new AtomicInteger(-1);
         Polling.await("a leader of " + name(), () -> isLeader(polls.incrementAndGet() % ids().size()));
         return ids().get(polls.get() % ids().size());
     }
 
     private boolean isLeader(int node) {
-        ManagedChannel channel = GrpcChannels.builderFor(addresses().get(node)).build();
+        ManagedChannel channel =
+                GrpcChannels.builderFor(addresses().get(node), credentials()).build();
         try {
             return isLeader(channel, ServerReadinessPoller.DEADLINE);
         } catch (StatusRuntimeException e) {
@@ -104,7 +108,7 @@ abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
         }
     }
 
-    final ServerProcess process(String id) {
+    public final ServerProcess process(String id) {
         return Objects.requireNonNull(processes.get(id), id);
     }
 

@@ -1,12 +1,14 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.grpc.Channel;
+import io.serviceregistry.bench.cluster.ClusterCertificates;
 import io.serviceregistry.bench.etcd.KVGrpc;
 import io.serviceregistry.bench.etcd.LeaseGrantRequest;
 import io.serviceregistry.bench.etcd.LeaseGrpc;
 import io.serviceregistry.bench.etcd.MaintenanceGrpc;
 import io.serviceregistry.bench.etcd.StatusRequest;
 import io.serviceregistry.bench.etcd.StatusResponse;
+import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.bench.load.GrpcChannels;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget;
@@ -15,12 +17,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** A cluster of three etcd members with default settings, each a process on 127.0.0.1, with all data below one directory. */
-final class EtcdCluster extends BenchmarkedGrpcCluster {
+public final class EtcdCluster extends BenchmarkedGrpcCluster {
     /** Path of the etcd executable in Debian's {@code etcd-server} package. */
-    static final Path DEBIAN_PROGRAM = Path.of("/usr/bin/etcd");
+    public static final Path DEBIAN_PROGRAM = Path.of("/usr/bin/etcd");
 
     private record Member(String id, int clientPort, int peerPort) {
         String peerUrl() {
@@ -28,11 +31,17 @@ final class EtcdCluster extends BenchmarkedGrpcCluster {
         }
     }
 
-    private final Path program;
+    private final List<String> program;
     private final List<Member> members = new ArrayList<>();
+    private ClientCredentials credentials = ClientCredentials.NONE;
     private long writerLeaseId;
 
     EtcdCluster(Path directory, Path program) {
+        this(directory, List.of(program.toString()));
+    }
+
+    /** Allocates the ports without starting the members. {@code program} is the command of a member, without etcd's flags. */
+    public EtcdCluster(Path directory, List<String> program) {
         super(directory);
         this.program = program;
         List<Integer> ports = PortAllocator.find(6);
@@ -47,25 +56,38 @@ final class EtcdCluster extends BenchmarkedGrpcCluster {
     }
 
     @Override
-    List<String> ids() {
+    public List<String> ids() {
         return members.stream().map(Member::id).toList();
     }
 
     @Override
-    List<String> addresses() {
+    public List<String> addresses() {
         return members.stream()
                 .map(member -> "127.0.0.1:" + member.clientPort())
                 .toList();
     }
 
     @Override
+    public void enableTls() {
+        ClusterCertificates certificates = new ClusterCertificates(directory());
+        ids().forEach(id -> certificates.add("etcd", id, "127.0.0.1"));
+        credentials = new ClientCredentials(Optional.of(certificates.clientTrustFile()), "");
+    }
+
+    @Override
+    public ClientCredentials credentials() {
+        return credentials;
+    }
+
+    @Override
     List<String> command(String id) {
         Member member = members.get(ids().indexOf(id));
-        String clientUrl = "http://127.0.0.1:" + member.clientPort();
+        boolean tls = credentials.roots().isPresent();
+        String clientUrl = (tls ? "https" : "http") + "://127.0.0.1:" + member.clientPort();
         String cluster =
                 members.stream().map(each -> each.id() + '=' + each.peerUrl()).collect(Collectors.joining(","));
-        return List.of(
-                program.toString(),
+        List<String> command = new ArrayList<>(program);
+        command.addAll(List.of(
                 "--name=" + id,
                 "--data-dir=" + directory().resolve(id),
                 "--listen-client-urls=" + clientUrl,
@@ -75,12 +97,17 @@ final class EtcdCluster extends BenchmarkedGrpcCluster {
                 "--initial-cluster=" + cluster,
                 "--initial-cluster-token=bench",
                 "--logger=zap",
-                "--log-level=warn");
+                "--log-level=warn"));
+        if (tls) {
+            command.addAll(List.of("--cert-file=" + id + ".pem", "--key-file=" + id + ".key"));
+        }
+        return command;
     }
 
     @Override
     public LoadTarget target(long seed) {
-        return new EtcdLoadTarget(new GrpcChannels(addresses(), CONNECTIONS_PER_NODE), TTL.toSeconds(), seed);
+        return new EtcdLoadTarget(
+                new GrpcChannels(addresses(), credentials, CONNECTIONS_PER_NODE), TTL.toSeconds(), seed);
     }
 
     @Override

@@ -26,16 +26,16 @@ import java.util.function.LongConsumer;
  * sequential because the put needs the lease id. A renewal is one message per lease on the keep-alive stream. A lookup reads the keys below
  * the service's prefix. Values are the registry's instance specifications in the same encoding.
  */
-record EtcdLoadTarget(GrpcChannels channels, long ttlSeconds, long seed) implements LoadTarget {
+public record EtcdLoadTarget(GrpcChannels channels, long ttlSeconds, long seed) implements LoadTarget {
     private static final String ROOT = "/registry/";
 
-    static RangeRequest.Builder instancesOf(String service) {
+    public static RangeRequest.Builder instancesOf(String service) {
         return RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(ROOT + service + '/'))
                 .setRangeEnd(ByteString.copyFromUtf8(ROOT + service + (char) ('/' + 1)));
     }
 
-    static PutRequest put(InstanceNameGenerator.Name name, long lease) {
+    public static PutRequest put(InstanceNameGenerator.Name name, long lease) {
         return PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(ROOT + name.service() + '/' + name.id()))
                 .setValue(BenchmarkInstanceData.of(name).build().toByteString())

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * Three registry nodes, started by the launcher with the configuration files of {@code cluster-config/three-nodes}. Only the ports are
  * replaced, so that several clusters can run at the same time.
  */
-final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
+public final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
     private static final Pattern ADDRESS = Pattern.compile("(\\w+): \"127\\.0\\.0\\.1:(\\d+)\"");
     private static final String CLUSTER_ID = "local";
     private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -55,7 +55,7 @@ final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
      * @param launcher the command of a node, without {@code --config}
      * @param settings YAML sections to append to each file; may be empty
      */
-    LaunchedRegistryCluster(Path directory, Path checkout, List<String> launcher, String settings) {
+    public LaunchedRegistryCluster(Path directory, Path checkout, List<String> launcher, String settings) {
         super(directory);
         this.launcher = launcher;
         for (String id : IDS) {
@@ -72,27 +72,33 @@ final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
      *
      * @return false if the launcher has no archive
      */
-    static boolean prepareClassArchive(Path launcher) {
+    public static boolean prepareClassArchive(Path launcher) {
         Path script = launcher.resolveSibling("class-archive");
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         return Files.isExecutable(script)
+                && !"off".equals(System.getenv("REGISTRY_CLASS_ARCHIVE"))
                 && SystemCommand.run(List.of(script.toString(), java.toString()))
                         .endsWith(".jsa");
     }
 
-    /** Starts all nodes with mutual TLS between them, TLS for clients, and access control. Clients then use a token with a grant. */
-    void startAllSecure() {
+    @Override
+    public void enableTls() {
         ClusterCertificates certificates = new ClusterCertificates(directory().resolve("tls"));
+        for (String id : IDS) {
+            certificates.add(CLUSTER_ID, id, "127.0.0.1");
+            appendSettings(id, certificates.settings(id));
+        }
+        credentials = new ClientCredentials(Optional.of(certificates.clientTrustFile()), "");
+    }
+
+    /** Starts all nodes with mutual TLS between them, TLS for clients, and access control. Clients then use a token with a grant. */
+    public void startAllSecure() {
+        enableTls();
         GeneratedToken operator = new GeneratedToken("bench");
         Path operators = directory().resolve("operators").toAbsolutePath();
         Unchecked.run(() -> Files.writeString(operators, "bench " + operator.hash()));
-        for (String id : IDS) {
-            certificates.add(CLUSTER_ID, id, "127.0.0.1");
-            String yaml = certificates.settings(id, Duration.ofHours(1)) + "auth: {mode: closed, operators: \""
-                    + operators + "\"}\n";
-            Unchecked.run(() -> Files.writeString(config(id), yaml, StandardOpenOption.APPEND));
-        }
-        credentials = new ClientCredentials(Optional.of(certificates.clientTrustFile()), operator.text());
+        IDS.forEach(id -> appendSettings(id, "auth: {mode: closed, operators: \"" + operators + "\"}\n"));
+        credentials = credentials.withToken(operator.text());
         startAll();
         GeneratedToken load = new GeneratedToken("load");
         RegistryCluster.authorize(addresses().get(0), credentials, load);
@@ -101,7 +107,7 @@ final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
     }
 
     @Override
-    ClientCredentials credentials() {
+    public ClientCredentials credentials() {
         return credentials;
     }
 
@@ -114,12 +120,16 @@ final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
         return address.group(1) + ": \"127.0.0.1:" + port + '"';
     }
 
+    private void appendSettings(String id, String yaml) {
+        Unchecked.run(() -> Files.writeString(config(id), yaml, StandardOpenOption.APPEND));
+    }
+
     private Path config(String id) {
         return directory().resolve(id + ".yaml");
     }
 
     /** Returns the nodes' ports for an address key of the member list, such as {@code http}, in the order of {@link #ids}. */
-    List<Integer> ports(String protocol) {
+    public List<Integer> ports(String protocol) {
         return List.copyOf(portsByProtocol.getOrDefault(protocol, Set.of()));
     }
 
@@ -129,12 +139,12 @@ final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
     }
 
     @Override
-    List<String> ids() {
+    public List<String> ids() {
         return IDS;
     }
 
     @Override
-    List<String> addresses() {
+    public List<String> addresses() {
         return ports("grpc").stream().map(port -> "127.0.0.1:" + port).toList();
     }
 
