@@ -4,6 +4,7 @@ import io.serviceregistry.bench.benchmark.compare.CompareCommand;
 import io.serviceregistry.bench.benchmark.compat.CompatBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.dns.DnsBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.federation.FederationBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.fleet.FleetCommand;
 import io.serviceregistry.bench.benchmark.growth.GrowthBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.health.HealthCheckBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.heartbeat.HeartbeatBenchmarkCommand;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             LoadCommand.class,
             CompareCommand.class,
+            FleetCommand.class,
             ProfileCommand.class,
             FaultsCommand.class,
             SoakCommand.class,

@@ -1,0 +1,40 @@
+package io.serviceregistry.bench.benchmark.fleet;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.serviceregistry.bench.benchmark.compare.LaunchedRegistryCluster;
+import io.serviceregistry.bench.load.DaemonThreadFactories;
+import io.serviceregistry.bench.load.HttpClientConnection.Request;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Reads the nodes' own count of expired leases. Clients that cannot reach an overloaded cluster do not see its expiries. */
+final class ExpiryMetricReader {
+    private static final Pattern EXPIRIES = Pattern.compile("(?m)^registry_changes_total\\S*\"lapsed\"\\S* (\\S+)$");
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private ExpiryMetricReader() {}
+
+    /** Returns the highest count of any node, or empty if no node reports one in time. */
+    static OptionalLong read(LaunchedRegistryCluster cluster) {
+        EventLoopGroup loop = DaemonThreadFactories.eventLoops(1);
+        try {
+            NodeHttpConnections nodes = new NodeHttpConnections(cluster, loop.next(), NioSocketChannel::new);
+            List<CompletableFuture<String>> pages = IntStream.range(0, nodes.size())
+                    .mapToObj(node -> nodes.send(node, new Request("GET", "/metrics", ""), TIMEOUT)
+                            .handle((response, failure) -> failure == null ? response.text() : ""))
+                    .toList();
+            return pages.stream()
+                    .flatMap(page -> EXPIRIES.matcher(page.join()).results())
+                    .mapToLong(match -> (long) Double.parseDouble(match.group(1)))
+                    .max();
+        } finally {
+            var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.serviceregistry.bench.benchmark.fleet;
+
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The machine of one simulated client: a loopback address of its own, and a share of an event loop.
+ *
+ * @param handshakes runs the cryptography of gRPC's TLS handshakes, which would otherwise delay the renewals of other clients
+ * @param connections the established connections of the whole fleet
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Timers are never cancelled.
+record FleetHost(int index, EventLoop loop, Executor handshakes, AtomicInteger connections) implements SerialScheduler {
+    /** Returns a socket that connects from this host's address, because nodes limit the connections from one address. */
+    Channel newSocket() {
+        InetSocketAddress source = new InetSocketAddress("127.1." + (index >> 8) + '.' + (index & 255), 0);
+        return new NioSocketChannel() {
+            @Override
+            protected boolean doConnect(SocketAddress remote, @Nullable SocketAddress unused) throws Exception {
+                boolean connected = super.doConnect(remote, source);
+                if (connected) {
+                    countUntilClosed(this);
+                }
+                return connected;
+            }
+
+            @Override
+            protected void doFinishConnect() throws Exception {
+                super.doFinishConnect();
+                countUntilClosed(this);
+            }
+        };
+    }
+
+    /** Makes a gRPC channel use the address and the threads of this host. */
+    void configure(NettyChannelBuilder channel) {
+        channel.eventLoopGroup(loop)
+                .channelFactory(this::newSocket)
+                .executor(loop)
+                .offloadExecutor(handshakes)
+                .proxyDetector(address -> null);
+    }
+
+    void scheduleMillis(long delayMillis, Runnable task) {
+        schedule(TimeUnit.MILLISECONDS.toNanos(delayMillis), task);
+    }
+
+    @Override
+    public long nowNanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        loop.execute(task);
+    }
+
+    @Override
+    public void schedule(long delayNanos, Runnable task) {
+        loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void countUntilClosed(Channel socket) {
+        connections.incrementAndGet();
+        socket.closeFuture().addListener(closed -> connections.decrementAndGet());
+    }
+}

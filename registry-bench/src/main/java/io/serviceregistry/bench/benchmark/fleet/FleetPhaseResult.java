@@ -1,0 +1,76 @@
+package io.serviceregistry.bench.benchmark.fleet;
+
+import io.serviceregistry.bench.report.ResultTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of one phase of one fleet. The component names are the keys of the JSON file.
+ *
+ * @param recoverySeconds from the start of the phase until all clients had renewed and synced, or null if they did not
+ * @param errors the reasons other than expiries for which the phase failed
+ */
+record FleetPhaseResult(
+        String fleet,
+        String phase,
+        int clients,
+        @Nullable Double recoverySeconds,
+        FleetLosses.Counts losses,
+        CpuUse cpu,
+        long generatorLagMillis,
+        double connectionsPerClient,
+        List<Long> residentMib,
+        List<Long> clientsPerNode,
+        List<String> errors) {
+
+    /** The mean CPU use from the start of a phase until the recovery. */
+    record CpuUse(double serverCores, double generatorCores) {}
+
+    /** Returns one line for each reason for which the phase failed. */
+    List<String> failures() {
+        List<String> failures = new ArrayList<>(errors);
+        if (losses.expired() > 0 || losses.leftEvents() > 0) {
+            failures.add(losses.expired() + " live leases expired, with " + losses.leftEvents() + " false LEFT events");
+        }
+        return failures.stream()
+                .map(failure -> fleet + ' ' + phase + ": " + failure)
+                .toList();
+    }
+
+    static ResultTable table(List<FleetPhaseResult> results) {
+        ResultTable table = new ResultTable(
+                "phase",
+                "seconds",
+                "expired",
+                "LEFT",
+                "server cores",
+                "us/s/client",
+                "resident MiB",
+                "conn/client",
+                "clients/node",
+                "generator cores",
+                "lag ms");
+        for (FleetPhaseResult result : results) {
+            table.row(
+                    result.fleet + ' ' + result.phase,
+                    Objects.requireNonNullElse(result.recoverySeconds, Double.NaN),
+                    result.losses.expired(),
+                    result.losses.leftEvents(),
+                    result.cpu.serverCores(),
+                    result.cpu.serverCores() * 1e6 / result.clients,
+                    perNode(result.residentMib),
+                    result.connectionsPerClient,
+                    perNode(result.clientsPerNode),
+                    result.cpu.generatorCores(),
+                    result.generatorLagMillis);
+        }
+        return table;
+    }
+
+    private static String perNode(List<Long> values) {
+        return values.stream().map(String::valueOf).collect(Collectors.joining("/"));
+    }
+}
