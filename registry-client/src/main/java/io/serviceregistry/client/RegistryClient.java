@@ -618,8 +618,8 @@ public final class RegistryClient implements AutoCloseable {
         }
 
         /**
-         * Sets the maximum duration of one attempt, after which another node is tried. Must not exceed the call deadline. The default is a
-         * fifth of the call deadline, but at most 2 s.
+         * Sets the time to wait for one node, after which another is tried too. It grows while the cluster is slow, and must not exceed the
+         * call deadline. The default is a fifth of the call deadline, but at most 2 s.
          */
         public Builder attemptTimeout(Duration attemptTimeout) {
             this.attemptTimeout = attemptTimeout;

@@ -60,15 +60,15 @@ class RegistryClientIntegrationTest {
     class Calls {
 
         @Test
-        void writesGoToTheLeaderThatAFollowerReports() {
+        void heavyWritesGoToTheLeaderThatAFollowerReports() {
             ScriptedNode leader = node("n1");
             ScriptedNode follower = node("n2");
             follower.header(TestResponses.follower("n2", "n1", leader.address(), 10));
             RegistryClient client = client(follower.address());
             client.discover(ServiceQuery.of("payments"));
             client.register(spec);
-            assertThat(leader.received(RegisterRequest.class)).hasSize(1);
-            assertThat(follower.received(RegisterRequest.class)).isEmpty();
+            assertThat(leader.received(Object.class)).isEmpty();
+            writeUntilTheLeaderIsUsed(client, leader);
             assertThat(client.leaderAddress()).contains(leader.address());
         }
 
@@ -78,10 +78,21 @@ class RegistryClientIntegrationTest {
             ScriptedNode follower = node("n2");
             follower.header(TestResponses.follower("n2", "n1", leader.address(), 10));
             RegistryClient client = client(follower.address());
-            client.register(spec);
+            writeUntilTheLeaderIsUsed(client, leader);
             leader.stop();
+            int before = follower.received(RegisterRequest.class).size();
             client.register(spec);
-            assertThat(follower.received(RegisterRequest.class)).isNotEmpty();
+            assertThat(follower.received(RegisterRequest.class)).hasSize(before + 1);
+        }
+
+        private void writeUntilTheLeaderIsUsed(RegistryClient client, ScriptedNode leader) {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                Stream.generate(() -> client.async().register(spec))
+                        .limit(20)
+                        .toList()
+                        .forEach(CompletableFuture::join);
+                assertThat(leader.received(RegisterRequest.class)).isNotEmpty();
+            });
         }
 
         @Test
@@ -468,6 +479,21 @@ class RegistryClientIntegrationTest {
 
     @Nested
     class Watches {
+
+        @Test
+        void leaveStreamsForCallsIfTheyExactlyMatchTheStreamLimit() {
+            ScriptedNode node = new ScriptedNode("n1", 4);
+            open.add(node);
+            RegistryClient client = client(node.address());
+            IntStream.range(0, 4)
+                    .mapToObj(i -> client.view(ViewQuery.of("service-" + i)))
+                    .toList()
+                    .forEach(view -> view.awaitSynced(TIMEOUT));
+            client.register(spec);
+            assertThat(client.stats().streams().reconnects())
+                    .as("no watch had to time out first")
+                    .isZero();
+        }
 
         @Test
         void exceedTheStreamLimitWithoutBlockingCalls() {

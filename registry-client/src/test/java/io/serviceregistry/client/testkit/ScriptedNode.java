@@ -1,6 +1,8 @@
 package io.serviceregistry.client.testkit;
 
+import io.grpc.Attributes;
 import io.grpc.Server;
+import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
@@ -59,6 +61,7 @@ public final class ScriptedNode implements AutoCloseable {
     private final String id;
     private final List<Object> received = new CopyOnWriteArrayList<>();
     private final AtomicLong keepAliveStreams = new AtomicLong();
+    private final AtomicLong connections = new AtomicLong();
     private volatile Function<Object, Object> script = this::defaultResponse;
     private volatile @Nullable ResponseHeader header;
     private volatile List<Member> members = List.of();
@@ -119,6 +122,11 @@ public final class ScriptedNode implements AutoCloseable {
     /** Returns the number of KeepAlive streams opened so far. */
     public long keepAliveStreams() {
         return keepAliveStreams.get();
+    }
+
+    /** Returns the number of open connections. */
+    public long connections() {
+        return connections.get();
     }
 
     /** Returns the response of a healthy node to a request. */
@@ -184,6 +192,7 @@ public final class ScriptedNode implements AutoCloseable {
         try {
             return settings.apply(NettyServerBuilder.forAddress(new InetSocketAddress("localhost", port)))
                     .directExecutor()
+                    .addTransportFilter(new ConnectionCounter())
                     .addService(new FakeRegistrationService())
                     .addService(new FakeDiscoveryService())
                     .addService(new FakeAdminService())
@@ -205,6 +214,19 @@ public final class ScriptedNode implements AutoCloseable {
             if (last) {
                 responses.onCompleted();
             }
+        }
+    }
+
+    private final class ConnectionCounter extends ServerTransportFilter {
+        @Override
+        public Attributes transportReady(Attributes transport) {
+            connections.incrementAndGet();
+            return transport;
+        }
+
+        @Override
+        public void transportTerminated(@Nullable Attributes transport) {
+            connections.addAndGet(transport == null ? 0 : -1); // null if it never became ready
         }
     }
 

@@ -41,6 +41,7 @@ public final class CallExecutor implements AutoCloseable {
     private final Executor executor;
     final Backoff backoff;
     final RetryBudget budget;
+    final WriteRate writes;
     final AttemptTimeouts timeouts;
     private final AtomicReference<@Nullable Long> nextCheckNanos = new AtomicReference<>();
     final RegistryTimeTracker registryTime;
@@ -87,6 +88,7 @@ public final class CallExecutor implements AutoCloseable {
         this.backoff = backoff;
         this.budget = new RetryBudget(scheduler.nowNanos());
         this.timeouts = new AttemptTimeouts(scheduler.nowNanos());
+        this.writes = new WriteRate(scheduler.nowNanos());
         this.registryTime = registryTime;
     }
 
@@ -115,6 +117,13 @@ public final class CallExecutor implements AutoCloseable {
             attempts.attempt();
         }
         return result;
+    }
+
+    /** Lets the calls that wait for a connection to another node use the one that was just established. */
+    public void onConnected(String address) {
+        if (selector.ring().contains(address)) {
+            inFlight.forEach(call -> call.onConnected(address));
+        }
     }
 
     public RpcCounters counts() {

@@ -54,6 +54,10 @@ final class LeaderTracker {
         return cluster.clusterId();
     }
 
+    ClusterIdentity cluster() {
+        return cluster;
+    }
+
     Optional<String> leader() {
         return Optional.ofNullable(leaderAddress);
     }

@@ -1,10 +1,12 @@
 package io.serviceregistry.client.internal.call;
 
+import io.grpc.ConnectivityState;
 import io.serviceregistry.internal.ExponentialDelay;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,13 +15,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the node for each attempt. Writes go to the leader if it is known and healthy. All other attempts stick to one node of the ring
- * (the list of node addresses) until it fails, preferably the node that renews the leases. The ring is shuffled to spread clients over the
- * nodes.
+ * Chooses the node for each attempt. A client sticks to one node of the ring (the list of node addresses), so that it needs one connection.
+ * After that node fails, the first node to serve a request is preferred, and finally the one that renews the leases. The ring is shuffled
+ * to spread clients over the nodes.
  *
  * <p>A failed node is chosen last for a penalty period that doubles with each failure. After that period a single trial attempt is sent,
  * and other calls follow if it succeeds. A hung node thus costs an occasional slow attempt, not one per call.
@@ -54,6 +57,14 @@ public final class NodeSelector {
     private volatile List<String> ring; // never empty; immutable
     private volatile HealthListener listener = new HealthListener() {};
     private String sticky; // the preferred node; always in the ring
+    private @Nullable Preference preference; // null until the preferred node has served a request
+    private long decisions;
+    private final Random random;
+    private final Set<String> connected = new HashSet<>();
+    private final Set<String> connecting = new HashSet<>(); // without the nodes at which an attempt has timed out
+
+    /** A preferred node that has served a request. The number distinguishes it from earlier decisions for the same node. */
+    public record Preference(String node, long number) {}
 
     private static final class Penalty {
         int failures;
@@ -69,15 +80,47 @@ public final class NodeSelector {
     /** Creates a selector for the home cluster with the given name, which is empty for the cluster that the client was configured with. */
     public NodeSelector(List<String> addresses, Random random, String home) {
         this.home = home;
-        List<String> shuffled = new ArrayList<>(addresses);
-        Collections.shuffle(shuffled, random);
-        this.ring = List.copyOf(shuffled);
+        this.random = random;
+        this.ring = shuffled(addresses, random);
         this.sticky = ring.get(0);
     }
 
     /** Returns the immutable list of node addresses in the order in which they are tried. Initially these are the configured addresses. */
     public List<String> ring() {
         return ring;
+    }
+
+    /** Returns the ring, rotated so that it starts with the node that a new stream should try first. */
+    public synchronized List<String> ringFromPreferred() {
+        List<String> rotated = new ArrayList<>(ring);
+        Collections.rotate(rotated, -ring.indexOf(findPendingConnection().orElse(sticky)));
+        return rotated;
+    }
+
+    /** Returns the preferred node, or empty if no node has served a request since the last one failed. */
+    public synchronized Optional<Preference> preference() {
+        return Optional.ofNullable(preference);
+    }
+
+    public synchronized boolean isConnected(String address) {
+        return connected.contains(address);
+    }
+
+    /** Records the state of the connection to a node. A client without a connection continues with the first one that is established. */
+    public synchronized void onConnectionState(String address, ConnectivityState state) {
+        connected.remove(address);
+        connecting.remove(address);
+        if (state == ConnectivityState.CONNECTING) {
+            connecting.add(address);
+        } else if (state == ConnectivityState.SHUTDOWN) {
+            moveAwayFrom(address);
+        } else if (state == ConnectivityState.READY) {
+            if (preference == null && connected.isEmpty() && ring.contains(address) && !isWrongAddress(address)) {
+                sticky = address;
+                penalties.remove(address);
+            }
+            connected.add(address);
+        }
     }
 
     /** Describes a node for an error message. Names its cluster if a redirect led there, because the user never configured its address. */
@@ -92,12 +135,13 @@ public final class NodeSelector {
         ring = List.copyOf(newRing);
         if (!ring.contains(sticky)) {
             sticky = ring.get(0);
+            preference = null;
         }
     }
 
     /** Starts over with other configured addresses, which may belong to another cluster. */
     public synchronized void reset(List<String> addresses) {
-        setRing(addresses);
+        setRing(shuffled(addresses, random));
         leaderTracker.reset();
     }
 
@@ -118,6 +162,10 @@ public final class NodeSelector {
                 return onProbation(leader.get(), nowNanos);
             }
         }
+        Optional<String> pending = findPendingConnection();
+        if (pending.isPresent()) {
+            return pending.get();
+        }
         Optional<String> healthy = next(address -> !tried.contains(address) && isHealthy(address, nowNanos));
         if (healthy.isPresent()) {
             return onProbation(healthy.get(), nowNanos);
@@ -125,6 +173,13 @@ public final class NodeSelector {
         return next(address -> !tried.contains(address) && !isWrongAddress(address))
                 .or(() -> next(address -> !tried.contains(address)))
                 .orElse(sticky);
+    }
+
+    /** Returns a node whose handshake is in progress, if the client has no connection. Its calls and streams then wait for the same one. */
+    private Optional<String> findPendingConnection() {
+        return connected.isEmpty()
+                ? next(address -> connecting.contains(address) && !isWrongAddress(address))
+                : Optional.empty();
     }
 
     private Optional<String> next(Predicate<String> wanted) {
@@ -145,10 +200,18 @@ public final class NodeSelector {
         penalties.remove(address);
     }
 
-    /** Makes the node that renews the leases the preferred one, so that new calls share its connection. */
+    /** Makes a node that has served a request the preferred one, so that calls and watches share its connection. */
     public synchronized void prefer(String address) {
-        if (ring.contains(address)) {
+        if (ring.contains(address) && (preference == null || !sticky.equals(address))) {
             sticky = address;
+            preference = new Preference(address, ++decisions);
+        }
+    }
+
+    /** Prefers a node that has served a request, unless a working node is preferred already. */
+    public synchronized void preferIfUndecided(String address) {
+        if (preference == null) {
+            prefer(address);
         }
     }
 
@@ -170,6 +233,11 @@ public final class NodeSelector {
     public synchronized boolean isFromMirror(ResponseHeader header) {
         String localId = leaderTracker.clusterId().isEmpty() ? header.getClusterId() : leaderTracker.clusterId();
         return header.hasCluster() && (header.getStale() || !header.getCluster().equals(localId));
+    }
+
+    /** Returns true if a header comes from the cluster that sent the latest observed response, or if there was none. */
+    public synchronized boolean isOfCurrentCluster(ResponseHeader header) {
+        return leaderTracker.clusterId().isEmpty() || ClusterIdentity.of(header).continues(leaderTracker.cluster());
     }
 
     /** Penalizes a node that did not respond or reported that it cannot serve requests. */
@@ -203,6 +271,12 @@ public final class NodeSelector {
         moveAwayFrom(address);
     }
 
+    private static List<String> shuffled(List<String> addresses, Random random) {
+        List<String> shuffled = new ArrayList<>(addresses);
+        Collections.shuffle(shuffled, random);
+        return List.copyOf(shuffled);
+    }
+
     private Penalty penaltyOf(String address) {
         if (penalties.size() >= ring.size() + MAX_LEARNED) {
             penalties.keySet().retainAll(ring);
@@ -211,7 +285,9 @@ public final class NodeSelector {
     }
 
     private void moveAwayFrom(String address) {
+        connecting.remove(address);
         if (sticky.equals(address)) {
+            preference = null;
             sticky = ring.get((ring.indexOf(sticky) + 1) % ring.size());
         }
     }

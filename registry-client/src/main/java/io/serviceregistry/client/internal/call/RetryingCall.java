@@ -34,6 +34,7 @@ final class RetryingCall<Q, R> {
     private final UnaryCallSpec<Q, R> call;
     private final CallTimeLimits limits;
     private final RpcCounters.MethodCounters counts;
+    private final boolean toLeader;
     private final CompletableFuture<R> result = new CompletableFuture<>();
     private final Set<String> tried = new HashSet<>();
     private final Set<String> rejectedByTls = new HashSet<>();
@@ -72,6 +73,8 @@ final class RetryingCall<Q, R> {
         this.call = call;
         this.limits = limits;
         this.counts = counts;
+        this.toLeader =
+                call.kind() != CallRetrySafety.READ && (call.isAdmin() || caller.writes.recordWrite(caller.nowNanos()));
     }
 
     CompletableFuture<R> result() {
@@ -94,6 +97,24 @@ final class RetryingCall<Q, R> {
             caller.retryAfter(0, () -> events.execute(() -> hedge(attempt)));
         } else if (attempt != null) {
             caller.checkTimeoutsAt(attempt.hedgeAtNanos);
+        }
+    }
+
+    /** Hedges the latest attempt at a node that is now connected, if the attempt still waits for its own connection. Never blocks. */
+    void onConnected(String address) {
+        Attempt attempt = awaited;
+        if (attempt != null && !caller.selector.isConnected(attempt.address)) {
+            caller.retryAfter(
+                    0,
+                    () -> events.execute(() -> {
+                        if (!result.isDone()
+                                && attempt.equals(awaited)
+                                && pending.stream().noneMatch(other -> other.address.equals(address))) {
+                            awaited = null;
+                            tried.add(address);
+                            attemptAt(address);
+                        }
+                    }));
         }
     }
 
@@ -174,7 +195,7 @@ final class RetryingCall<Q, R> {
             tried.clear(); // all nodes were tried: start a new round
             pending.forEach(attempt -> tried.add(attempt.address));
         }
-        String address = caller.selector.pick(call.kind() != CallRetrySafety.READ, tried, nowNanos);
+        String address = caller.selector.pick(toLeader, tried, nowNanos);
         tried.add(address);
         return address;
     }
@@ -192,6 +213,11 @@ final class RetryingCall<Q, R> {
         }
         caller.recordLastFailure(null);
         caller.selector.markHealthy(address);
+        if (call.pinnedTo() == null && nodeError != null) {
+            caller.selector.prefer(address); // another node responds, but cannot serve
+        } else if (call.pinnedTo() == null) {
+            caller.selector.preferIfUndecided(address);
+        }
         caller.selector.observeHeader(address, call.header().apply(answer));
         long now = caller.nowNanos();
         caller.registryTime.observe(call.header().apply(answer), upToDate, now);

@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.call;
 
 import io.grpc.MethodDescriptor;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.function.Function;
@@ -48,6 +49,10 @@ record UnaryCallSpec<Q, R>(
     String name() {
         String bare = method.getBareMethodName();
         return bare == null ? method.getFullMethodName() : bare;
+    }
+
+    boolean isAdmin() {
+        return AdminServiceGrpc.SERVICE_NAME.equals(method.getServiceName());
     }
 
     boolean isFederation() {

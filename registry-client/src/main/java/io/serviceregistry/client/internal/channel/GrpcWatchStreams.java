@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.channel;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -64,41 +65,51 @@ public final class GrpcWatchStreams implements WatchStreams {
         }
 
         void connect() {
-            Connection connection;
+            current = null;
+            Connection connection = connections.acquireSlot(node);
+            Channel channel;
             try {
-                connection = connections.acquireSlot(node);
+                channel = connection.channel();
             } catch (IllegalArgumentException e) {
-                fail(Status.UNAVAILABLE.withDescription("no connection: " + e.getMessage()));
+                fail(connection, Status.UNAVAILABLE.withDescription("no connection: " + e.getMessage()));
                 return;
             }
-            if (connection == null) {
-                fail(Status.CANCELLED.withDescription("client closed"));
+            if (channel == null) {
+                fail(connection, Status.CANCELLED.withDescription("client closed"));
                 return;
             }
             WatchCall watchCall = new WatchCall(this, connection);
             current = watchCall;
             CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(watchCall.trace);
-            var call = connection.channel().newCall(methodFor(request), options);
+            var call = channel.newCall(methodFor(request), options);
             ClientCalls.asyncServerStreamingCall(call, request, watchCall);
             scheduleQueueCheck(watchCall);
         }
 
         private void scheduleQueueCheck(WatchCall watchCall) {
             scheduler.schedule(QUEUED_TIMEOUT_NANOS, () -> {
-                if (current != watchCall || watchCall.trace.isSent()) {
-                    return;
-                }
-                if (watchCall.trace.isQueued()) {
-                    watchCall.connection.markFull();
-                    watchCall.cancel("the connection is at its stream limit");
-                    connect();
-                } else {
+                if (current == watchCall
+                        && watchCall.received == 0
+                        && !moveIfOverLimit(watchCall)
+                        && !watchCall.trace.isSent()) {
                     scheduleQueueCheck(watchCall); // still connecting
                 }
             });
         }
 
-        private void fail(Status status) {
+        /** Returns true if the call, which must not have delivered a response, was replaced by one on another connection. */
+        private boolean moveIfOverLimit(WatchCall watchCall) {
+            if (!watchCall.connection.isOverLimit(watchCall.trace.isQueued())) {
+                return false;
+            }
+            watchCall.connection.markFull();
+            watchCall.cancel("the connection is at its stream limit");
+            connect();
+            return true;
+        }
+
+        private void fail(Connection connection, Status status) {
+            connection.releaseSlot();
             scheduler.execute(() -> reader.onWatchFailure(new AttemptFailure(status, null, false)));
         }
 
@@ -119,6 +130,7 @@ public final class GrpcWatchStreams implements WatchStreams {
         private final Connection connection;
         private final StreamProgressTracer trace = new StreamProgressTracer();
         private @Nullable ClientCallStreamObserver<WatchRequest> call;
+        private long received;
 
         WatchCall(NodeStream stream, Connection connection) {
             this.stream = stream;
@@ -140,7 +152,8 @@ public final class GrpcWatchStreams implements WatchStreams {
         @Override
         public void onNext(WatchResponse response) {
             scheduler.execute(() -> {
-                if (stream.current == this) {
+                if (stream.current == this && (received > 0 || !stream.moveIfOverLimit(this))) {
+                    received++;
                     stream.reader.onWatchResponse(response);
                     if (call != null) {
                         call.request(1);

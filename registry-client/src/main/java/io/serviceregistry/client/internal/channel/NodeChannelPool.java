@@ -11,7 +11,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.NodeTransport;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
@@ -19,6 +18,7 @@ import io.serviceregistry.client.internal.tls.TlsErrorInterceptor;
 import io.serviceregistry.internal.HostNameResolver;
 import io.serviceregistry.internal.LastKnownHostResolver;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -29,17 +29,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the gRPC channels to the nodes and sends unary calls over them. Each node has one lazily opened channel for calls and renewals, and
- * may have dedicated channels for traffic that must not delay them.
+ * Owns the gRPC channels to the nodes and sends unary calls over them. Each node has at most one shared channel, which is opened by its
+ * first call, and may have dedicated channels for the watches that do not fit on it.
  *
- * <p>Calls to a node that refuses connections fail fast, so that another node can be tried. gRPC would wait up to two minutes before it
- * reconnects. Here every call resets that backoff, because callers apply their own.
+ * <p>A shared channel that fails to connect is discarded. gRPC would keep reconnecting it although the client has moved to another node,
+ * and would fail calls while a new handshake is in progress.
  *
  * <p>Thread-safe.
  */
@@ -48,9 +49,15 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     /** Maximum response size. Large enough for a service with the maximum number of instances. */
     private static final int MAX_RESPONSE_BYTES = 128 << 20;
     /** Interval of HTTP/2 keepalive pings. Nodes permit one ping every 10 s. */
-    private static final long KEEPALIVE_SECONDS = 15;
+    private static final long KEEPALIVE_SECONDS = 10;
 
-    private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
+    /** Long enough for an overloaded node. Failover does not depend on pings, because calls and streams have their own timeouts. */
+    private static final long KEEPALIVE_TIMEOUT_SECONDS = 30;
+
+    /** A single address may be a load balancer, behind which only a new connection reaches another node. */
+    private static final long SINGLE_ADDRESS_KEEPALIVE_TIMEOUT_SECONDS = 10;
+
+    private static final long MAX_UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_CHANNELS = 64; // limit for channels to addresses that were not configured
 
     private final Set<String> configured;
@@ -63,9 +70,18 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
     private final AtomicLong certificateChanges = new AtomicLong();
     private final UnresolvedHostTracker names = new UnresolvedHostTracker();
-    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<String, SharedChannel> channels = new ConcurrentHashMap<>();
     private final Set<ManagedChannel> dedicated = new HashSet<>(); // guarded by this
     private boolean closed; // guarded by this; no channel is opened once it is set
+    private final Set<ManagedChannel> draining =
+            new HashSet<>(); // guarded by this; shut down, but may still have calls
+    private volatile BiConsumer<String, ConnectivityState> listener = (address, state) -> {};
+
+    private record SharedChannel(ManagedChannel channel, NodeSocketFactory sockets, ChannelUsage usage) {
+        boolean isIn(ConnectivityState state) {
+            return channel.getState(false) == state;
+        }
+    }
 
     /**
      * Creates channels whose callbacks run on {@code executor}. Channels to {@code configured} nodes are never evicted.
@@ -124,21 +140,38 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         return response.future;
     }
 
-    /** Returns the shared channel to a node with its reconnect backoff reset, or null if the client is closed. */
-    public @Nullable ManagedChannel channelTo(String address) {
-        ManagedChannel channel = channels.get(address);
-        if (channel == null) {
-            channel = openShared(address);
-        }
-        return channel == null ? null : resetBackoffIfFailed(channel);
+    /** Sets the only listener for the states of the shared channels. It runs under this pool's lock, and must not block. */
+    public void setListener(BiConsumer<String, ConnectivityState> newListener) {
+        listener = newListener;
     }
 
-    /** Makes a channel that is in reconnect backoff connect immediately. */
-    static ManagedChannel resetBackoffIfFailed(ManagedChannel channel) {
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.resetConnectBackoff();
-        }
-        return channel;
+    /** Returns the shared channel to a node, or null if the client is closed. */
+    public @Nullable ManagedChannel channelTo(String address) {
+        SharedChannel shared = channels.get(address);
+        return shared == null || shared.isIn(ConnectivityState.TRANSIENT_FAILURE)
+                ? openShared(address)
+                : shared.channel();
+    }
+
+    /** Returns the stream limit of the shared channel to a node, or {@link Integer#MAX_VALUE} if none is known. */
+    int streamLimit(String address) {
+        SharedChannel shared = channels.get(address);
+        return shared == null ? Integer.MAX_VALUE : shared.sockets().streamLimit();
+    }
+
+    /** Returns the number of shared channels. */
+    public int size() {
+        return channels.size();
+    }
+
+    /** Closes the unused shared channels to other nodes. One that is still connecting is closed at once, to save its node the handshake. */
+    public synchronized void closeUnusedExcept(String preferred, long nowNanos) {
+        channels.forEach((address, shared) -> {
+            long allowedNanos = shared.isIn(ConnectivityState.READY) ? MAX_UNUSED_NANOS : 0;
+            if (shared.usage().pollIdleNanos(nowNanos) > allowedNanos && !address.equals(preferred)) {
+                discard(address, shared);
+            }
+        });
     }
 
     /** Opens a dedicated channel to a node, which must be {@link #release released}. Returns null if the client is closed. */
@@ -146,7 +179,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         if (closed) {
             return null;
         }
-        ManagedChannel channel = open(address);
+        ManagedChannel channel = builderFor(address, new NodeSocketFactory()).build();
         dedicated.add(channel);
         return channel;
     }
@@ -162,7 +195,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
      * continue.
      */
     public synchronized void certificateChanged() {
-        Stream.concat(channels.values().stream(), dedicated.stream()).forEach(ManagedChannel::enterIdle);
+        openChannels().forEach(ManagedChannel::enterIdle);
         certificateChanges.incrementAndGet();
     }
 
@@ -180,7 +213,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
                 return;
             }
             closed = true;
-            all = Stream.concat(channels.values().stream(), dedicated.stream()).toList();
+            all = Stream.concat(openChannels(), draining.stream()).toList();
             channels.clear();
             dedicated.clear();
         }
@@ -201,15 +234,50 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         if (closed) {
             return null;
         }
-        ManagedChannel channel = channels.computeIfAbsent(address, this::open);
+        SharedChannel existing = channels.get(address);
+        if (existing != null) {
+            if (!existing.isIn(ConnectivityState.TRANSIENT_FAILURE)) {
+                return existing.channel();
+            }
+            discard(address, existing);
+        }
+        NodeSocketFactory sockets = new NodeSocketFactory();
+        ChannelUsage usage = new ChannelUsage();
+        SharedChannel shared =
+                new SharedChannel(builderFor(address, sockets).intercept(usage).build(), sockets, usage);
+        channels.put(address, shared);
+        listener.accept(address, ConnectivityState.CONNECTING);
+        shared.channel().notifyWhenStateChanged(ConnectivityState.IDLE, () -> onStateChanged(address, shared));
         if (channels.size() > configured.size() + MAX_CHANNELS) {
             closeAllExcept(Set.of(address));
         }
-        return channel;
+        return shared.channel();
+    }
+
+    private synchronized void onStateChanged(String address, SharedChannel shared) {
+        ConnectivityState state = shared.channel().getState(false);
+        if (state == ConnectivityState.TRANSIENT_FAILURE) {
+            discard(address, shared);
+        } else if (shared.equals(channels.get(address))) {
+            listener.accept(address, state);
+            shared.channel().notifyWhenStateChanged(state, () -> onStateChanged(address, shared));
+        }
+    }
+
+    private void discard(String address, SharedChannel shared) {
+        if (channels.remove(address, shared)) {
+            draining.removeIf(ManagedChannel::isTerminated);
+            draining.add(shared.channel().shutdown());
+            listener.accept(address, ConnectivityState.SHUTDOWN);
+        }
+    }
+
+    private Stream<ManagedChannel> openChannels() {
+        return Stream.concat(channels.values().stream().map(SharedChannel::channel), dedicated.stream());
     }
 
     @SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
-    private ManagedChannel open(String address) {
+    private NettyChannelBuilder builderFor(String address, NodeSocketFactory sockets) {
         NodeAddress node = NodeAddress.of(address);
         NettyChannelBuilder channel = NettyChannelBuilder.forTarget(HostNameResolver.target(node.destination()));
         if (tls == null) {
@@ -223,14 +291,16 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         channel.nameResolverFactory(names.wrap(HostNameResolver.of(node.destination(), hosts), node))
                 .executor(executor)
                 .eventLoopGroup(eventLoops)
-                .channelType(NioSocketChannel.class)
+                .channelFactory(sockets, InetSocketAddress.class)
                 .intercept(
                         new RootContextInterceptor(), new TlsErrorInterceptor(address, tls != null, loggedTlsFailures))
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                .keepAliveTimeout(
+                        configured.size() == 1 ? SINGLE_ADDRESS_KEEPALIVE_TIMEOUT_SECONDS : KEEPALIVE_TIMEOUT_SECONDS,
+                        TimeUnit.SECONDS);
         options.accept(channel);
-        return channel.build();
+        return channel;
     }
 
     /**
@@ -238,12 +308,10 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
      * a new channel.
      */
     public synchronized void closeAllExcept(Collection<String> addresses) {
-        channels.entrySet().removeIf(entry -> {
-            boolean unneeded = !configured.contains(entry.getKey()) && !addresses.contains(entry.getKey());
-            if (unneeded) {
-                entry.getValue().shutdown();
+        channels.forEach((address, shared) -> {
+            if (!configured.contains(address) && !addresses.contains(address)) {
+                discard(address, shared);
             }
-            return unneeded;
         });
     }
 

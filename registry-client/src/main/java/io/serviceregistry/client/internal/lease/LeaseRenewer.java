@@ -101,6 +101,9 @@ public final class LeaseRenewer {
      */
     public void startRenewing(
             long leaseId, ClusterIdentity cluster, long ttlNanos, long grantedNanos, RenewalListener listener) {
+        if (leases.isEmpty()) {
+            nodes.clear();
+        }
         TrackedLease lease = new TrackedLease(leaseId, cluster, ttlNanos, grantedNanos, listener);
         counts.addActive(leases.put(leaseId, lease) == null ? 1 : 0);
         dueQueue.schedule(lease, lease.dueAfter(random.nextDouble()));
@@ -120,6 +123,12 @@ public final class LeaseRenewer {
             lease.dropped = true;
             dueQueue.cancel(lease, leases.size());
         }
+    }
+
+    /** Sends later renewals to the given node. */
+    public void moveTo(String node) {
+        nodes.select(node);
+        closeUnusedStreams();
     }
 
     /** Returns the number of leases that are being renewed. */
@@ -345,6 +354,7 @@ public final class LeaseRenewer {
             send(waiting, nodes.after(failedNode), turn + 1);
             return;
         }
+        nodes.clear();
         log.debug("No node renewed {} leases; trying again", waiting.size());
         double jitter = random.nextDouble();
         for (TrackedLease lease : waiting) {

@@ -2,15 +2,15 @@ package io.serviceregistry.client.internal.lease;
 
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Selects the node that receives renewals, and keeps it until it fails or leaves the cluster. Confined to the scheduler's thread. */
 final class RenewalNodeSelector {
     private final Supplier<List<String>> nodes;
-    private String current;
+    private @Nullable String current;
 
     RenewalNodeSelector(Supplier<List<String>> nodes) {
         this.nodes = nodes;
-        this.current = nodes.get().get(0);
     }
 
     List<String> all() {
@@ -19,7 +19,7 @@ final class RenewalNodeSelector {
 
     /** Moves on to the next node if the failed node is the current one. */
     void onFailure(String node) {
-        if (current.equals(node)) {
+        if (node.equals(current)) {
             current = after(node);
         }
     }
@@ -28,9 +28,14 @@ final class RenewalNodeSelector {
         current = node;
     }
 
+    /** Makes the next renewal go to the node that is then first in the list. */
+    void clear() {
+        current = null;
+    }
+
     String current() {
         List<String> all = nodes.get();
-        if (!all.contains(current)) {
+        if (current == null || !all.contains(current)) {
             current = all.get(0);
         }
         return current;

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.route;
 
+import io.grpc.ConnectivityState;
 import io.serviceregistry.client.internal.backup.BackupDownloader;
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.CallExecutor;
@@ -11,10 +12,12 @@ import io.serviceregistry.client.internal.channel.GrpcClusterMemberLister;
 import io.serviceregistry.client.internal.channel.GrpcRenewalStreams;
 import io.serviceregistry.client.internal.channel.GrpcWatchStreams;
 import io.serviceregistry.client.internal.channel.NodeChannelPool;
+import io.serviceregistry.client.internal.channel.UnusedChannelCloser;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.internal.lease.RegistrationDependencies;
 import io.serviceregistry.client.internal.member.MemberDiscovery;
+import io.serviceregistry.client.internal.member.NodeRebalancer;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
 import io.serviceregistry.client.internal.watch.CountingWatchStreams;
 import io.serviceregistry.client.internal.watch.SharedWatchStreams;
@@ -55,6 +58,7 @@ public final class ClusterConnection implements AutoCloseable {
     private final NodeChannelPool channels;
     private final NodeSelector selector;
     private final CallExecutor caller;
+    private final NodeRebalancer rebalancer;
     private final RegistryRpcs calls;
     private final RegistrationDependencies registrations;
     private final WatchDependencies watches;
@@ -89,11 +93,14 @@ public final class ClusterConnection implements AutoCloseable {
                 shared.config().attemptTimeout());
         GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, scheduler, (node, header) -> {
             selector.observeHeader(node, header);
+            selector.markHealthy(node);
             selector.prefer(node);
             registryTime.observe(header, true, scheduler.nowNanos());
         });
-        LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, selector::ring, RANDOM, shared.leases());
+        LeaseRenewer renewer =
+                new LeaseRenewer(scheduler, streams, selector::ringFromPreferred, RANDOM, shared.leases());
         streams.deliverTo(renewer);
+        rebalancer = new NodeRebalancer(selector, channels, scheduler, RANDOM, renewer::moveTo);
         Backoff backoff = BACKGROUND_BACKOFF;
         InstantSource wallClock = InstantSource.system();
         registrations = new RegistrationDependencies(scheduler, calls, renewer, backoff, wallClock, shared.notifier());
@@ -107,6 +114,7 @@ public final class ClusterConnection implements AutoCloseable {
                 wallClock,
                 shared.onWatchTerminated(),
                 channels::credentialChanges);
+        followConnections();
         discoverMembers();
     }
 
@@ -142,6 +150,7 @@ public final class ClusterConnection implements AutoCloseable {
     @Override
     public void close() {
         stopDiscovery();
+        rebalancer.stop();
         caller.close();
         channels.close();
     }
@@ -182,6 +191,18 @@ public final class ClusterConnection implements AutoCloseable {
         if (reloaded.equals(credentials.tls())) {
             channels.certificateChanged();
         }
+    }
+
+    private void followConnections() {
+        UnusedChannelCloser closer = new UnusedChannelCloser(channels, selector, shared.scheduler());
+        channels.setListener((address, state) -> {
+            selector.onConnectionState(address, state);
+            closer.scheduleIfNeeded();
+            if (state == ConnectivityState.READY) {
+                caller.onConnected(address);
+                rebalancer.start();
+            }
+        });
     }
 
     private synchronized void discoverMembers() {

@@ -51,6 +51,8 @@ public final class ReconnectingWatch {
     /** Limit for the timeout of a new stream, which doubles if streams time out while they wait at overloaded nodes. */
     private static final long MAX_START_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+    private static final long CONNECTING_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     /** Staleness above which a node may be partitioned, so that the watch moves to another node. */
     static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -256,7 +258,9 @@ public final class ReconnectingWatch {
                 }
             }
         });
-        scheduleLivenessCheck(number);
+        WatchPlacement placement = new WatchPlacement(env.nodes(), node, now);
+        scheduleConnectingCheck(number, placement);
+        scheduleLivenessCheck(number, placement);
     }
 
     /** Returns the requested read options, or a local read if stale data is allowed and every node has failed to guarantee freshness. */
@@ -266,7 +270,7 @@ public final class ReconnectingWatch {
     }
 
     /** Periodically checks the current stream, and reconnects if it is idle or its node has left the ring. */
-    private void scheduleLivenessCheck(int number) {
+    private void scheduleLivenessCheck(int number, WatchPlacement placement) {
         loop.schedule(IDLE_TIMEOUT_NANOS / 3, () -> {
             if (number != attempt || state().isFinal()) {
                 return;
@@ -280,10 +284,41 @@ public final class ReconnectingWatch {
             } else if (!env.nodes().ring().contains(node)) {
                 log.debug("Node {} is no longer a member; moving the watch to another node", node);
                 reconnect(unavailable(ErrorReason.UNREACHABLE, "the node is no longer a member"), 0);
+            } else if (established && placement.shouldMove(loop.nowNanos())) {
+                moveToPreferredNode();
             } else {
-                scheduleLivenessCheck(number);
+                scheduleLivenessCheck(number, placement);
             }
         });
+    }
+
+    private void scheduleConnectingCheck(int number, WatchPlacement placement) {
+        loop.schedule(CONNECTING_CHECK_NANOS, () -> {
+            if (number != attempt || established) {
+                return;
+            }
+            if (placement.shouldStopConnecting()) {
+                moveToPreferredNode();
+            } else {
+                scheduleConnectingCheck(number, placement);
+            }
+        });
+    }
+
+    /** Resumes on the preferred node. Nothing has failed, so the watch does not report a disconnection. */
+    private void moveToPreferredNode() {
+        closeStream();
+        tried.clear();
+        connect();
+    }
+
+    private void closeStream() {
+        attempt++;
+        WatchStreams.Stream open = stream;
+        stream = null;
+        if (open != null) {
+            open.cancel();
+        }
     }
 
     private void handleResponse(WatchResponse response) {
@@ -338,6 +373,7 @@ public final class ReconnectingWatch {
             tried.clear();
             tried.add(node);
             env.nodes().markHealthy(node);
+            env.nodes().preferIfUndecided(node);
             route.onAccepted();
             state.transitionTo(new WatchState.Following(node));
         }
@@ -362,6 +398,7 @@ public final class ReconnectingWatch {
         if (suspect && mayMove) {
             log.info("Node {} is stale and may be partitioned; moving the watch to another node", node);
             movedAtNanos = lastResponseNanos;
+            env.nodes().markFailed(node, lastResponseNanos);
             reconnect(unavailable(ErrorReason.NO_QUORUM, "the node has no quorum, so its data may be stale"), 0);
         }
     }
@@ -420,12 +457,7 @@ public final class ReconnectingWatch {
      * @param retryAfterNanos the retry delay that the node requested, which is added to the delay
      */
     private void reconnect(@Nullable RegistryException cause, long retryAfterNanos) {
-        attempt++;
-        WatchStreams.Stream open = stream;
-        stream = null;
-        if (open != null) {
-            open.cancel();
-        }
+        closeStream();
         state.onReconnecting(cause);
         failures++;
         int number = attempt;

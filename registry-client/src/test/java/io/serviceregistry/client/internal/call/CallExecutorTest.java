@@ -3,6 +3,7 @@ package io.serviceregistry.client.internal.call;
 import static io.serviceregistry.client.testkit.FakeNodeTransport.response;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.ConnectivityState;
 import io.grpc.Status;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.IndeterminateException;
@@ -119,6 +120,19 @@ class CallExecutorTest {
             register();
             scheduler.advance(DEADLINE);
             assertThat(nodes.sent()).extracting(Sent::address).containsOnlyOnce(first);
+        }
+
+        @Test
+        void aCallThatWaitsForAHandshakeUsesTheFirstConnectionThatIsEstablished() {
+            nodes.node(second, request -> new Reply.NoResponse());
+            nodes.node(third, request -> response(found));
+            selector.onConnectionState(second, ConnectivityState.CONNECTING);
+            CompletableFuture<DiscoverResponse> call = discover();
+            selector.onConnectionState(third, ConnectivityState.READY);
+            caller.onConnected(third);
+            scheduler.advance(Duration.ofMillis(1));
+            assertThat(call).isCompletedWithValue(found);
+            assertThat(nodes.sent()).extracting(Sent::address).containsExactly(second, third);
         }
 
         @Test
@@ -376,15 +390,21 @@ class CallExecutorTest {
     class Leader {
 
         @Test
-        void writesGoToTheLeaderReportedInAHeader() {
+        void onlyHeavyWritesGoToTheLeaderReportedInAHeader() {
             allNodes(request -> reply(request, TestResponses.follower("n1", "n9", "leader:1", 10)));
             nodes.node("leader:1", request -> response(granted));
             discover();
             scheduler.advance(Duration.ofMillis(10));
+            for (int i = 0; i < WriteRate.HEAVY_WRITES_PER_SECOND; i++) {
+                register();
+            }
+            assertThat(nodes.sent()).extracting(Sent::address).containsOnly(first);
+            nodes.sent().clear();
             register();
             discover();
-            scheduler.advance(Duration.ofMillis(10));
-            assertThat(nodes.sent()).extracting(Sent::address).containsExactly(first, "leader:1", first);
+            scheduler.advance(Duration.ofSeconds(10));
+            register();
+            assertThat(nodes.sent()).extracting(Sent::address).containsExactly("leader:1", first, first);
         }
 
         @Test
@@ -413,6 +433,9 @@ class CallExecutorTest {
             allNodes(request -> reply(request, TestResponses.follower("n1", "n9", "nowhere:1", 10)));
             nodes.node("nowhere:1", request -> new Reply.NoResponse());
             for (int i = 0; i < 120; i++) {
+                for (int other = 0; other < WriteRate.HEAVY_WRITES_PER_SECOND; other++) {
+                    caller.writes.recordWrite(scheduler.nowNanos());
+                }
                 CompletableFuture<RegisterResponse> write = register();
                 scheduler.advance(Duration.ofSeconds(3));
                 assertThat(write).isCompleted();

@@ -4,19 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.internal.HostNameResolver;
 import io.serviceregistry.internal.LastKnownHostResolver;
 import io.serviceregistry.node.testkit.DisconnectingServer;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.proto.v1.WatchRequest;
+import io.serviceregistry.proto.v1.WatchResponse;
 import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -128,6 +137,55 @@ class NodeChannelPoolTest {
     }
 
     @Test
+    void closesAConnectionOnlyIfItIsUnusedAndNotPreferred() {
+        long minute = TimeUnit.MINUTES.toNanos(1);
+        try (NodeChannelPool channels = channels(requested -> loopbackIf(true))) {
+            status(channels, "preferred:" + port).join();
+            status(channels, "unused:" + port).join();
+            startUnreadWatch(channels, "watched:" + port);
+            await().untilAsserted(() -> assertThat(node.connections()).isEqualTo(3));
+            channels.closeUnusedExcept("preferred:" + port, 0);
+            channels.closeUnusedExcept("preferred:" + port, minute);
+            assertThat(channels.size()).isEqualTo(2);
+            await().untilAsserted(() -> assertThat(node.connections()).isEqualTo(2));
+        }
+    }
+
+    @Test
+    void closesAPendingHandshakeThatNoCallNeeds() throws Exception {
+        try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                NodeChannelPool channels = channels(requested -> loopbackIf(true))) {
+            CompletableFuture<StatusResponse> call = status(channels, "busy:" + busy.getLocalPort());
+            try (Socket queued = busy.accept()) {
+                queued.setSoTimeout(30_000);
+                call.cancel(false);
+                AtomicInteger nanos = new AtomicInteger();
+                await().untilAsserted(() -> {
+                    channels.closeUnusedExcept(node.address(), nanos.incrementAndGet());
+                    assertThat(channels.size()).isZero();
+                });
+                queued.getInputStream().readAllBytes(); // returns once the client has closed the socket
+            }
+        }
+    }
+
+    @Test
+    void unreadWatchesDoNotBlockTheirConnection() {
+        WatchResponse.Builder large = WatchResponse.newBuilder();
+        large.getSyncedBuilder().getHeaderBuilder().setNodeId("x".repeat(12 << 20)); // exceeds gRPC's largest window
+        node.script(request -> request instanceof WatchRequest ? large.build() : node.defaultResponse(request));
+        try (NodeChannelPool channels = channels(requested -> loopbackIf(true))) {
+            startUnreadWatch(channels, node.address());
+            startUnreadWatch(channels, node.address());
+            for (int i = 0; i < 50; i++) {
+                assertThat(status(channels, node.address())).succeedsWithin(Duration.ofSeconds(30));
+            }
+            assertThat(node.received(WatchRequest.class)).hasSize(2);
+            assertThat(node.connections()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void channelSurvivesAFailureToCreateAThread() {
         AtomicInteger failuresLeft = new AtomicInteger(1);
         NodeAddress address = NodeAddress.of("registry_n1:" + port);
@@ -151,6 +209,14 @@ class NodeChannelPoolTest {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    private static void startUnreadWatch(NodeChannelPool channels, String address) {
+        var call = Objects.requireNonNull(channels.channelTo(address))
+                .newCall(DiscoveryServiceGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        call.start(new ClientCall.Listener<>() {}, new Metadata());
+        call.sendMessage(WatchRequest.getDefaultInstance());
+        call.halfClose();
     }
 
     private static NodeChannelPool channels(LastKnownHostResolver.HostLookup hosts) {

@@ -9,6 +9,7 @@ import static io.serviceregistry.client.testkit.TestWatchResponses.snapshot;
 import static io.serviceregistry.client.testkit.TestWatchResponses.synced;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.ConnectivityState;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.serviceregistry.client.ClusterChoice;
@@ -90,6 +91,34 @@ class ReconnectingWatchTest {
         assertThat(changes.events())
                 .extracting(InstanceEvent::kind)
                 .containsExactly(InstanceEvent.Kind.JOINED, InstanceEvent.Kind.LEFT);
+    }
+
+    @Test
+    void resumesOnANewPreferredNodeWithoutReportingADisconnection() {
+        sendSnapshot(7, "i-1");
+        FakeWatchStreams.OpenedStream former = streams.last();
+        String preferred = selector.ring().get(2);
+        selector.prefer(preferred);
+        scheduler.advance(Duration.ofSeconds(10));
+        assertThat(former.isCancelled()).isTrue();
+        assertThat(streams.last().node()).isEqualTo(preferred);
+        assertThat(streams.last().request().getResume().getRevision()).isEqualTo(7);
+        assertThat(watch.state()).isInstanceOf(WatchState.Following.class);
+    }
+
+    @Test
+    void stopsWaitingForAHandshakeOnceAnotherNodeServesTheClient() {
+        String serving = selector.ring().get(2);
+        selector.onConnectionState(serving, ConnectivityState.READY);
+        selector.prefer(serving);
+        scheduler.advance(Duration.ofSeconds(1));
+        assertThat(streams.last().node()).isEqualTo(serving);
+    }
+
+    @Test
+    void waitsLongerForEachStreamThatDoesNotStart() {
+        scheduler.advance(Duration.ofSeconds(100));
+        assertThat(streams.opened()).as("opened after 0, 15 and 45 s").hasSize(3);
     }
 
     @Test
