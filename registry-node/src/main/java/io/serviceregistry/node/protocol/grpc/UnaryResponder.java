@@ -54,6 +54,14 @@ public final class UnaryResponder {
         respond(observer, CallKind.WRITE, converted(operation, result -> 0, toResponse));
     }
 
+    /** Like {@link #write}, but also runs if the client has given up, because a renewal shows that it was alive. */
+    public static <A, R> void renewal(
+            StreamObserver<R> observer,
+            Function<ApiCaller, CompletableFuture<A>> operation,
+            Function<A, R> toResponse) {
+        invoke(observer, CallKind.WRITE, converted(operation, result -> 0, toResponse));
+    }
+
     private static <A, R> Supplier<CompletableFuture<R>> converted(
             Function<ApiCaller, CompletableFuture<A>> operation,
             ToLongFunction<A> estimatedBytes,
@@ -68,12 +76,17 @@ public final class UnaryResponder {
     /** Invokes an API operation that reserves its own response memory, and sends its result. */
     public static <R> void respond(
             StreamObserver<R> observer, CallKind kind, Supplier<CompletableFuture<R>> operation) {
+        // Drop a call whose client gave up while it was queued.
+        if (!(observer instanceof ServerCallStreamObserver<R> call && call.isCancelled())) {
+            invoke(observer, kind, operation);
+        }
+    }
+
+    private static <R> void invoke(
+            StreamObserver<R> observer, CallKind kind, Supplier<CompletableFuture<R>> operation) {
         if (observer instanceof ServerCallStreamObserver<R> call) {
             // With a cancel handler set, gRPC ignores a response to a cancelled call instead of throwing.
             call.setOnCancelHandler(() -> {});
-            if (call.isCancelled()) {
-                return; // the client gave up while the call was queued
-            }
         }
         CompletableFuture<R> answer;
         try {

@@ -54,7 +54,7 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
     @Override
     public void renew(RenewRequest request, StreamObserver<RenewResponse> observer) {
         long[] leaseIds = GrpcRequestMapper.leaseIds(request.getLeaseIdsList());
-        UnaryResponder.write(
+        UnaryResponder.renewal(
                 observer,
                 caller -> registrations.renew(caller, leaseIds),
                 renewed -> RenewResponse.newBuilder()
