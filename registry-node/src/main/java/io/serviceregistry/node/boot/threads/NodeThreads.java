@@ -152,7 +152,7 @@ public record NodeThreads(
 
     /** Returns the pools through which ordinary client calls pass. */
     public List<Executor> forClientCalls() {
-        return List.of(rpc, rpcRenewals, completions, watchMarks, watchFanout);
+        return List.of(rpc, rpcRenewals, renewal, completions, watchMarks, watchFanout);
     }
 
     public ReplicaThreads forReplica() {

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.net.limits;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,7 +9,6 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /**
  * Holds the {@link HandshakePacer} of each event loop of the client ports, and detects that the node is behind with its clients. Thread-safe.
@@ -50,7 +50,11 @@ public final class ClientBacklog {
     public void tick() {
         if (probe.isDone()) {
             probeTicks = 0;
-            probe = drain(Stream.concat(pools.stream(), pacers.keySet().stream()));
+            // A call passes through an event loop and several pools, so their delays add up.
+            probe = drain(pacers.keySet());
+            for (Executor pool : pools) {
+                probe = probe.thenRunAsync(() -> {}, pool);
+            }
         } else {
             probeTicks++;
         }
@@ -77,12 +81,12 @@ public final class ClientBacklog {
 
     /** Returns a future that completes when the pools have started all tasks that are queued now. */
     CompletableFuture<?> drainPools() {
-        return drain(pools.stream());
+        return drain(pools);
     }
 
     /** An executor that has been shut down fails its future, instead of throwing. */
-    private static CompletableFuture<?> drain(Stream<Executor> executors) {
-        return CompletableFuture.allOf(executors
+    private static CompletableFuture<?> drain(Collection<? extends Executor> executors) {
+        return CompletableFuture.allOf(executors.stream()
                 .map(executor -> CompletableFuture.completedFuture(true).thenRunAsync(() -> {}, executor))
                 .toArray(CompletableFuture<?>[]::new));
     }

@@ -30,10 +30,19 @@ public final class HandshakePacer {
     private volatile int queued;
     private long arrivals;
     private int startedInRound;
+    private boolean slowStart;
 
     HandshakePacer(ScheduledExecutorService eventLoop, ClientBacklog backlog) {
         this.eventLoop = eventLoop;
         this.backlog = backlog;
+    }
+
+    /**
+     * Makes each round last {@link #MAX_ROUND} while the node starts: it could only reject the calls, and their retries would delay its
+     * start. Not for the event loops that serve liveness probes.
+     */
+    public void enableSlowStart() {
+        slowStart = true;
     }
 
     /** Runs a handshake now or in a later round. Returns an action that cancels it. */
@@ -69,14 +78,17 @@ public final class HandshakePacer {
 
     private void scheduleNextRound() {
         Future<?> timeout = eventLoop.schedule(this::startRound, MAX_ROUND.toNanos(), TimeUnit.NANOSECONDS);
-        // A starting node could only reject the calls, and their retries would take the CPU from its start.
-        if (!backlog.isStarting()) {
-            var unused = backlog.drainPools().thenRun(() -> {
-                if (timeout.cancel(false)) {
-                    // Unlike an ordinary task, a scheduled one runs only after the event loop has polled its sockets.
-                    var next = eventLoop.schedule(this::startRound, 0, TimeUnit.NANOSECONDS);
-                }
-            });
+        if (!(slowStart && backlog.isStarting())) {
+            var unused = backlog.drainPools()
+                    .thenRunAsync(
+                            () -> {
+                                if (timeout.cancel(false)) {
+                                    // A task that the event loop schedules itself runs only after it has polled its
+                                    // sockets.
+                                    var next = eventLoop.schedule(this::startRound, 0, TimeUnit.NANOSECONDS);
+                                }
+                            },
+                            eventLoop);
         }
     }
 

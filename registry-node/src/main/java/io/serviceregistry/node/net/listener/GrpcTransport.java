@@ -87,6 +87,9 @@ public final class GrpcTransport {
     @SuppressWarnings("deprecation") // the option has no other name in Netty 4.1
     public NettyServerBuilder configure(NettyServerBuilder server, ConnectionQuota quota) {
         PortLimits limits = quota.limits();
+        if (this == FOR_CLIENTS) {
+            workerGroup.forEach(loop -> quota.backlog().pacerOf(loop).enableSlowStart());
+        }
         return server.bossEventLoopGroup(bossGroup)
                 .workerEventLoopGroup(workerGroup)
                 .channelFactory(() -> newServerChannel(quota))

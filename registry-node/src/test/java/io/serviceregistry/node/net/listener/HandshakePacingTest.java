@@ -51,6 +51,7 @@ class HandshakePacingTest {
     @Test
     void aStartingNodeRunsTwoRoundsPerSecond() {
         starting = true;
+        pacer.enableSlowStart();
         submit(20);
         catchUp();
         assertThat(started).hasSize(4);
@@ -96,6 +97,7 @@ class HandshakePacingTest {
     }
 
     private void catchUp() {
+        loop.runPendingTasks();
         while (!pool.isEmpty()) {
             pool.remove().run();
         }
