@@ -103,7 +103,8 @@ lease:
   # The interval at which received renewals are written to the log and leases are checked for expiry.
   tick: 50ms  # 5ms to 500ms
   # Cluster-wide: the grace period after a leader change, a stall or the overload of a node. No valid lease expires
-  # during this period. After a leader change, it is at most one TTL. Below 1s, it does not protect against overload.
+  # during this period. After a leader change, it is at most one TTL, and otherwise at most 5s. Below 1s, it does not
+  # protect against overload.
   grace: 5s  # 0ms to 5m
 
 # Request deduplication. These settings are cluster-wide. The cluster retains the outcome of each write, so that a

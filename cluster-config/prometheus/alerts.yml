@@ -65,7 +65,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Registry time is barely advancing
-          description: There is no stable leader, or no entries are being committed. Lease expiry is delayed meanwhile.
+          description: There is no stable leader, no entries are being committed, or a node is overloaded. Lease expiry is delayed meanwhile.
 
       - alert: RegistryApplyLag
         expr: registry_raft_apply_lag > 1000

@@ -102,7 +102,8 @@ final class NodeBackgroundTasks {
         node.raft.consensus().leaderId().ifPresent(leader -> {
             if (leader.equals(node.config.node().id())) {
                 node.replica.writes().onOverload(leader);
-            } else {
+            } else if (!node.self.isStarting()) {
+                // A follower may take minutes to catch up, and its clients use the other members meanwhile.
                 node.peers.announceOverload(leader, OVERLOAD_REPORT_TIMEOUT);
             }
         });

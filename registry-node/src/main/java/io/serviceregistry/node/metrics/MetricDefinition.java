@@ -24,7 +24,9 @@ public enum MetricDefinition {
     RAFT_APPLY_LAG("registry_raft_apply_lag", "Log entries committed but not yet applied"),
 
     REVISION("registry_state_revision", "Current revision of the catalog"),
-    REGISTRY_TIME("registry_state_time_seconds", "Replicated registry time; paused without a leader"),
+    REGISTRY_TIME(
+            "registry_state_time_seconds",
+            "Replicated registry time; paused without a leader, and while expiry is suspended"),
     INSTANCES("registry_instances", "Registered instances in any status"),
     /** Both instances and sessions have leases. */
     LEASES("registry_leases", "Leases, including expired ones not yet removed"),

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * the cluster settings, because those are proposed at every feature level.
  */
 final class KeyValueLimitsProposer implements LeaderTask {
-    /** Time allowed for the command to be applied before it is proposed again. A duplicate has no effect. */
-    private static final long RETRY_MILLIS = 1_000;
+    /** Ticks until the command is proposed again; registry time may be stopped. A duplicate has no effect. */
+    private static final int RETRY_TICKS = 20;
 
     private final @Nullable KeyValueLimits limits;
-    private long notBeforeMillis;
+    private long ticks;
 
     /** Creates the task. {@code limits} is null if the store is disabled on this node, which then leaves the limits alone. */
     KeyValueLimitsProposer(@Nullable KeyValueLimits limits) {
@@ -28,15 +28,15 @@ final class KeyValueLimitsProposer implements LeaderTask {
 
     @Override
     public void beginTerm(long term, Supplier<CatalogView> current) {
-        notBeforeMillis = 0;
+        ticks = 0;
     }
 
     @Override
     public List<Command> dueCommands(CatalogView view, long timeMillis) {
-        if (limits == null || !delaysWrites(view) || timeMillis < notBeforeMillis) {
+        if (limits == null || !delaysWrites(view) || ticks++ % RETRY_TICKS != 0) {
             return List.of();
         }
-        notBeforeMillis = timeMillis + RETRY_MILLIS;
+
         return List.of(new SetKeyValueLimits(limits));
     }
 

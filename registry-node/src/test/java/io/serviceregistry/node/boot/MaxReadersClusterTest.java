@@ -63,7 +63,7 @@ class MaxReadersClusterTest {
     /** Number of connections to open, just below the limit of 8,192 for this heap size. */
     private static final int CONNECTIONS = 8_000;
 
-    /** Number of HTTP/2 connections, and of streams on each. The product is the node's limit of 10,000 watches or blocking queries. */
+    /** Number of HTTP/2 connections, and of streams on each. With this heap, 10,000 HTTP calls nearly fill the memory for open calls. */
     private static final int STREAMS = 100;
 
     /** Duration of the load. Long enough for slow readers to be disconnected and replaced by waiting ones. */

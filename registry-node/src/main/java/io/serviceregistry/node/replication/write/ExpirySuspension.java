@@ -19,6 +19,9 @@ public final class ExpirySuspension {
     /** Maximum total suspension for stalls, in grace periods. Low, because every commit of a slow disk is a stall. */
     static final int MAX_STALL_GRACE_PERIODS = 3;
 
+    /** Limits {@code lease.grace}, because a suspension delays every lease, and not only those that are due. */
+    static final Duration MAX_GRACE = Duration.ofSeconds(5);
+
     private static final int RESTORE_DIVISOR = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(ExpirySuspension.class);
@@ -31,7 +34,7 @@ public final class ExpirySuspension {
     private long totalNanos;
 
     ExpirySuspension(Duration grace) {
-        this.graceNanos = grace.toNanos();
+        this.graceNanos = Math.min(grace.toNanos(), MAX_GRACE.toNanos());
         this.stall = new Cause(MAX_STALL_GRACE_PERIODS * graceNanos);
         this.overload = new Cause(MAX_FOR_OVERLOAD.toNanos());
     }

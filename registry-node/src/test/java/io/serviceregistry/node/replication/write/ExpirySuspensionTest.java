@@ -46,6 +46,14 @@ class ExpirySuspensionTest {
         assertThat(registrySeconds(300, () -> suspension.onOverload("n2"))).isZero();
     }
 
+    @Test
+    void aLongGracePeriodDoesNotLengthenASuspension() {
+        ExpirySuspension configured = new ExpirySuspension(Duration.ofMinutes(1));
+        configured.onStall();
+
+        assertThat(configured.elapse(60 * SECOND)).isEqualTo(55 * SECOND);
+    }
+
     private long registrySeconds(int seconds, Runnable eachSecond) {
         long nanos = 0;
         for (int i = 0; i < seconds; i++) {
