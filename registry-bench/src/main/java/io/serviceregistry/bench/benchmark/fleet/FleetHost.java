@@ -4,6 +4,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.serviceregistry.client.internal.channel.NodeSocketFactory;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -41,10 +42,10 @@ record FleetHost(int index, EventLoop loop, Executor handshakes, AtomicInteger c
         };
     }
 
-    /** Makes a gRPC channel use the address and the threads of this host. */
+    /** Makes a gRPC channel use the address and the threads of this host, with the Java client's handshake timeout. */
     void configure(NettyChannelBuilder channel) {
         channel.eventLoopGroup(loop)
-                .channelFactory(this::newSocket)
+                .channelFactory(() -> NodeSocketFactory.extendHandshakeTimeout(newSocket()))
                 .executor(loop)
                 .offloadExecutor(handshakes)
                 .proxyDetector(address -> null);
