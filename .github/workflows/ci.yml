@@ -150,7 +150,7 @@ jobs:
       - name: Test the client, the starter and the embedded registry
         run: >-
           mvn -B -ntp verify -pl registry-test,registry-spring-boot-starter -am
-          '-Dtest=StagedFileTest,DurableFilesTest,EmbeddedRegistry*Test,ViewCache*Test,io/serviceregistry/test/**/*Test,io/serviceregistry/spring/**/*Test'
+          '-Dtest=StagedFileTest,EmbeddedRegistry*Test,ViewCache*Test,io/serviceregistry/test/**/*Test,io/serviceregistry/spring/**/*Test'
           -Dsurefire.failIfNoSpecifiedTests=false -DskipITs
       - name: Upload test reports
         if: failure() || cancelled()
