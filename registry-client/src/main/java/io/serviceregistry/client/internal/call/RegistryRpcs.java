@@ -156,11 +156,6 @@ public final class RegistryRpcs implements RegistrationRpcs {
         return other.equals(deadline) ? this : new RegistryRpcs(caller, ids, stamps, other, attemptTimeout);
     }
 
-    /** Returns the same RPCs for background work, which waits for a slow node until the deadline instead of trying another. */
-    public RegistryRpcs withoutHedging() {
-        return new RegistryRpcs(caller, ids, stamps, deadline, deadline);
-    }
-
     public CompletableFuture<RegisterResponse> register(RegisterRequest.Builder request) {
         return writeWithId(getRegisterMethod(), id -> request.setRequestId(id).build(), RegisterResponse::getHeader);
     }
@@ -231,6 +226,14 @@ public final class RegistryRpcs implements RegistrationRpcs {
     public CompletableFuture<StatusResponse> status(@Nullable String address) {
         UnaryCallSpec<StatusRequest, StatusResponse> call = RequestIdTimeSource.statusCall();
         return caller.call(address == null ? call : call.pinnedTo(address), limits());
+    }
+
+    /** Lists the members without their status. This is background work, so it waits for a slow node instead of trying another. */
+    public CompletableFuture<ListMembersResponse> listMemberAddresses() {
+        var request = ListMembersRequest.newBuilder().setWithoutStatus(true).build();
+        var call = new UnaryCallSpec<>(
+                getListMembersMethod(), request, CallRetrySafety.READ, ListMembersResponse::getHeader);
+        return caller.call(call.upToDateIf(response -> false), limits(deadline));
     }
 
     public CompletableFuture<ListMembersResponse> listMembers() {

@@ -25,14 +25,14 @@ public final class GrpcClusterMemberLister implements ClusterMemberLister {
 
     /** Creates a source that resolves host names on the {@code blocking} executor. */
     public GrpcClusterMemberLister(RegistryRpcs calls, NodeChannelPool channels, Executor blocking) {
-        this.calls = calls.withoutHedging();
+        this.calls = calls;
         this.channels = channels;
         this.blocking = blocking;
     }
 
     @Override
     public CompletableFuture<ListMembersResponse> members() {
-        return calls.listMembers();
+        return calls.listMemberAddresses();
     }
 
     @Override

@@ -110,6 +110,15 @@ public final class AdminOperations {
         return authorizeStatusRead(caller).thenCompose(this::queryMembers);
     }
 
+    /** Returns the members sorted by id, without contacting them. */
+    public CompletableFuture<List<MemberReport>> membersWithoutStatus(ApiCaller caller) {
+        return authorizeStatusRead(caller)
+                .thenApply(visible -> cluster.members().stream()
+                        .sorted(Comparator.comparing(ClusterMember::id))
+                        .map(member -> new MemberReport(member, isVoter(member), Optional.empty()))
+                        .toList());
+    }
+
     private CompletableFuture<List<MemberReport>> queryMembers(Predicate<String> visible) {
         List<CompletableFuture<MemberReport>> reports = cluster.members().stream()
                 .sorted(Comparator.comparing(ClusterMember::id))
@@ -273,12 +282,16 @@ public final class AdminOperations {
                 .thenApply(CommandResult::position);
     }
 
-    private CompletableFuture<MemberReport> queryMember(ClusterMember member, Predicate<String> visible) {
+    private boolean isVoter(ClusterMember member) {
         // During a membership change there is no committed voter set, so every configured member counts as a voter.
-        boolean voter = consensus
+        return consensus
                 .committedVoters()
                 .map(voters -> voters.contains(member.id()))
                 .orElse(true);
+    }
+
+    private CompletableFuture<MemberReport> queryMember(ClusterMember member, Predicate<String> visible) {
+        boolean voter = isVoter(member);
         if (member.id().equals(consensus.nodeId())) {
             return CompletableFuture.completedFuture(
                     new MemberReport(member, voter, Optional.of(self().filterServices(visible))));

@@ -98,12 +98,17 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
     @Override
     public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> observer) {
-        UnaryResponder.read(observer, administration::members, members -> {
-            ListMembersResponse.Builder response =
-                    ListMembersResponse.newBuilder().setHeader(headers.of(administration.self()));
-            members.forEach(member -> response.addMembers(member(member)));
-            return response.build();
-        });
+        UnaryResponder.read(
+                observer,
+                caller -> request.getWithoutStatus()
+                        ? administration.membersWithoutStatus(caller)
+                        : administration.members(caller),
+                members -> {
+                    ListMembersResponse.Builder response =
+                            ListMembersResponse.newBuilder().setHeader(headers.of(administration.self()));
+                    members.forEach(member -> response.addMembers(member(member)));
+                    return response.build();
+                });
     }
 
     @Override
