@@ -19,6 +19,8 @@ import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.ListServicesResponse;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.proto.v1.WatchRequest;
+import io.serviceregistry.proto.v1.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -493,6 +495,28 @@ class RegistryClientIntegrationTest {
             assertThat(client.stats().streams().reconnects())
                     .as("no watch had to time out first")
                     .isZero();
+        }
+
+        @Test
+        void applyASharedBookmarkOnlyAfterAllEarlierMessagesOfTheirStream() {
+            ScriptedNode node = node("n1");
+            RegistryClient client = client(node.address());
+            InstanceWatch watch = client.watch(WatchQuery.of("payments"), new WatchListener() {});
+            watch.awaitSynced(TIMEOUT);
+            long id = node.received(WatchRequest.class)
+                    .get(0)
+                    .getBookmarkSharing()
+                    .getWatchId();
+            WatchResponse.Builder response = WatchResponse.newBuilder();
+            var shared = response.getBookmarkBuilder().getSharedBuilder();
+            shared.addBookmarksBuilder().setWatchId(id).setMessagesSent(2).setRevision(30);
+            shared.addBookmarksBuilder().setWatchId(id).setMessagesSent(1).setRevision(20);
+            node.script(request -> request instanceof WatchRequest ? response.build() : node.defaultResponse(request));
+
+            open.add(client.view(ViewQuery.of("orders")));
+
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(watch.current().revision()).isEqualTo(20));
         }
 
         @Test

@@ -31,7 +31,9 @@ final class SubscriptionIndex {
     }
 
     void add(WatchSubscription subscription) {
-        groups.get(Math.floorMod(added++, BOOKMARK_GROUPS)).add(subscription);
+        BookmarkSharing sharing = subscription.sharing();
+        groups.get(Math.floorMod(sharing.isEnabled() ? sharing.groupId() : added++, BOOKMARK_GROUPS))
+                .add(subscription);
         WatchFilter filter = subscription.filter();
         if (filter.services().isEmpty()) {
             byNamespace

@@ -211,7 +211,7 @@ public final class WatchHub implements ChangeSubscriber {
             } else {
                 maxLag = Math.max(worst, mirrorLag.getAndSet(0));
             }
-            subscriptions.nextBookmarkGroup().forEach(each -> each.bookmark(last));
+            BookmarkSender.send(subscriptions.nextBookmarkGroup(), last, pool);
         });
         tickListeners.forEach(Runnable::run);
     }

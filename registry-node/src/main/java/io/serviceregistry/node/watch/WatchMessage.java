@@ -28,8 +28,16 @@ public sealed interface WatchMessage {
      *
      * @param fromRevision no matching instance changed after this revision. Like that of {@link Changes}, it is the watcher's revision
      *     unless coalesced changes have since cancelled each other
+     * @param shared the bookmarks of other watches of the same {@linkplain BookmarkSharing group}
      */
-    record Bookmark(long fromRevision, long revision) implements WatchMessage {}
+    record Bookmark(long fromRevision, long revision, List<Shared> shared) implements WatchMessage {
+        public Bookmark(long fromRevision, long revision) {
+            this(fromRevision, revision, List.of());
+        }
+
+        /** The bookmark of another watch, which is valid after exactly {@code messagesSent} messages of that watch. */
+        public record Shared(long watchId, long messagesSent, long fromRevision, long revision) {}
+    }
 
     /** Announces a snapshot that replaces the watcher's state, because that state cannot be updated incrementally. */
     record Resync(Reason reason) implements WatchMessage {

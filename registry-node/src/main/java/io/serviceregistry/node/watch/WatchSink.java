@@ -20,6 +20,11 @@ public interface WatchSink {
         return true;
     }
 
+    /** Returns the group with which this watch shares bookmarks. The result must be constant, and is requested from any thread. */
+    default BookmarkSharing bookmarkSharing() {
+        return BookmarkSharing.NONE;
+    }
+
     void send(WatchMessage message);
 
     /** Closes the stream with the given cause. May be called while the watcher is not ready. */

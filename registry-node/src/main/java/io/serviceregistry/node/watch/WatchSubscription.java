@@ -66,6 +66,7 @@ public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
 
     // This field and the following ones are confined to the current run.
     private long position;
+    private long messagesSent;
 
     /** The start of the next message's revisions. No matching instance changed after it, up to {@link #position}. */
     private long unchangedSince;
@@ -116,6 +117,14 @@ public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
         return filter;
     }
 
+    BookmarkSharing sharing() {
+        return sink.bookmarkSharing();
+    }
+
+    String caller() {
+        return authorizer.caller();
+    }
+
     /** Notifies the subscription that a revision in the change log may contain matching changes. */
     void changed(long revision) {
         pending.mark(revision);
@@ -126,6 +135,37 @@ public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
     void bookmark(long revision) {
         bookmark = revision;
         wake();
+    }
+
+    /** Passes a bookmark to the receiver if the watch is idle, as a run on the calling thread. Otherwise acts like {@link #bookmark}. */
+    void shareBookmark(long revision, Consumer<Bookmark.Shared> receiver) {
+        if (!wakes.compareAndSet(0, 1)) {
+            bookmark(revision);
+            return;
+        }
+        try {
+            reauthorize();
+            if (messagesSent == 0
+                    || closed.get()
+                    || closeCause != null
+                    || unsent != null
+                    || hasMore()
+                    || !sink.isReady()) {
+                bookmark(revision);
+            } else {
+                position = Math.max(position, revision);
+                receiver.accept(new Bookmark.Shared(sharing().watchId(), messagesSent, unchangedSince, position));
+                unchangedSince = position;
+                idleTicks.set(0);
+            }
+        } catch (RuntimeException e) {
+            LOG.error("Unexpected error in a watch", e);
+            finish(e);
+        } finally {
+            if (!wakes.compareAndSet(1, 0)) {
+                executor.execute(this::run);
+            }
+        }
     }
 
     /** Requests a resync: the watcher's state is replaced by a snapshot of {@code view}. */
@@ -265,7 +305,8 @@ public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
         return new WatchTooSlowException(snapshot == null && changes == null ? position : 0);
     }
 
-    private void send(WatchMessage message) {
+    /** Sends a message. Must be called within a run, or by the receiver of {@link #shareBookmark}. */
+    void send(WatchMessage message) {
         // Authorize against a state at least as new as the message, so that nothing leaks after a revocation.
         Optional<RuntimeException> end = authorizer.findDenial(current.get());
         if (end.isPresent()) {
@@ -277,6 +318,7 @@ public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
             return;
         }
         idleTicks.set(0);
+        messagesSent++;
         counts.countSent();
         sink.send(message);
     }

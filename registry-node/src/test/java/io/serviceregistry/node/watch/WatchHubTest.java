@@ -64,6 +64,47 @@ class WatchHubTest {
     }
 
     @Test
+    void theIdleWatchesOfAGroupShareOneBookmark() {
+        long from = view().image().revision();
+        RecordingSink first = watchInGroup(7, 1);
+        RecordingSink second = watchInGroup(7, 2);
+        RecordingSink ofOtherGroup = watchInGroup(12, 3);
+        change("orders/i-1");
+        tick(SubscriptionIndex.BOOKMARK_GROUPS);
+        assertThat(first.sent)
+                .containsExactly(new Bookmark(from, from + 1, List.of(new Bookmark.Shared(2, 2, from, from + 1))));
+        assertThat(second.sent).isEmpty();
+        assertThat(ofOtherGroup.sent).containsExactly(new Bookmark(from, from + 1));
+    }
+
+    @Test
+    void aWatchWithUnsentChangesNeitherSharesNorDelaysBookmarks() {
+        RecordingSink slowFirst = watchInGroup(7, 1);
+        RecordingSink idle = watchInGroup(7, 2);
+        RecordingSink slowLast = watchInGroup(7, 3);
+        slowFirst.ready = false;
+        slowLast.ready = false;
+        change("payments/i-2");
+        slowLast.ready = true;
+        tick(SubscriptionIndex.BOOKMARK_GROUPS);
+        long revision = view().image().revision();
+        assertThat(idle.sent).endsWith(new Bookmark(revision, revision));
+        assertThat(slowLast.sent).hasExactlyElementsOfTypes(WatchMessage.Changes.class, Bookmark.class);
+    }
+
+    @Test
+    void aLargeGroupGetsSeveralBookmarkMessages() {
+        hub = new WatchHub(new WatchLimits(100, 1 << 20, 1_000), this::view, Runnable::run, Runnable::run);
+        hub.onReset(view());
+        List<RecordingSink> group = new ArrayList<>();
+        for (int id = 0; id < BookmarkSender.MAX_SHARED + 2; id++) {
+            group.add(watchInGroup(7, id));
+        }
+        tick(SubscriptionIndex.BOOKMARK_GROUPS);
+        assertThat(group).filteredOn(member -> !member.sent.isEmpty()).hasSize(2);
+    }
+
+    @Test
     void acceptsWatchesAfterTheirCountHasOverflowed() throws ReflectiveOperationException {
         Field index = WatchHub.class.getDeclaredField("subscriptions");
         Field added = SubscriptionIndex.class.getDeclaredField("added");
@@ -278,6 +319,15 @@ class WatchHubTest {
                 hub.watch(new WatchStartPoint(view(), Optional.empty(), newest -> Optional.empty()), PAYMENTS, sink);
     }
 
+    private RecordingSink watchInGroup(long groupId, long watchId) {
+        RecordingSink member = new RecordingSink();
+        member.sharing = new BookmarkSharing(groupId, watchId);
+        var unused =
+                hub.watch(new WatchStartPoint(view(), Optional.empty(), newest -> Optional.empty()), PAYMENTS, member);
+        member.sent.clear();
+        return member;
+    }
+
     private void tick(int times) {
         for (int i = 0; i < times; i++) {
             hub.tick();
@@ -326,6 +376,7 @@ class WatchHubTest {
     /** A sink that records messages, and is ready until it is paused or has received a set number of them. */
     private static final class RecordingSink implements WatchSink {
         private final List<WatchMessage> sent = new ArrayList<>();
+        private BookmarkSharing sharing = BookmarkSharing.NONE;
         private boolean ready = true;
         private int capacity = Integer.MAX_VALUE;
         private @Nullable RuntimeException end;
@@ -333,6 +384,11 @@ class WatchHubTest {
         @Override
         public boolean isReady() {
             return ready && sent.size() < capacity;
+        }
+
+        @Override
+        public BookmarkSharing bookmarkSharing() {
+            return sharing;
         }
 
         @Override

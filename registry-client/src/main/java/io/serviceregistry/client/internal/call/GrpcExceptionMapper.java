@@ -328,6 +328,11 @@ public final class GrpcExceptionMapper {
                 : TransportErrorFormatter.of(failure.status());
     }
 
+    /** Returns true if a node sent the error, and false if the transport or a proxy caused it. */
+    public static boolean isReportedByNode(AttemptFailure failure) {
+        return errorInfo(failure).isPresent();
+    }
+
     /** Returns true if the attempt timed out without a response. */
     static boolean isTimeout(AttemptFailure failure) {
         return failure.status().getCode() == Status.Code.DEADLINE_EXCEEDED

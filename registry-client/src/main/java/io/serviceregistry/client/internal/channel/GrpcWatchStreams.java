@@ -8,19 +8,27 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.serviceregistry.client.internal.call.AttemptFailure;
+import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.channel.WatchConnectionPool.Connection;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.watch.WatchStreams;
+import io.serviceregistry.proto.v1.BookmarkSharing;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
+import io.serviceregistry.proto.v1.SharedBookmark;
+import io.serviceregistry.proto.v1.WatchBookmark;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Opens watch streams over gRPC. The next response is requested only after the previous one was processed, so the backlog of a slow client
  * stays on the node, which limits it.
+ *
+ * <p>The watches on one connection share their bookmark messages. Each reader receives its bookmark as if on its own stream.
  */
 public final class GrpcWatchStreams implements WatchStreams {
 
@@ -29,6 +37,8 @@ public final class GrpcWatchStreams implements WatchStreams {
 
     private final WatchConnectionPool connections;
     private final SerialScheduler scheduler;
+    private final Map<Long, WatchCall> callsById = new HashMap<>(); // the current call of each stream
+    private long lastCallId;
 
     public GrpcWatchStreams(NodeChannelPool channels, SerialScheduler scheduler) {
         this.connections = new WatchConnectionPool(channels);
@@ -49,6 +59,21 @@ public final class GrpcWatchStreams implements WatchStreams {
         return request.getCluster().isEmpty()
                 ? DiscoveryServiceGrpc.getWatchMethod()
                 : FederationServiceGrpc.getWatchInClusterMethod();
+    }
+
+    /** Delivers the bookmarks of other streams. Skips one that has overtaken a message of its stream, or was overtaken by one. */
+    private void deliverShared(WatchBookmark message) {
+        for (SharedBookmark shared : message.getShared().getBookmarksList()) {
+            WatchCall target = callsById.get(shared.getWatchId());
+            if (target != null && target.received == shared.getMessagesSent()) {
+                WatchBookmark.Builder own = message.toBuilder()
+                        .clearShared()
+                        .setFromRevision(shared.getFromRevision())
+                        .setRevision(shared.getRevision());
+                target.stream.reader.onWatchResponse(
+                        WatchResponse.newBuilder().setBookmark(own).build());
+            }
+        }
     }
 
     /** One watch stream, which moves between connections until one has a free slot. Confined to the scheduler's thread. */
@@ -82,7 +107,11 @@ public final class GrpcWatchStreams implements WatchStreams {
             current = watchCall;
             CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(watchCall.trace);
             var call = channel.newCall(methodFor(request), options);
-            ClientCalls.asyncServerStreamingCall(call, request, watchCall);
+            var sharing =
+                    BookmarkSharing.newBuilder().setGroupId(watchCall.group).setWatchId(watchCall.id);
+            callsById.put(watchCall.id, watchCall);
+            ClientCalls.asyncServerStreamingCall(
+                    call, request.toBuilder().setBookmarkSharing(sharing).build(), watchCall);
             scheduleQueueCheck(watchCall);
         }
 
@@ -127,6 +156,8 @@ public final class GrpcWatchStreams implements WatchStreams {
     /** One gRPC call of a watch stream on one connection. Its events are dropped unless it is the stream's current call. */
     private final class WatchCall implements ClientResponseObserver<WatchRequest, WatchResponse> {
         private final NodeStream stream;
+        private final long id = ++lastCallId;
+        private final long group;
         private final Connection connection;
         private final StreamProgressTracer trace = new StreamProgressTracer();
         private @Nullable ClientCallStreamObserver<WatchRequest> call;
@@ -135,6 +166,7 @@ public final class GrpcWatchStreams implements WatchStreams {
         WatchCall(NodeStream stream, Connection connection) {
             this.stream = stream;
             this.connection = connection;
+            this.group = connection.bookmarkGroup();
         }
 
         @Override
@@ -144,6 +176,7 @@ public final class GrpcWatchStreams implements WatchStreams {
         }
 
         void cancel(String why) {
+            callsById.remove(id);
             if (call != null) {
                 call.cancel(why, null);
             }
@@ -159,6 +192,7 @@ public final class GrpcWatchStreams implements WatchStreams {
                         call.request(1);
                     }
                 }
+                deliverShared(response.getBookmark());
             });
         }
 
@@ -167,9 +201,14 @@ public final class GrpcWatchStreams implements WatchStreams {
             scheduler.execute(() -> {
                 if (stream.current == this) {
                     stream.current = null;
+                    callsById.remove(id);
+                    AttemptFailure failure =
+                            new AttemptFailure(Status.fromThrowable(error), Status.trailersFromThrowable(error), true);
+                    if (!GrpcExceptionMapper.isReportedByNode(failure)) {
+                        connection.onBroken(group);
+                    }
                     connection.releaseSlot();
-                    stream.reader.onWatchFailure(
-                            new AttemptFailure(Status.fromThrowable(error), Status.trailersFromThrowable(error), true));
+                    stream.reader.onWatchFailure(failure);
                 }
             });
         }

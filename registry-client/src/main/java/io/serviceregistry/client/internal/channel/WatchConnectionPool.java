@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,7 @@ final class WatchConnectionPool {
         private @Nullable ManagedChannel dedicated;
         private int streams;
         private int maxStreams = MAX_STREAMS;
+        private long bookmarkGroup; // 0 until it is needed
 
         private Connection(String node, boolean shared) {
             this.node = node;
@@ -80,6 +82,19 @@ final class WatchConnectionPool {
         /** Returns true if a new stream must move to another connection. The limit of a connection is unknown until it is established. */
         boolean isOverLimit(boolean streamIsQueued) {
             return shared ? streams > capacity() : streamIsQueued;
+        }
+
+        /** Returns the id under which the watches on this connection share their bookmarks. */
+        long bookmarkGroup() {
+            while (bookmarkGroup == 0) {
+                bookmarkGroup = ThreadLocalRandom.current().nextLong();
+            }
+            return bookmarkGroup;
+        }
+
+        /** Starts a new group, because a node that has not noticed a broken connection still sends that group's bookmarks on it. */
+        void onBroken(long group) {
+            bookmarkGroup = bookmarkGroup == group ? 0 : bookmarkGroup;
         }
 
         /** Releases the slot of a closed stream. */

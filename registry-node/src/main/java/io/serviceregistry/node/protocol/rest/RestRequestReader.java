@@ -42,6 +42,7 @@ final class RestRequestReader {
                     .fields()
                     .forEach(taken -> queryNames.removeIf(name -> !parameters.areCompatible(taken, name)));
             queryNames.remove(LeaseStateParameter.GRPC_FIELD); // REST has only with_lease_state
+            queryNames.removeIf(name -> name.startsWith("bookmark_sharing.")); // gRPC only
             if (binding.isLongPoll()) {
                 queryNames.removeIf(name -> name.startsWith("resume."));
             }

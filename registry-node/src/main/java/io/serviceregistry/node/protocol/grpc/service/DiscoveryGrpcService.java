@@ -14,6 +14,7 @@ import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
+import io.serviceregistry.node.watch.BookmarkSharing;
 import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -79,6 +80,9 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
                 (ServerCallStreamObserver<EncodedWatchResponse>) observer,
                 watched,
                 false,
+                new BookmarkSharing(
+                        request.getBookmarkSharing().getGroupId(),
+                        request.getBookmarkSharing().getWatchId()),
                 () -> {
                     FederationFields.requireNoCluster(request);
                     FederationFields.requireNoMinHealthy(request);

@@ -13,6 +13,7 @@ import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.RemoteValidator;
+import io.serviceregistry.node.watch.BookmarkSharing;
 import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
@@ -85,6 +86,7 @@ record FederatedReadGrpcService(
                 (ServerCallStreamObserver<EncodedWatchResponse>) observer,
                 watched,
                 true,
+                BookmarkSharing.NONE,
                 () -> GrpcRequestMapper.watch(request, Level.LOCAL),
                 starter);
     }

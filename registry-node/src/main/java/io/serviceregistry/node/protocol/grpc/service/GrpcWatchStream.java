@@ -10,6 +10,7 @@ import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.ResponseMemoryInterceptor;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
+import io.serviceregistry.node.watch.BookmarkSharing;
 import io.serviceregistry.node.watch.WatchHandle;
 import io.serviceregistry.node.watch.WatchMessage;
 import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
@@ -31,6 +32,7 @@ final class GrpcWatchStream implements FederatedWatchSink {
     private final ServerCallStreamObserver<EncodedWatchResponse> caller;
     private final WatchResponseMapper mapper;
     private final WatchParameters query;
+    private final BookmarkSharing sharing;
     private final CompletableFuture<WatchHandle> subscription = new CompletableFuture<>();
     private volatile WatchResponseMapper.Source source;
 
@@ -38,11 +40,13 @@ final class GrpcWatchStream implements FederatedWatchSink {
             ServerCallStreamObserver<EncodedWatchResponse> caller,
             WatchResponseMapper mapper,
             WatchResponseMapper.Source source,
-            WatchParameters query) {
+            WatchParameters query,
+            BookmarkSharing sharing) {
         this.caller = caller;
         this.mapper = mapper;
         this.source = source;
         this.query = query;
+        this.sharing = sharing;
     }
 
     /**
@@ -55,13 +59,14 @@ final class GrpcWatchStream implements FederatedWatchSink {
             ServerCallStreamObserver<EncodedWatchResponse> caller,
             WatchResponseMapper mapper,
             boolean federated,
+            BookmarkSharing sharing,
             Supplier<WatchParameters> query,
             Starter starter) {
         if (caller.isCancelled()) {
             return; // the client gave up while the call was queued
         }
         try {
-            GrpcWatchStream stream = new GrpcWatchStream(caller, mapper, mapper.local(federated), query.get());
+            GrpcWatchStream stream = new GrpcWatchStream(caller, mapper, mapper.local(federated), query.get(), sharing);
             caller.setOnReadyHandler(stream::wake);
             caller.setOnCancelHandler(stream::cancel);
             var unused = starter.start(CallerContext.forStreamStart(), stream.query, stream)
@@ -97,6 +102,11 @@ final class GrpcWatchStream implements FederatedWatchSink {
     @Override
     public boolean tryReserve(long bytes, Runnable onGrant) {
         return reservation.tryReservePart(bytes, onGrant);
+    }
+
+    @Override
+    public BookmarkSharing bookmarkSharing() {
+        return sharing;
     }
 
     @Override

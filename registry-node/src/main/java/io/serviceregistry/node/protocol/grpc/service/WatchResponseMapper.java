@@ -87,6 +87,14 @@ record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache e
                     .setFromRevision(source.remoteName().isEmpty() ? bookmark.fromRevision() : 0)
                     .setRevision(bookmark.revision())
                     .setReconnectSpreadMillis(watches.reconnectSpreadMillis()));
+            bookmark.shared()
+                    .forEach(other -> response.getBookmarkBuilder()
+                            .getSharedBuilder()
+                            .addBookmarksBuilder()
+                            .setWatchId(other.watchId())
+                            .setMessagesSent(other.messagesSent())
+                            .setFromRevision(other.fromRevision())
+                            .setRevision(other.revision()));
         } else if (content instanceof WatchMessage.Resync resync) {
             response.setResync(WatchResync.newBuilder().setReason(ProtoEnumMapper.of(RESYNCS, resync.reason())));
         }
