@@ -7,6 +7,7 @@ import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.internal.lease.RenewalStreams;
+import io.serviceregistry.client.testkit.FakeRenewalStreams;
 import io.serviceregistry.client.testkit.ManualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,6 +105,26 @@ class RenewedSessionTest {
         assertThat(closes).hasValue(1);
         assertThat(losses).hasValue(0);
         assertThat(requests).isEmpty();
+    }
+
+    @Test
+    void survivesRenewalsOfFourSecondsAndThenAHungNode() {
+        Duration ttl = Duration.ofSeconds(15);
+        List<String> ring = List.of("a", "b", "c");
+        FakeRenewalStreams nodes = new FakeRenewalStreams(scheduler);
+        ring.forEach(node -> nodes.delay(node, Duration.ofSeconds(4)));
+        LeaseRenewer slow = new LeaseRenewer(scheduler, nodes, () -> ring, () -> 0);
+        nodes.deliverTo(slow);
+        var environment = new RenewedSession.Environment(scheduler, slow, Runnable::run, ttl);
+        var held = new RenewedSession(8, ttl, scheduler.nowNanos(), environment, CompletableFuture::new);
+        scheduler.advance(Duration.ofSeconds(4)); // the response to OpenSession is as slow
+        held.start(ClusterIdentity.UNKNOWN);
+
+        scheduler.advance(Duration.ofMinutes(1));
+        nodes.behavior("a", FakeRenewalStreams.Behavior.HANGS);
+        scheduler.advance(Duration.ofMinutes(1));
+
+        assertThat(held.isOpen()).isTrue();
     }
 
     private RenewedSession open() {
