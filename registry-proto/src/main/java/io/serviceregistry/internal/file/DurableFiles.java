@@ -12,9 +12,22 @@ import java.util.stream.Stream;
 public final class DurableFiles {
     private DurableFiles() {}
 
-    /** Fsyncs a file or a directory, so that its content or its entries survive a power loss. */
+    /** Returns whether this is Windows, which can neither fsync a directory nor delete or replace a memory-mapped file. */
+    public static boolean isWindows() {
+        return System.getProperty("os.name", "").startsWith("Windows");
+    }
+
+    /**
+     * Fsyncs a file or a directory, so that its content or its entries survive a power loss. Skips a directory on Windows, where Java
+     * cannot open one. No failure is ignored on any system.
+     */
     public static void fsync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+        if (isWindows() && Files.isDirectory(path)) {
+            return;
+        }
+        // Windows flushes only a file that is open for writing.
+        try (FileChannel channel =
+                FileChannel.open(path, isWindows() ? StandardOpenOption.WRITE : StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

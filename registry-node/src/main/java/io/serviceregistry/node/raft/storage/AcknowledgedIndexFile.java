@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft.storage;
 
+import io.serviceregistry.internal.file.DurableFiles;
 import io.serviceregistry.node.raft.storage.DurableLogIndexFile.Mark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,12 +8,15 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records the last log entry that this node has acknowledged to a leader or a client. Detects the loss of entries that are newer than the
@@ -23,12 +27,16 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  * format of the low-water mark. Thread-safe.
  */
 public final class AcknowledgedIndexFile implements ServerInterceptor {
-    private final ByteBuffer mapped;
+    private static final Logger LOG = LoggerFactory.getLogger(AcknowledgedIndexFile.class);
+
+    /** Stores a record at a position of the file. */
+    private final ObjIntConsumer<ByteBuffer> store;
+
     private Mark mark;
     private int nextCopy;
 
-    private AcknowledgedIndexFile(ByteBuffer mapped, Mark mark) {
-        this.mapped = mapped;
+    private AcknowledgedIndexFile(ObjIntConsumer<ByteBuffer> store, Mark mark) {
+        this.store = store;
         this.mark = mark;
     }
 
@@ -46,8 +54,23 @@ public final class AcknowledgedIndexFile implements ServerInterceptor {
         Mark mark = read(file).orElse(Mark.NONE);
         // Allocates the file's blocks: on a full disk, the first store to a hole would kill the process with SIGBUS.
         DurableLogIndexFile.create(file, mark);
+        if (DurableFiles.isWindows()) {
+            // Java cannot unmap a file, so an embedded registry could neither restart nor delete its directory.
+            return new AcknowledgedIndexFile((record, position) -> write(file, record, position), mark);
+        }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            return new AcknowledgedIndexFile(channel.map(FileChannel.MapMode.READ_WRITE, 0, channel.size()), mark);
+            ByteBuffer mapped = channel.map(FileChannel.MapMode.READ_WRITE, 0, channel.size());
+            return new AcknowledgedIndexFile(
+                    (record, position) -> mapped.put(position, record, 0, record.remaining()), mark);
+        }
+    }
+
+    private static void write(Path file, ByteBuffer record, int position) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.write(record, position);
+        } catch (IOException e) {
+            // The older mark remains valid, as after a power loss.
+            LOG.warn("Failed to update {}: {}", file, e.toString());
         }
     }
 
@@ -58,8 +81,7 @@ public final class AcknowledgedIndexFile implements ServerInterceptor {
     public synchronized void raise(long term, long index) {
         Mark next = new Mark(term, index);
         if (index >= 0 && compare(next, mark) > 0) {
-            ByteBuffer record = DurableLogIndexFile.record(next);
-            mapped.put(nextCopy * DurableLogIndexFile.COPY_BYTES, record, 0, record.remaining());
+            store.accept(DurableLogIndexFile.record(next), nextCopy * DurableLogIndexFile.COPY_BYTES);
             mark = next;
             nextCopy = 1 - nextCopy;
         }
