@@ -121,10 +121,25 @@ common_flags() {
   fi
 }
 
+# Caps the pools that the JVM and the libraries size by the number of processors. The class PoolSizes caps the node's own.
+cap_threads() {
+  local cap=8
+  ! user_sets '-Dregistry\.max-pool-threads=([1-9][0-9]*)' || cap=${BASH_REMATCH[2]}
+  # Ratis' outgoing connections use these event loops: one for each other member of a five-node cluster.
+  default -Dorg.apache.ratis.thirdparty.io.netty.eventLoopThreads=4
+  ((processors > cap)) || return 0
+  # G1 derives the number of its marking and refinement threads from this one.
+  user_sets '-XX:ConcGCThreads' || default "-XX:ParallelGCThreads=$cap"
+  default "-XX:CICompilerCount=$((cap < 4 ? 2 : cap / 2))" "-Djava.util.concurrent.ForkJoinPool.common.parallelism=$cap"
+  # Both Nettys create two memory arenas for each processor.
+  default "-Dio.netty.availableProcessors=$cap" "-Dorg.apache.ratis.thirdparty.io.netty.availableProcessors=$cap"
+}
+
 # Sets flags for a node.
 node_flags() {
   common_flags
   count_processors
+  cap_threads
 
   # The heap grows with the state, up to half of the machine's or container's memory. 4 GiB hold over two million instances.
   user_sets "$SETS_INITIAL_HEAP" || flags+=(-Xms32m)
@@ -174,6 +189,8 @@ registryctl_flags() {
   common_flags
   user_sets "$SETS_INITIAL_HEAP" || flags+=(-Xms16m)
   user_sets "$SETS_COLLECTOR" || flags+=(-XX:+UseSerialGC)
+  # Both pools would grow with the number of processors.
+  default -XX:CICompilerCount=2 -Djava.util.concurrent.ForkJoinPool.common.parallelism=8
   user_sets "$SETS_COMPILER" || flags+=(-XX:TieredStopAtLevel=1)
 }
 

@@ -58,6 +58,8 @@ class LauncherTest {
                 "-XX:MaxRAM=1g | MaxHeapSize=536870912 InitialHeapSize=33554432 UseG1GC=true",
                 "-XX:MaxRAM=64g | MaxHeapSize=4294967296",
                 "-XX:ActiveProcessorCount=2 | TieredStopAtLevel=4",
+                "-XX:ActiveProcessorCount=192 | ParallelGCThreads=8 ConcGCThreads=2 CICompilerCount=4",
+                "-XX:ActiveProcessorCount=192 -Dregistry.max-pool-threads=32 | ParallelGCThreads=32",
                 "-XX:-UseTransparentHugePages | UseTransparentHugePages=false",
                 "-Xms512m -Xmx512m -XX:TieredStopAtLevel=1 | InitialHeapSize=536870912 TieredStopAtLevel=1",
                 "-XX:MaxRAM=8g -XX:MaxRAMPercentage=75 -Xmn200m | MaxHeapSize=6442450944 MaxNewSize=209715200",
