@@ -5,10 +5,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.cli.io.StagedFiles;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.internal.file.FileMode;
+import io.serviceregistry.internal.file.StagedFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,10 +50,7 @@ public final class AgentStateFile {
                             .put("status", check.status().name())
                             .put("output", check.output()));
         }
-        try (StagedFiles files = new StagedFiles()) {
-            Files.write(files.stage(file), JSON.writeValueAsBytes(json));
-            files.commit();
-        }
+        StagedFile.replaceWithoutFsync(file, JSON.writeValueAsBytes(json), FileMode.OWNER_ONLY);
     }
 
     /**
