@@ -41,17 +41,17 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Versions of runtime dependencies. -->
-    <armeria.version>1.36.0</armeria.version>
+    <armeria.version>1.40.0</armeria.version>
     <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
     <grpc.version>1.85.1</grpc.version>
-    <gson.version>2.14.0</gson.version>
-    <guava.version>33.6.0-jre</guava.version>
+    <gson.version>2.15.0</gson.version>
+    <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <jackson.version>2.23.0</jackson.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <logback.version>1.6.8</logback.version>
+    <micrometer.version>1.18.0</micrometer.version>
+    <netty.version>4.2.21.Final</netty.version>
     <jmustache.version>1.16</jmustache.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <pcollections.version>5.0.0</pcollections.version>
@@ -61,7 +61,7 @@
     <re2j.version>1.8</re2j.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <zookeeper.version>3.9.6</zookeeper.version>
 
     <!-- The starter is compiled and tested with Spring Boot 3, and tested again with 4, each with its Spring Cloud
@@ -78,7 +78,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <envoy-api.version>1.0.49</envoy-api.version>
     <error-prone.version>2.42.0</error-prone.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <!-- The last version that uses Jackson 2, as this project does. -->
     <kubernetes-model.version>7.9.0</kubernetes-model.version>
     <nullaway.version>0.14.3</nullaway.version>
