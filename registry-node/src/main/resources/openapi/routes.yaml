@@ -12,7 +12,7 @@ paths:
     get:
       operationId: Readyz
       tags: [Probes]
-      description: Reports whether the node has caught up and has a leader. Use it for load balancers and rollouts.
+      description: Reports whether the node has recently completed a read barrier. Use it for load balancers and rollouts.
       responses:
         "200": {description: The node is ready., content: {application/json: {schema: {$ref: "#/components/schemas/Readiness"}}}}
         "503": {description: Not ready; see `reason`., content: {application/json: {schema: {$ref: "#/components/schemas/Readiness"}}}}

@@ -118,11 +118,11 @@ public final class Node {
     }
 
     private synchronized void publishReadiness() {
-        boolean ready = components.isReady();
+        boolean ready = components.self.status().acceptsTraffic();
         servers.forEach(server -> server.setServing(ready));
     }
 
-    /** Returns true if this node can serve requests: it has caught up since it started, and has a known leader. */
+    /** Returns true if this node can serve requests: it has recently completed a read barrier, and has a known leader. */
     public boolean isReady() {
         return components.isReady();
     }

@@ -39,6 +39,8 @@ final class NodeBackgroundTasks {
         threads.timer().scheduleWithFixedDelay(node.addresses, 0, ADDRESSES_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         long backlogTickNanos = ClientBacklog.TICK.toNanos();
         threads.timer().scheduleWithFixedDelay(this::reportOverload, 0, backlogTickNanos, TimeUnit.NANOSECONDS);
+        threads.timer()
+                .scheduleWithFixedDelay(node.reachability::tick, 0, TICK_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         long diskTickNanos = DiskMonitor.TICK.toNanos();
         threads.timer()
                 .scheduleWithFixedDelay(node.diskMonitor::tick, diskTickNanos, diskTickNanos, TimeUnit.NANOSECONDS);

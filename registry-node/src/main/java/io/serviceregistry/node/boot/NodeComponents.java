@@ -75,6 +75,7 @@ import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replica.ReplicaSettings;
 import io.serviceregistry.node.replica.ReplicaState;
 import io.serviceregistry.node.replica.ReplicaThreads;
+import io.serviceregistry.node.replication.LeaderReachabilityMonitor;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
 import io.serviceregistry.node.time.Clock;
@@ -106,6 +107,7 @@ final class NodeComponents {
     final AddressGossip addresses;
     final MemberRemovalDetector removal;
     final PeerGrpcClient peers;
+    final LeaderReachabilityMonitor reachability;
     final Replica replica;
     final HealthCheckCoordinator checks;
     final Quarantine quarantine;
@@ -188,6 +190,7 @@ final class NodeComponents {
         MembershipClient.Factory dialler = nodes -> new MembershipGrpcClient(origin, nodes, tls, clock);
         this.removal = new MemberRemovalDetector(config.node().id(), roster, config.cluster(), membership, dialler);
         this.peers = PeerGrpcClient.of(roster, origin, tls, clock);
+        this.reachability = new LeaderReachabilityMonitor(raft.consensus(), peers, raft::transferLeadership);
         HomeConfirmationTask homes = new HomeConfirmationTask(federation, roster, clock);
         this.replica = new Replica(
                 settings, state, hooks.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads, homes);
@@ -218,6 +221,7 @@ final class NodeComponents {
                 tls::status,
                 auth,
                 homes::failures,
+                config.raft().electionTimeoutMax(),
                 clock);
         quotas.clients().backlog().attach(threads.forClientCalls(), self::isStarting);
         this.eventLog = new ClusterEventLog(self::status, this::peerIds, raft::isInContact, peers, clock);
@@ -231,6 +235,7 @@ final class NodeComponents {
         this.peerServer = new PeerServer(
                 origin,
                 ListenerSettings.forPeers(config, tls, quotas),
+                reachability::onCall,
                 List.of(
                         new PeerGrpcService(
                                 roster,

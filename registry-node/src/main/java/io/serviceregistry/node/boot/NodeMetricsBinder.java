@@ -77,7 +77,7 @@ final class NodeMetricsBinder {
         StatusSnapshot status = new StatusSnapshot(source);
         metrics.beforeEachScrape(status::refresh);
         metrics.gauge(MetricDefinition.VERSION, () -> 1, "version", NodeVersion.CURRENT);
-        status.gauge(MetricDefinition.READY, now -> flag(now.ready()));
+        status.gauge(MetricDefinition.READY, now -> flag(now.acceptsTraffic()));
         for (Role role : Role.values()) {
             status.gauge(MetricDefinition.RAFT_ROLE, now -> flag(now.role() == role), "role", tag(role));
         }

@@ -8,7 +8,7 @@ public enum MetricDefinition {
     /** The version includes the commit. Labels: {@code version}. */
     VERSION("registry_node_version", "Always 1; the label is the version of this node"),
     /** Matches {@code /readyz}. */
-    READY("registry_node_ready", "1 if the node has caught up and has a leader, 0 otherwise"),
+    READY("registry_node_ready", "1 if the node has recently completed a read barrier, 0 otherwise"),
 
     /** See docs/operations/upgrade.md#feature-levels. */
     FEATURE_LEVEL("registry_feature_level", "Feature level of the replicated state"),

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -25,10 +26,16 @@ public final class PeerServer implements ProtocolServer {
 
     /** Creates the server without binding its port. */
     public PeerServer(OriginSource self, ListenerSettings listener, List<BindableService> services) {
+        this(self, listener, caller -> {}, services);
+    }
+
+    /** Creates a server that passes the sender of each accepted request to {@code onCall}, which must not block. */
+    public PeerServer(
+            OriginSource self, ListenerSettings listener, Consumer<String> onCall, List<BindableService> services) {
         this.listener = listener;
         var context = ReloadingSslContext.forNodes(listener.tls());
         this.server = GrpcTlsNegotiator.server(GrpcTransport.FOR_PEERS, listener, context, UnaryOperator.identity())
-                .intercept(new SenderIdentityInterceptor(listener.tls(), self))
+                .intercept(new SenderIdentityInterceptor(listener.tls(), self, onCall))
                 .intercept(new RecipientCheckInterceptor(self.nodeId()))
                 .directExecutor() // no handler blocks, and every linearizable read waits for a term request
                 .maxInboundMessageSize(PeerChannel.MAX_MESSAGE_BYTES)

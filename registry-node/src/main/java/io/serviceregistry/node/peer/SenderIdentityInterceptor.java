@@ -15,6 +15,7 @@ import io.serviceregistry.proto.peer.v1.IntroduceRequest;
 import io.serviceregistry.proto.peer.v1.Origin;
 import io.serviceregistry.proto.peer.v1.ReplaceRequest;
 import java.util.Optional;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Rejects a peer request whose {@link Origin} does not name the node in the connection's TLS certificate, or has an identity that conflicts
  * with this node's.
  */
-record SenderIdentityInterceptor(NodeTls tls, OriginSource self) implements ServerInterceptor {
+record SenderIdentityInterceptor(NodeTls tls, OriginSource self, Consumer<String> onAccepted)
+        implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -37,6 +39,7 @@ record SenderIdentityInterceptor(NodeTls tls, OriginSource self) implements Serv
                 if (rejection.isEmpty()) {
                     rejection = findRejection(session, (Message) request);
                     if (rejection.isEmpty()) {
+                        onAccepted.accept(originOf((Message) request).getNodeId());
                         super.onMessage(request);
                     } else {
                         call.close(rejection.get(), new Metadata());

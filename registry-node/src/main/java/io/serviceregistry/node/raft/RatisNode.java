@@ -27,6 +27,7 @@ import io.serviceregistry.node.raft.workaround.UnsyncedAckGuard;
 import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import io.serviceregistry.node.raft.workaround.election.ElectionEligibility;
 import io.serviceregistry.node.raft.workaround.election.FastElectionTrigger;
+import io.serviceregistry.node.raft.workaround.election.LeaderQuorumCheck;
 import io.serviceregistry.node.replication.ConsensusControl;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.LocalLogReader;
@@ -206,6 +207,9 @@ public final class RatisNode implements ConsensusControl {
         repeat(MARK_INTERVAL_MILLIS, () -> snapshotWriter.execute(markUpdater));
         election.start(timer);
         repeat(CHECK_INTERVAL_MILLIS, () -> transport().checkFollowers(division));
+        repeat(
+                CHECK_INTERVAL_MILLIS,
+                new LeaderQuorumCheck(division, () -> stepDown(Duration.ofMillis(CHECK_INTERVAL_MILLIS))));
     }
 
     private void repeat(long millis, Runnable task) {

@@ -52,6 +52,8 @@
  * <td>{@code PromptElectionClusterTest}, {@code ElectionTimerTest}</td><td>-</td></tr>
  * <tr><td>An election round and its requests have fixed timeouts, although they include fsyncs</td> <td>{@code ElectionBackoff},
  * {@link MemberIdTransport#requestVote}</td> <td>{@code DiskFaultClusterTest}, {@code ElectionBackoffTest}</td><td>-</td></tr>
+ * <tr><td>A leader that keeps appending entries never notices that it has lost its majority</td> <td>{@code LeaderQuorumCheck}</td>
+ * <td>{@code PartialFailureClusterTest}</td><td>-</td></tr>
  * <tr><td>Elections cannot be paused while the member starts</td> <td>{@link ElectionEligibility}</td> <td>{@code ElectionEligibilityTest}</td><td>-</td></tr>
  * <tr><td>Messages addressed to another member are accepted</td> <td>{@link RaftRecipientGuard}</td>
  * <td>{@code MovedMembersClusterTest}</td><td>-</td></tr>

@@ -16,6 +16,7 @@ import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.write.ExpirySuspension;
 import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,6 +25,12 @@ import java.util.function.Supplier;
 
 /** Reports this node's status, its readiness and the staleness of its view. Thread-safe. */
 public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
+    /** Covers the interval of the periodic read barrier, and an attempt that was sent to a failed leader. */
+    private static final Duration BARRIER_ALLOWANCE = Duration.ofSeconds(3);
+
+    /** Covers the detection of a failed leader, and an election with one split vote. */
+    private static final int ELECTION_TIMEOUTS = 3;
+
     private final String version;
     private final String consulAddress;
     private final FeatureLevelSupport levels;
@@ -37,6 +44,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
     private final Supplier<NodeTlsStatus> tls;
     private final AuthServices auth;
     private final Supplier<Map<String, LinkFailure.Kind>> remoteFailures;
+    private final Duration readyPeriod;
     private final Clock clock;
     private final long startedAtNanos;
     private volatile boolean listening;
@@ -68,6 +76,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
             Supplier<NodeTlsStatus> tls,
             AuthServices auth,
             Supplier<Map<String, LinkFailure.Kind>> remoteFailures,
+            Duration electionTimeout,
             Clock clock) {
         this.version = version;
         this.consulAddress = consulAddress;
@@ -82,6 +91,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
         this.tls = tls;
         this.auth = auth;
         this.remoteFailures = remoteFailures;
+        this.readyPeriod = BARRIER_ALLOWANCE.plus(electionTimeout.multipliedBy(ELECTION_TIMEOUTS));
         this.clock = clock;
         this.startedAtNanos = clock.monotonicNanos();
     }
@@ -162,10 +172,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
         CatalogView view = views.current();
         StateImage image = view.image();
         String leader = consensus.leaderId().orElse("");
-        String reason = divergence().or(this::notReadyReason).orElse(leader.isEmpty() ? "no leader is known" : "");
-        if (reason.isEmpty() && !listening) {
-            reason = "the node is still opening its ports";
-        }
+        String reason = divergence().or(this::notReadyReason).orElseGet(() -> unavailableReason(leader));
         return new NodeStatusReport(
                 consensus.nodeId(),
                 consensus.role(),
@@ -200,6 +207,20 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
                         image.timeMillis(),
                         leader.equals(consensus.nodeId()) ? remoteFailures.get() : Map.of()),
                 suspension.reason());
+    }
+
+    /** Returns why clients should prefer another node, or an empty string. This node still accepts their requests. */
+    private String unavailableReason(String leader) {
+        if (!listening) {
+            return "the node is still opening its ports";
+        }
+        if (barrier.hasSucceededWithin(readyPeriod)) {
+            return leader.isEmpty() ? NodeStatusReport.ELECTION_IN_PROGRESS : "";
+        }
+        return leader.isEmpty()
+                ? "no leader is known"
+                : "no read barrier has succeeded for " + readyPeriod.toSeconds()
+                        + " s (check the load, and the peer ports of the leader " + leader + " and its followers)";
     }
 
     private ConsistencyCheckStatus consistencyStatus(DigestComparison compared) {

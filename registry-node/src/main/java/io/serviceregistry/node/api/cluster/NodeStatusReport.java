@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  *
  * @param leaderId the id of the leader; empty if none is known
  * @param state the version of the state that {@code stateDigest} and the counts refer to
- * @param ready true if the node has caught up and a leader is known
+ * @param ready true if the node has recently completed a read barrier, and a leader is known
  * @param notReadyReason a human-readable reason; empty if the node is ready
  * @param stateDigest the digest of all replicated state
  * @param heldServices the services in self-preservation as {@code namespace/service}, at most {@link #MAX_HELD}
@@ -57,6 +57,14 @@ public record NodeStatusReport(
         String expirySuspendedReason) {
     /** Maximum number of services in self-preservation that a status lists. More would not help, as so many share one cause. */
     public static final int MAX_HELD = 100;
+
+    /** The reason of a node that lacks only a leader, and has completed a read barrier recently. */
+    static final String ELECTION_IN_PROGRESS = "no leader is known yet: an election is in progress";
+
+    /** Returns true if load balancers should use this node. An ordinary election must not remove all nodes from them at once. */
+    public boolean acceptsTraffic() {
+        return ready || notReadyReason.equals(ELECTION_IN_PROGRESS);
+    }
 
     /** Returns the status of a node that has not yet bootstrapped or joined a cluster. */
     public static NodeStatusReport notJoined(

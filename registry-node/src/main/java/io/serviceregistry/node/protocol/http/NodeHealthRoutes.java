@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * The liveness and readiness endpoints of this node, for load balancers and orchestrators. {@code status} must not block.
  *
  * <p>{@code /livez} returns 200 while the process runs, so that a node that is only waiting for its peers is not restarted. {@code /readyz}
- * returns 200 if the node has caught up and has a leader, and otherwise 503 with the reason.
+ * returns 200 if the node has recently completed a read barrier, and otherwise 503 with the reason.
  */
 public record NodeHealthRoutes(Supplier<NodeStatusReport> status) implements HttpRoutes {
 
@@ -27,11 +27,11 @@ public record NodeHealthRoutes(Supplier<NodeStatusReport> status) implements Htt
     private HttpResponse ready() {
         NodeStatusReport now = status.get();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("ready", now.ready());
-        json.put("reason", now.ready() ? null : now.notReadyReason());
+        json.put("ready", now.acceptsTraffic());
+        json.put("reason", now.acceptsTraffic() ? null : now.notReadyReason());
         json.put("node", now.nodeId());
         json.put("role", now.role().name().toLowerCase(Locale.ROOT));
         return HttpResponse.of(
-                now.ready() ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE, MediaType.JSON, json + "\n");
+                now.acceptsTraffic() ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE, MediaType.JSON, json + "\n");
     }
 }

@@ -97,14 +97,14 @@ public final class SimpleApiRoutes implements HttpRoutes {
     private HttpResponse health() {
         NodeStatusReport now = status.get();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("status", now.ready() ? "healthy" : "unhealthy");
-        if (!now.ready()) {
+        json.put("status", now.acceptsTraffic() ? "healthy" : "unhealthy");
+        if (!now.acceptsTraffic()) {
             json.put("reason", now.notReadyReason());
         }
         json.put("node", now.nodeId());
         json.put("role", now.role().name().toLowerCase(Locale.ROOT));
         return HttpResponse.of(
-                now.ready() ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE, MediaType.JSON, json.toString());
+                now.acceptsTraffic() ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE, MediaType.JSON, json.toString());
     }
 
     /** Returns the name in the request path, which is always the second segment. Consecutive slashes count as one. */

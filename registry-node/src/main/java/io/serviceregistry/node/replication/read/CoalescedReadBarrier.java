@@ -66,6 +66,7 @@ public final class CoalescedReadBarrier implements ReadBarrier {
     private @Nullable Round nextRound;
     private boolean running;
     private volatile long confirmedAtNanos;
+    private volatile long completedAtNanos;
     private volatile boolean confirmed;
     private final LongAdder confirmedRounds = new LongAdder();
     private final LongAdder totalRetries = new LongAdder();
@@ -127,6 +128,11 @@ public final class CoalescedReadBarrier implements ReadBarrier {
         return confirmed
                 ? OptionalLong.of((clock.monotonicNanos() - confirmedAtNanos + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI)
                 : OptionalLong.empty();
+    }
+
+    /** Returns true if a round has succeeded within the given time. */
+    public boolean hasSucceededWithin(Duration period) {
+        return confirmed && clock.monotonicNanos() - completedAtNanos <= period.toNanos();
     }
 
     /** Returns the number of read rounds that succeeded. */
@@ -247,6 +253,7 @@ public final class CoalescedReadBarrier implements ReadBarrier {
         private void finish(@Nullable CatalogView view) {
             if (view != null) {
                 confirmedAtNanos = startedAtNanos;
+                completedAtNanos = clock.monotonicNanos();
                 confirmed = true;
                 confirmedRounds.increment();
             }

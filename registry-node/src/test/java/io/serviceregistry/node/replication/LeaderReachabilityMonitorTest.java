@@ -1,0 +1,55 @@
+package io.serviceregistry.node.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.testkit.ManualConsensus;
+import io.serviceregistry.node.testkit.ManualPeers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class LeaderReachabilityMonitorTest {
+    private final ManualPeers peers = new ManualPeers();
+    private final List<String> transfers = new ArrayList<>();
+    private final LeaderReachabilityMonitor monitor = new LeaderReachabilityMonitor(
+            new ManualConsensus("n1", "n1", "n2", "n3").becomeLeader(3), peers, (target, timeout) -> {
+                transfers.add(target.orElseThrow());
+                return CompletableFuture.completedFuture(null);
+            });
+
+    @Test
+    void transfersOnceToAFollowerThatRespondsButNeverCalls() {
+        tick(LeaderReachabilityMonitor.RETRY_TICKS, Set.of(), Set.of("n3"));
+
+        assertThat(transfers).containsExactly("n3");
+    }
+
+    @Test
+    void keepsLeadershipWhileAMajorityReachesTheLeader() {
+        tick(100, Set.of("n2"), Set.of("n2", "n3"));
+
+        assertThat(transfers).isEmpty();
+    }
+
+    @Test
+    void keepsLeadershipIfTheFollowersAreSlowInBothDirections() {
+        for (int round = 0; round < 20; round++) {
+            tick(LeaderReachabilityMonitor.BLOCKED_TICKS - 1, Set.of(), Set.of("n2", "n3"));
+            tick(1, Set.of(), Set.of());
+        }
+
+        assertThat(transfers).isEmpty();
+    }
+
+    private void tick(int count, Set<String> calling, Set<String> responding) {
+        for (int i = 0; i < count; i++) {
+            calling.forEach(monitor::onCall);
+            monitor.tick();
+            peers.terms().stream()
+                    .filter(request -> responding.contains(request.nodeId()))
+                    .forEach(request -> request.response().complete(3L));
+        }
+    }
+}
