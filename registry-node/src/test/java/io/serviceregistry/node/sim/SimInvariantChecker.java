@@ -61,7 +61,7 @@ final class SimInvariantChecker {
             StateImage image) {
         int at = (int) entry.index() - 1;
         long digest = cluster.corruption().uncorruptedDigest(node, image);
-        cluster.corruption().onApply(node, entry.index());
+        cluster.corruption().onApply(node, entry.term(), entry.index());
         if (at > log.size()) {
             throw new AssertionError(node.id() + " left out an entry before " + entry.index());
         }

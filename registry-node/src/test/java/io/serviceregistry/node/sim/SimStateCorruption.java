@@ -20,6 +20,8 @@ final class SimStateCorruption {
     private @Nullable SimNode victim;
     private long starts;
     private long atIndex;
+    private long term;
+    private long termStartIndex;
     private long entriesToDetect = -1;
 
     SimStateCorruption(SimCluster cluster) {
@@ -62,11 +64,20 @@ final class SimStateCorruption {
         }
     }
 
-    /** Checks, after a node has applied an entry, that a corrupted node has not stayed trusted for too long. */
-    void onApply(SimNode node, long index) {
+    /**
+     * Checks, after a node has applied an entry, that a corrupted node has not stayed trusted for too long. As the guarantee states, the
+     * limit starts again with each leader: a check that waits for an unreachable node ends with its leader's term.
+     */
+    void onApply(SimNode node, long entryTerm, long index) {
+        if (node == victim && entryTerm > term) {
+            termStartIndex = term == 0 ? 0 : index;
+            term = entryTerm;
+        }
         if (node.membershipChanges()) {
             atIndex = Math.max(atIndex, index); // no consistency checks run during a membership change
-        } else if (isCorrupt(node) && node.isTrusted() && index > atIndex + DETECT_WITHIN_ENTRIES) {
+        } else if (isCorrupt(node)
+                && node.isTrusted()
+                && index > Math.max(atIndex, termStartIndex) + DETECT_WITHIN_ENTRIES) {
             throw new AssertionError("DivergenceIsFound: " + node.id() + " was damaged at " + atIndex
                     + " and is still trusted at " + index);
         }
