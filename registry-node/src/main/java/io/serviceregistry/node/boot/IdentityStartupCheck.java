@@ -4,6 +4,7 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.identity.IdentityMonitor;
+import io.serviceregistry.node.identity.OutdatedCopyRejoin;
 import io.serviceregistry.node.membership.address.AddressBookEntry;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import java.io.IOException;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * Queries the other nodes before Raft opens an existing data directory, and waits for as long as they show that it is the wrong one. If no
  * node responds, the node starts, and {@link IdentityWatchdog} continues the check.
  */
-record IdentityStartupCheck(NodeConfig config, IdentityMonitor monitor, WaitingNode waiting) {
+record IdentityStartupCheck(
+        NodeConfig config, IdentityMonitor monitor, OutdatedCopyRejoin rejoin, WaitingNode waiting) {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityStartupCheck.class);
 
     /** How long the check waits for the remaining nodes after a ready one has responded, so that an unresponsive node hardly delays a restart. */
@@ -78,7 +80,7 @@ record IdentityStartupCheck(NodeConfig config, IdentityMonitor monitor, WaitingN
     }
 
     private boolean mayStart(Set<String> voters) throws IOException {
-        Optional<String> refusal = monitor.findRefusal(voters);
+        Optional<String> refusal = rejoin.findRefusal(voters);
         if (refusal.isPresent() && waiting.setReason(refusal.get())) {
             LOG.error(
                     "Node {} does not start on {}: {}",

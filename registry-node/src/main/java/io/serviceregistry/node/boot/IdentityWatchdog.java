@@ -9,11 +9,11 @@ import io.serviceregistry.node.identity.IdentityMonitor;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Stops a running node whose data directory the cluster rejects, and otherwise stores the directory versions. Blocks on disk I/O. */
 record IdentityWatchdog(NodeComponents node) implements Runnable {
@@ -25,11 +25,11 @@ record IdentityWatchdog(NodeComponents node) implements Runnable {
         IdentityMonitor monitor = node.identities;
         monitor.identity().onConfiguration(node.raft.voters());
         List<ClusterMember> members = node.roster.members();
-        // The addresses in the log include those from before a move, where an old copy may start.
-        Set<HostPort> addresses = Stream.concat(members.stream(), node.raft.members().stream())
-                .filter(member -> !member.id().equals(node.config.node().id()))
-                .map(ClusterMember::peer)
-                .collect(Collectors.toSet());
+        Set<HostPort> addresses = peerAddresses(members);
+        // The log still has the addresses from before a move.
+        Set<HostPort> former = peerAddresses(node.raft.members());
+        former.removeAll(addresses);
+        addresses.addAll(node.formerAddresses.poll(former));
         try {
             Optional<String> refusal =
                     monitor.findRefusal(members.stream().map(ClusterMember::id).collect(Collectors.toSet()));
@@ -45,6 +45,13 @@ record IdentityWatchdog(NodeComponents node) implements Runnable {
         } catch (IOException e) {
             node.faults.onDiskFailure("the directory versions of the members cannot be written", e);
         }
+    }
+
+    private Set<HostPort> peerAddresses(List<ClusterMember> members) {
+        return members.stream()
+                .filter(member -> !member.id().equals(node.config.node().id()))
+                .map(ClusterMember::peer)
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     private Set<String> votersIfReady(NodeStatusReport status) {

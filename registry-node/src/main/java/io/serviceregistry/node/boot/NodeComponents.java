@@ -40,6 +40,7 @@ import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.health.HealthCheckCoordinator;
+import io.serviceregistry.node.identity.FormerAddresses;
 import io.serviceregistry.node.identity.IdentityMonitor;
 import io.serviceregistry.node.membership.DiskReplacementHandler;
 import io.serviceregistry.node.membership.LocalMembership;
@@ -61,6 +62,7 @@ import io.serviceregistry.node.peer.CoalescedPeerStatus;
 import io.serviceregistry.node.peer.DiskReplacementGrpcService;
 import io.serviceregistry.node.peer.HealthCheckGrpcClient;
 import io.serviceregistry.node.peer.HealthCheckGrpcService;
+import io.serviceregistry.node.peer.IdentityProbeGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.OriginSource;
@@ -125,6 +127,7 @@ final class NodeComponents {
     private final UpgradeFinalizer finalizer;
     final LocalMembership membership;
     final IdentityMonitor identities;
+    final FormerAddresses formerAddresses;
 
     NodeComponents(
             NodeConfig config,
@@ -183,10 +186,13 @@ final class NodeComponents {
         this.roster = new GossipedTopology(logged, addressBook);
         this.addresses = new AddressGossip(
                 config.node().id(),
-                List.of(roster, logged, config.cluster()),
+                List.of(roster, config.cluster()),
                 addressBook,
                 new AddressGossipGrpcClient(origin, tls, clock),
                 raft::onAddressChange);
+        OriginSource anonymous = OriginSource.unidentified(origin.clusterId(), origin.nodeId());
+        this.formerAddresses = new FormerAddresses(
+                identities.identity(), new IdentityProbeGrpcClient(config.cluster(), anonymous, tls, clock), clock);
         MembershipClient.Factory dialler = nodes -> new MembershipGrpcClient(origin, nodes, tls, clock);
         this.removal = new MemberRemovalDetector(config.node().id(), roster, config.cluster(), membership, dialler);
         this.peers = PeerGrpcClient.of(roster, origin, tls, clock);

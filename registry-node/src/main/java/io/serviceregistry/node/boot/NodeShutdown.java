@@ -91,6 +91,7 @@ record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<Protoco
             server.close(SERVER_CLOSE_TIMEOUT);
         }
         node.addresses.close();
+        node.formerAddresses.close();
         node.identities.close();
         node.peers.close();
         node.raft.close();

@@ -188,6 +188,64 @@ class ReturningMajorityClusterTest {
         }
     }
 
+    @Test
+    void snapshotsOfDifferentAgesCatchUpWithTheNewestWhenTheOperatorConfirms() throws Exception {
+        try (NodeProcesses nodes = NodeProcesses.planned(3, directory, NodeEnvironment.LOOPBACK)
+                .withHttp(3)
+                .startAndAwait()) {
+            awaitKnownVersions(nodes);
+            for (String id : LOST) {
+                nodes.kill(id);
+                copy(nodes.dataDirectory(id), directory.resolve("copy-" + id));
+                nodes.start(id);
+            }
+            register(nodes.address("n3"));
+            assertThat(discover(nodes, "n3")).contains("10.0.0.1");
+            await().atMost(TIMEOUT)
+                    .until(() -> LOST.stream()
+                            .allMatch(id -> generation(nodes.dataDirectory("n3"), id)
+                                    > generation(directory.resolve("copy-" + id), id)));
+            swap(nodes, "lost-", "copy-");
+            LOST.forEach(nodes::start);
+            await().atMost(TIMEOUT)
+                    .until(() -> LOST.stream().allMatch(id -> nodes.log(id).contains("keep all nodes running")));
+
+            for (String id : LOST) {
+                Files.delete(nodes.dataDirectory(id).resolve("start.refused"));
+                assertThat(discover(nodes, id)).contains("10.0.0.1");
+            }
+        }
+    }
+
+    @Test
+    void aMovedClusterIgnoresANewNodeAtAFormerAddressAndStopsAnOldCopy() throws Exception {
+        try (NodeProcesses nodes = NodeProcesses.started(3, directory)) {
+            awaitKnownVersions(nodes);
+            nodes.kill("n1");
+            String spare = nodes.addMember();
+            Path old = Files.move(nodes.dataDirectory("n1"), directory.resolve("old"));
+            copy(old, nodes.dataDirectory(spare));
+            nodes.withMemberList(id -> id.equals("n1")
+                    ? List.of(nodes.member("n1"))
+                    : List.of(nodes.member(spare).withId("n1"), nodes.member("n2"), nodes.member("n3")));
+            List<String> others = List.of("n2", "n3");
+            others.forEach(nodes::kill);
+            List.of(spare, "n2", "n3").forEach(nodes::start);
+            await().atMost(TIMEOUT)
+                    .until(() -> others.stream()
+                            .allMatch(id -> generation(nodes.dataDirectory(id), "n1") > generation(old, "n1")));
+
+            nodes.start("n1");
+            register(nodes.address("n1"));
+
+            nodes.kill("n1");
+            Files.move(nodes.dataDirectory("n1"), directory.resolve("unrelated"));
+            Files.move(old, nodes.dataDirectory("n1"));
+            nodes.start("n1");
+            awaitRefusal(nodes, "n1", "is an outdated copy");
+        }
+    }
+
     private void swap(NodeProcesses nodes, String aside, String mounted) throws IOException {
         for (String id : LOST) {
             nodes.kill(id);

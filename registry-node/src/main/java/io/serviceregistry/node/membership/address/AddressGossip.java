@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges node addresses with the other members in periodic rounds. Contacts every address at which a member may be: the one that it
- * announced, the one in the Raft log, and the one in this node's configuration, which is the most recent if all nodes have moved at once.
+ * announced (or else the one in the Raft log), and the one in this node's configuration, which is the most recent if all nodes have moved at once.
  *
  * <p>{@link #run} must be called by one thread; the other methods are thread-safe.
  */
