@@ -69,8 +69,9 @@
     <spring.version>6.2.19</spring.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-cloud-for-boot-3.version>2025.0.3</spring-cloud-for-boot-3.version>
-    <spring-boot-4.version>4.0.10</spring-boot-4.version>
-    <spring-cloud-for-boot-4.version>2025.1.5</spring-cloud-for-boot-4.version>
+    <oldest-spring-boot-4.version>4.0.10</oldest-spring-boot-4.version>
+    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-cloud-for-boot-4.version>2026.0.0</spring-cloud-for-boot-4.version>
 
     <!-- Versions of code generators, linters and test libraries. -->
     <archunit.version>1.5.0</archunit.version>

@@ -81,7 +81,7 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
-      <version>${spring-boot-4.version}</version>
+      <version>${oldest-spring-boot-4.version}</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>

@@ -19,10 +19,10 @@
     <java.module.name>io.serviceregistry.spring.boot4</java.module.name>
     <!-- The versions that Spring Boot 4 uses. The parent's versions would otherwise override its dependency
          management. -->
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.14.0</gson.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <logback.version>1.5.38</logback.version>
-    <micrometer.version>1.16.9</micrometer.version>
+    <logback.version>1.6.6</logback.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
   </properties>
 
