@@ -11,15 +11,18 @@ import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the connections and messages that clients with default settings cost real nodes. */
@@ -32,6 +35,7 @@ class ClientLoadClusterTest {
 
     private NodeProcesses nodes;
     private final List<RegistryClient> clients = new ArrayList<>();
+    private final List<Registration> registrations = new ArrayList<>();
     private final List<InstanceWatch> watches = new ArrayList<>();
 
     @AfterEach
@@ -56,6 +60,34 @@ class ClientLoadClusterTest {
         await().atMost(WAIT_TIMEOUT).untilAsserted(this::assertOneConnectionPerClient);
     }
 
+    @Test
+    @LongForm
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void clientsReturnToARestartedNodeAndToOneConnection() {
+        startNodes(3);
+        for (int i = 0; i < 45; i++) {
+            startClient();
+        }
+        nodes.kill("n1");
+        awaitBookmarks("without-n1");
+        nodes.start("n1");
+        awaitReady();
+
+        await().atMost(Duration.ofMinutes(5))
+                .pollInterval(Duration.ofSeconds(2))
+                .untilAsserted(() -> {
+                    // A third of the clients return. NodeRebalancerTest checks the share, which needs many more of
+                    // them.
+                    assertThat(metric(nodes.member("n1").http(), "registry_watch_streams"))
+                            .isGreaterThanOrEqualTo(9);
+                    assertOneConnectionPerClient();
+                });
+        awaitBookmarks("with-n1");
+        assertThat(registrations)
+                .allSatisfy(registration ->
+                        assertThat(registration.counters().reRegistrations()).isZero());
+    }
+
     private void startNodes(int count) {
         nodes = NodeProcesses.planned(count, directory, NodeEnvironment.LOOPBACK)
                 .withHttp(count);
@@ -75,6 +107,7 @@ class ClientLoadClusterTest {
         clients.add(client);
         Registration registration =
                 client.keepRegistered(InstanceSpec.of(InstanceKey.of("client", "c" + clients.size())));
+        registrations.add(registration);
         Stream.of("a", "b", "c")
                 .forEach(service -> watches.add(client.watch(WatchQuery.of(service), new WatchListener() {})));
         registration.awaitRegistered(WAIT_TIMEOUT);
