@@ -99,13 +99,8 @@ class TlsChannelsIntegrationTest {
     }
 
     private boolean isReady(String host) {
-        try (NodeChannelPool channels = new NodeChannelPool(
-                List.of(),
-                Runnable::run,
-                tls,
-                null,
-                options -> {},
-                name -> new InetAddress[] {InetAddress.getLoopbackAddress()})) {
+        try (NodeChannelPool channels = new NodeChannelPool(List.of(), Runnable::run, tls, null, options -> {}, name ->
+                new InetAddress[] {InetAddress.getLoopbackAddress()})) {
             String address = host + ':' + NodeAddress.of(node.address()).port();
             return channels.send(
                             address,
