@@ -131,9 +131,7 @@ final class RetryingCall<Q, R> {
         long timeout = caller.timeouts.nanos(limits, timeouts, now);
         Attempt attempt = new Attempt(address, response, now, now + timeout);
         pending.add(attempt);
-        if (result.isDone()) {
-            response.cancel(false);
-        } else if (timeout < remaining && !pinned && call.kind() != CallRetrySafety.SINGLE_WRITE) {
+        if (timeout < remaining && !pinned && call.kind() != CallRetrySafety.SINGLE_WRITE) {
             awaited = attempt;
             caller.checkTimeoutsAt(attempt.hedgeAtNanos);
         }
@@ -175,11 +173,13 @@ final class RetryingCall<Q, R> {
         }
     }
 
-    /** Fails the call immediately, because the client is closed. */
+    /** Fails the call because the client is closed. Runs as an event, so that it cannot miss an attempt that is being sent. */
     void abandon() {
-        boolean inFlight = !pending.isEmpty() && call.kind() != CallRetrySafety.READ;
-        result.completeExceptionally(CallExecutor.abandoned(call.name(), maybeApplied || inFlight));
-        cancelPending();
+        events.execute(() -> {
+            boolean inFlight = !pending.isEmpty() && call.kind() != CallRetrySafety.READ;
+            result.completeExceptionally(CallExecutor.abandoned(call.name(), maybeApplied || inFlight));
+            cancelPending();
+        });
     }
 
     private void cancelPending() {

@@ -384,6 +384,22 @@ class CallExecutorTest {
             assertThat(failureOf(read, Duration.ZERO)).isInstanceOf(UnavailableException.class);
             assertThat(failureOf(register(), Duration.ZERO).reason()).isEqualTo(ErrorReason.CANCELLED);
         }
+
+        @Test
+        void closingWhileAWriteIsBeingSentReportsItAsIndeterminate() {
+            nodes.node(second, request -> {
+                caller.close();
+                return new Reply.NoResponse();
+            });
+            assertThat(failureOf(register(), Duration.ofSeconds(1)).outcome()).isEqualTo(Outcome.INDETERMINATE);
+        }
+
+        @Test
+        void aRejectedHedgeDoesNotHideAPendingWrite() {
+            allNodes(request -> response(Status.PERMISSION_DENIED.asRuntimeException()));
+            nodes.node(first, request -> new Reply.NoResponse());
+            assertThat(failureOf(register(), DEADLINE).outcome()).isEqualTo(Outcome.INDETERMINATE);
+        }
     }
 
     @Nested
