@@ -64,9 +64,9 @@ public record ClientEnvironment(
         DaemonScheduler scheduler = new DaemonScheduler(name + "-keeper");
         DaemonScheduler watcher = new DaemonScheduler(name + "-watcher");
         DaemonScheduler tlsReloader = new DaemonScheduler(name + "-roots");
-        Executor callbacks = new CappedExecutor(threads, CALLBACK_FACTOR * PoolSizes.maxThreads(), scheduler);
+        var callbacks = new CappedExecutor(threads, CALLBACK_FACTOR * PoolSizes.maxThreads(), scheduler);
         // Renewal and watch streams must not wait for the application's callbacks.
-        Executor streams = new CappedExecutor(threads, PoolSizes.maxThreads(), scheduler);
+        var streams = new CappedExecutor(threads, PoolSizes.maxThreads(), scheduler);
         return new ClientEnvironment(
                 scheduler,
                 watcher,
@@ -80,6 +80,8 @@ public record ClientEnvironment(
                     scheduler.close();
                 },
                 () -> {
+                    callbacks.removeLimit();
+                    streams.removeLimit();
                     listeners.shutdown();
                     threads.shutdown();
                 });

@@ -26,12 +26,12 @@ public final class CappedExecutor implements Executor {
     private static final int MAX_CHECKS = 25;
 
     private final Executor threads;
-    private final int limit;
     private final SerialScheduler scheduler;
 
     // Guarded by this.
     private final Queue<Runnable> queue = new ArrayDeque<>();
     private final Set<Worker> counted = new HashSet<>();
+    private int limit;
     private boolean checkScheduled;
 
     /** Creates an executor on top of {@code threads}, which must run each task at once on another thread. */
@@ -48,6 +48,16 @@ public final class CappedExecutor implements Executor {
         } else {
             queue.add(task);
             scheduleCheck();
+        }
+    }
+
+    /** Runs the queued tasks and all later ones at once. Needed when the scheduler stops, which ends the search for blocked tasks. */
+    public synchronized void removeLimit() {
+        limit = Integer.MAX_VALUE;
+        try {
+            startQueuedTasks();
+        } catch (RuntimeException | Error e) {
+            log.warn("Failed to get a thread for a queued callback: {}", e.toString());
         }
     }
 
@@ -71,6 +81,10 @@ public final class CappedExecutor implements Executor {
         }
         scheduleCheck();
         counted.removeIf(Worker::checkBlocked);
+        startQueuedTasks();
+    }
+
+    private void startQueuedTasks() {
         while (counted.size() < limit && !queue.isEmpty()) {
             startWorker(queue.element());
             queue.remove(); // only now, because starting a thread can fail

@@ -42,6 +42,20 @@ class CappedExecutorTest {
     }
 
     @Test
+    void withoutTheLimitNoTaskDependsOnTheScheduler() {
+        CappedExecutor executor = new CappedExecutor(workers::add, 1, scheduler);
+        executor.execute(() -> {}); // its worker never finishes
+        executor.execute(completed::incrementAndGet);
+
+        executor.removeLimit();
+        assertThat(workers).hasSize(2);
+        executor.execute(completed::incrementAndGet);
+        workers.stream().skip(1).forEach(Runnable::run);
+
+        assertThat(completed).hasValue(2);
+    }
+
+    @Test
     void aFailedTaskDoesNotAffectTheNext() {
         CappedExecutor executor = new CappedExecutor(workers::add, 1, scheduler);
         executor.execute(() -> {
