@@ -67,6 +67,11 @@ public final class OutdatedCopyRejoin {
             offer = null;
         }
         Optional<String> refusal = monitor.findRefusal(voters);
+        if (offer != null && refusal.isEmpty()) {
+            // Confirmed while a member does not respond. Starting now would reuse terms, and lose that member's writes.
+            refusals.write(IdentityConflict.OUTDATED_COPY.explain(identity.nodeId(), offer.running()));
+            return Optional.of(refusals.find().orElse("") + ADVICE);
+        }
         if (!refusal.orElse("").startsWith(IdentityConflict.OUTDATED_COPY.describe(identity.nodeId()))) {
             offer = null;
         } else if (newest != null && allRespondWithoutQuorum(voters, responses, committedTerms.keySet())) {

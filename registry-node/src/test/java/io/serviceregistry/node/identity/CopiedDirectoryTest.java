@@ -222,7 +222,7 @@ class CopiedDirectoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"waiting", "down", "running"})
+    @ValueSource(strings = {"waiting", "down", "running", "waiting, but the newest member stops"})
     void aClearedCopyRejoinsOnlyIfAllMembersRespondAndTooFewCanRun(String second) throws IOException {
         SimNode n3 = network.founder("n3", "real").ready(THREE).ready(Set.of());
         n3.identity.onCommitted(new CommittedRange(3, 10, 20, true));
@@ -240,6 +240,11 @@ class CopiedDirectoryTest {
         copy.monitor.poll(network.addresses());
         assertThat(rejoin.findRefusal(THREE)).isPresent();
         assertThat(rejoin.findRefusal(THREE)).as("without the operator").isPresent();
+        if (second.endsWith("stops")) {
+            n3.stop();
+            copy.monitor.poll(Set.of());
+            copy.monitor.poll(network.addresses());
+        }
 
         copy.refused = Optional.empty();
 
