@@ -103,6 +103,10 @@ public final class IdentityMonitor implements AutoCloseable {
         observations.keySet().retainAll(targets);
         probes.keySet().retainAll(targets);
         unresponsive.retainAll(targets);
+        if (running) {
+            // First, or a probe that fails on an expired connection would mark a healthy member as unresponsive.
+            queryAfterPause(addresses);
+        }
         boolean refresh = polls++ % POLLS_PER_REFRESH == 0;
         for (HostPort target : targets) {
             CompletableFuture<Boolean> last = probes.get(target);
@@ -110,9 +114,7 @@ public final class IdentityMonitor implements AutoCloseable {
                 probes.put(target, probe(target));
             }
         }
-        if (running) {
-            queryAfterPause(addresses);
-        }
+
         return Map.copyOf(probes);
     }
 
