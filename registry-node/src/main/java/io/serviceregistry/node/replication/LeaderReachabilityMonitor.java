@@ -2,6 +2,7 @@ package io.serviceregistry.node.replication;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +39,7 @@ public final class LeaderReachabilityMonitor {
     private final BiFunction<Optional<String>, Duration, CompletableFuture<Void>> transfer;
     private final Map<String, Follower> followers = new ConcurrentHashMap<>();
     private int ticksUntilRetry;
+    private int transfers;
 
     /** @param transfer see {@link ConsensusControl#transferLeadership} */
     public LeaderReachabilityMonitor(
@@ -72,10 +74,15 @@ public final class LeaderReachabilityMonitor {
                         .filter(follower -> follower.silentTicks < BLOCKED_TICKS)
                         .count();
         if (2 * reaching <= voters.size() && ticksUntilRetry == 0) {
-            followers.values().stream()
+            List<String> blocked = followers.values().stream()
                     .filter(follower -> follower.blockedTicks >= BLOCKED_TICKS)
-                    .findFirst()
-                    .ifPresent(follower -> transferTo(follower.id));
+                    .map(follower -> follower.id)
+                    .sorted()
+                    .toList();
+            if (!blocked.isEmpty()) {
+                // In turn, because one of them may reject the transfer or pass leadership back.
+                transferTo(blocked.get(transfers++ % blocked.size()));
+            }
         }
     }
 

@@ -27,6 +27,13 @@ class LeaderReachabilityMonitorTest {
     }
 
     @Test
+    void triesTheBlockedFollowersInTurn() {
+        tick(3 * LeaderReachabilityMonitor.RETRY_TICKS, Set.of(), Set.of("n2", "n3"));
+
+        assertThat(transfers).containsExactly("n2", "n3", "n2");
+    }
+
+    @Test
     void keepsLeadershipWhileAMajorityReachesTheLeader() {
         tick(100, Set.of("n2"), Set.of("n2", "n3"));
 
