@@ -22,7 +22,9 @@ class SimPeers implements PeerTransport, PeerFeatureLevels {
     @Override
     public CompletableFuture<List<ForwardedOutcome>> forward(
             String nodeId, List<ForwardedCommand> commands, Duration timeout) {
-        return network.call(self, self.other(nodeId), timeout.toNanos(), node -> node.forwarded(commands));
+        // A real connection that loses a message breaks, which fails the batch before the deadlines of its writes.
+        long timeoutNanos = Math.min(timeout.toNanos(), Duration.ofSeconds(5).toNanos());
+        return network.call(self, self.other(nodeId), timeoutNanos, node -> node.forwarded(commands));
     }
 
     @Override
