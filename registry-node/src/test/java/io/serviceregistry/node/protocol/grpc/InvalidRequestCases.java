@@ -39,6 +39,9 @@ final class InvalidRequestCases {
 
     /** Request fields that accept any value. */
     static final Set<String> UNCONSTRAINED = Set.of(
+            "ListMembersRequest.without_status",
+            "WatchRequest.bookmark_sharing.group_id",
+            "WatchRequest.bookmark_sharing.watch_id",
             "WatchRequest.resume.founding_id",
             "WatchRequest.resume.resume_tag",
             "KeepAliveRequest.correlation_id",
