@@ -80,7 +80,10 @@ class NodeChannelPoolTest {
         Handler listener = new Handler() {
             @Override
             public void publish(LogRecord entry) {
-                warnings.add(entry);
+                // The server of an earlier test may still be logging its shutdown.
+                if (!entry.getLoggerName().contains("NettyServer")) {
+                    warnings.add(entry);
+                }
             }
 
             @Override
