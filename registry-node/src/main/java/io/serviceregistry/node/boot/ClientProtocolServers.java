@@ -104,6 +104,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                 node.roster,
                 node.raft.consensus(),
                 node.responses,
+                node.quotas.clients().backlog(),
                 calls,
                 node.clock,
                 task -> NodeThreads.named(node.config.node().id() + '-' + task),

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BooleanSupplier;
@@ -23,7 +24,7 @@ public final class ClientBacklog {
 
     private final ConcurrentMap<ScheduledExecutorService, HandshakePacer> pacers = new ConcurrentHashMap<>();
 
-    private volatile List<Executor> pools = List.of();
+    private final List<Executor> pools = new CopyOnWriteArrayList<>();
     private volatile BooleanSupplier starting = () -> false;
     private volatile boolean behind;
 
@@ -38,8 +39,13 @@ public final class ClientBacklog {
      * @param isStarting returns true while the node can serve no request yet
      */
     public void attach(List<Executor> callPools, BooleanSupplier isStarting) {
-        pools = List.copyOf(callPools);
+        pools.addAll(callPools);
         starting = isStarting;
+    }
+
+    /** Adds a pool through which the calls of an optional protocol pass. */
+    public void addPool(Executor pool) {
+        pools.add(pool);
     }
 
     public HandshakePacer pacerOf(ScheduledExecutorService eventLoop) {

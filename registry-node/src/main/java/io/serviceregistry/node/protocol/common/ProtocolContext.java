@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.common;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.replication.ConsensusView;
@@ -25,6 +26,7 @@ public record ProtocolContext(
         ClusterTopology cluster,
         ConsensusView consensus,
         ResponseMemoryPool responses,
+        ClientBacklog backlog,
         CallMetricsRecorder calls,
         Clock clock,
         Function<String, ThreadFactory> threads,

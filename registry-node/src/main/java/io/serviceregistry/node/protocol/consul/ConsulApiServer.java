@@ -65,6 +65,8 @@ public final class ConsulApiServer implements ProtocolServer {
         this.config = config;
         this.node = node;
         this.index = scheduler("consul-index");
+        // Writes and heartbeats that have waited for the index continue on its thread.
+        node.backlog().addPool(index);
         this.catalogs = new ConsulCatalogCache(
                 node.operations().discovery().catalog(),
                 false,

@@ -70,10 +70,8 @@ public final class HttpServer implements ProtocolServer {
         }
         connection.addFirst(new ReadBackpressureHandler());
         connection.addFirst(new StalledReaderWatchdog());
-        if (tls.mode().acceptsTls()) {
-            // Without TLS, there is no handshake: the first bytes are a request, and often a heartbeat.
-            connection.addFirst(new HandshakePacingHandler());
-        }
+        // Also without TLS: a client that times out reconnects, and the pacer drops the request that it has given up.
+        connection.addFirst(new HandshakePacingHandler());
     }
 
     @Override

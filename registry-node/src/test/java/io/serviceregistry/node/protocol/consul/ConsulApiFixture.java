@@ -15,6 +15,7 @@ import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.protocol.common.ProtocolContext;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
@@ -66,6 +67,7 @@ public final class ConsulApiFixture implements AutoCloseable {
                         GrpcApiFixture.CLUSTER,
                         node.consensus,
                         node.responseMemory,
+                        new ClientBacklog(),
                         CallMetricsRecorder.NONE,
                         node.clock,
                         name -> Executors.defaultThreadFactory(),
