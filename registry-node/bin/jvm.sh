@@ -123,8 +123,9 @@ common_flags() {
 
 # Caps the pools that the JVM and the libraries size by the number of processors. The class PoolSizes caps the node's own.
 cap_threads() {
-  local cap=8
-  ! user_sets '-Dregistry\.max-pool-threads=([1-9][0-9]*)' || cap=${BASH_REMATCH[2]}
+  local cap=8 valid='^([2-9]|[1-9][0-9][0-9]?)$'
+  ! user_sets "-Dregistry[.]max-pool-threads=[\"']?([^[:space:]\"']*)" || cap=${BASH_REMATCH[2]}
+  [[ $cap =~ $valid ]] || die "registry.max-pool-threads: $cap (expected: 2 to 999, without leading zeros)"
   # Ratis' outgoing connections use these event loops: one for each other member of a five-node cluster.
   default -Dorg.apache.ratis.thirdparty.io.netty.eventLoopThreads=4
   ((processors > cap)) || return 0
