@@ -16,6 +16,15 @@ final class ChannelUsage implements ClientInterceptor {
     private final AtomicInteger openCalls = new AtomicInteger();
     private volatile boolean used = true; // since the last poll
     private long usedNanos;
+    private volatile Runnable onLastCallClosed = () -> {};
+
+    /** Runs an idempotent action as soon as no call is open. */
+    void whenUnused(Runnable action) {
+        onLastCallClosed = action;
+        if (openCalls.get() == 0) {
+            action.run();
+        }
+    }
 
     /** Returns the time since this method last found the channel in use. Must be called by one thread at a time. */
     long pollIdleNanos(long nowNanos) {
@@ -29,6 +38,7 @@ final class ChannelUsage implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
         used = true;
+        openCalls.incrementAndGet(); // not in start, because newCall already begins to connect
         return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
             @Override
             public void start(Listener<R> listener, Metadata headers) {
@@ -36,12 +46,13 @@ final class ChannelUsage implements ClientInterceptor {
                         new SimpleForwardingClientCallListener<>(listener) {
                             @Override
                             public void onClose(Status status, Metadata trailers) {
-                                openCalls.decrementAndGet();
+                                if (openCalls.decrementAndGet() == 0) {
+                                    onLastCallClosed.run();
+                                }
                                 super.onClose(status, trailers);
                             }
                         },
                         headers);
-                openCalls.incrementAndGet();
             }
         };
     }

@@ -74,7 +74,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     private final Set<ManagedChannel> dedicated = new HashSet<>(); // guarded by this
     private boolean closed; // guarded by this; no channel is opened once it is set
     private final Set<ManagedChannel> draining =
-            new HashSet<>(); // guarded by this; shut down, but may still have calls
+            new HashSet<>(); // guarded by this; discarded, but may still have calls
     private volatile BiConsumer<String, ConnectivityState> listener = (address, state) -> {};
 
     private record SharedChannel(ManagedChannel channel, NodeSocketFactory sockets, ChannelUsage usage) {
@@ -267,7 +267,9 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     private void discard(String address, SharedChannel shared) {
         if (channels.remove(address, shared)) {
             draining.removeIf(ManagedChannel::isTerminated);
-            draining.add(shared.channel().shutdown());
+            draining.add(shared.channel());
+            // A call that has no stream yet would report the shutdown, instead of why the connection failed.
+            shared.usage().whenUnused(shared.channel()::shutdown);
             listener.accept(address, ConnectivityState.SHUTDOWN);
         }
     }

@@ -9,6 +9,7 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.internal.HostNameResolver;
 import io.serviceregistry.internal.LastKnownHostResolver;
@@ -71,6 +72,20 @@ class NodeChannelPoolTest {
             assertThatThrownBy(() -> status(channels, "registry_n1:" + port).join())
                     .isInstanceOf(CompletionException.class)
                     .hasMessageContaining("the host of registry_n1:" + port + " cannot be resolved");
+        }
+    }
+
+    @Test
+    void aCallThatStartsAfterItsConnectionFailedReportsTheCause() {
+        try (NodeChannelPool channels = channels(requested -> loopbackIf(false))) {
+            ManagedChannel channel = Objects.requireNonNull(channels.channelTo("registry_n1:" + port));
+            var call = channel.newCall(AdminServiceGrpc.getStatusMethod(), CallOptions.DEFAULT);
+            await().untilAsserted(() -> assertThat(channels.size()).isZero());
+
+            assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(call, StatusRequest.getDefaultInstance()))
+                    .hasMessageContaining("UNAVAILABLE")
+                    .hasMessageNotContaining("shutdown");
+            await().untilAsserted(() -> assertThat(channel.isShutdown()).isTrue());
         }
     }
 
