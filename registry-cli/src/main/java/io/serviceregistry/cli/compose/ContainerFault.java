@@ -10,6 +10,10 @@ public enum ContainerFault {
     DISCONNECT("disconnection"),
     /** Drops a third of the incoming packets. Requires root on the Docker host, {@code nsenter} and {@code iptables}. */
     LOSS("packet loss"),
+    /** Blocks the connections that other nodes open to the node, but not its own. Has the requirements of {@link #LOSS}. */
+    ONEWAY("one-way block"),
+    /** Limits the container to a tenth of a core. */
+    STARVE("CPU starvation"),
     /** Drops all packets between the datacenters of the project, instead of affecting one node. Has the requirements of {@link #LOSS}. */
     CUT("cut link"),
     /** Kills the node and appends a torn record to its log, as after a power failure. */
@@ -23,6 +27,10 @@ public enum ContainerFault {
 
     ContainerFault(String text) {
         this.text = text;
+    }
+
+    boolean needsFirewall() {
+        return this == LOSS || this == ONEWAY || this == CUT;
     }
 
     /** Returns true if the fault changes files in the node's volume. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Injects faults into the containers of nodes, and reverts them. Not thread-safe. */
 public final class ContainerFaultInjector {
@@ -16,6 +17,9 @@ public final class ContainerFaultInjector {
     private static final String ENVIRONMENT = "{{range .Config.Env}}{{.}}\n{{end}}";
     private static final String AUTO_REPLACE = "REGISTRY_MEMBERSHIP_AUTO_REPLACE=true";
     private static final int MIN_NODES_TO_RECOVER = 3;
+    private static final String CPU_LIMITS =
+            "{{.HostConfig.NanoCpus}} {{.HostConfig.CpuQuota}} {{.HostConfig.CpuPeriod}}";
+    private static final long DEFAULT_CPU_PERIOD_MICROS = 100_000;
 
     private final Map<ComposeNode, NodeVolume> volumes = new HashMap<>();
     private final ExternalProgram docker;
@@ -34,12 +38,18 @@ public final class ContainerFaultInjector {
             return Optional.of(
                     "a cluster of fewer than " + MIN_NODES_TO_RECOVER + " nodes cannot restore a node's data");
         }
+        if (fault == ContainerFault.ONEWAY && nodes.size() == 1) {
+            return Optional.of("the cluster has only one node");
+        }
         if (fault == ContainerFault.CUT && link.remote().isEmpty()) {
             return Optional.of("the Compose project has only one cluster");
         }
         try {
-            if (fault == ContainerFault.LOSS || fault == ContainerFault.CUT) {
+            if (fault.needsFirewall()) {
                 dropPackets(nodes.get(0)).run();
+            }
+            if (fault == ContainerFault.STARVE) {
+                requireCpuLimits();
             }
             if (fault == ContainerFault.WIPE) {
                 nodes.forEach(this::requireAutoReplace);
@@ -50,6 +60,13 @@ public final class ContainerFaultInjector {
             return Optional.empty();
         } catch (ComposeException e) {
             return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Without kernel support, Docker would accept a limit with only a warning. */
+    private void requireCpuLimits() {
+        if (!docker.runChecked("info", "--format", "{{.CPUCfsQuota}}").strip().equals("true")) {
+            throw new ComposeException("this Docker engine cannot limit the CPU time of a container");
         }
     }
 
@@ -75,7 +92,9 @@ public final class ContainerFaultInjector {
                         () -> docker.runChecked("unpause", node.container()));
             case DISCONNECT -> disconnect(node);
             case LOSS -> dropPackets(node);
-            case CUT -> cutLink();
+            case ONEWAY -> cut(cutter -> cutter.blockConnections(link.local(), node));
+            case STARVE -> starve(node);
+            case CUT -> cut(cutter -> cutter.cut(link));
             case TEAR -> killAndChange(node, volume -> volume.tearLog(random));
             case DAMAGE -> killAndChange(node, volume -> volume.damageLog(random));
             case WIPE -> killAndChange(node, NodeVolume::wipe);
@@ -145,9 +164,26 @@ public final class ContainerFaultInjector {
         });
     }
 
-    private Runnable cutLink() {
+    private Runnable cut(Consumer<LinkCutter> insertRules) {
         LinkCutter cutter = new LinkCutter(docker, nsenter);
-        return injectOrRevert(() -> cutter.cut(link), cutter::heal);
+        return injectOrRevert(() -> insertRules.accept(cutter), cutter::heal);
+    }
+
+    /** Uses the kind of limit that the container already has, because Docker rejects a mix, and cannot remove {@code --cpus}. */
+    private Runnable starve(ComposeNode node) {
+        long[] limits = Stream.of(docker.runChecked("inspect", "--format", CPU_LIMITS, node.container())
+                        .strip()
+                        .split(" "))
+                .mapToLong(Long::parseLong)
+                .toArray();
+        long nanoCpus = limits[0];
+        long quota = limits[1] == 0 ? -1 : limits[1]; // in an update, 0 means no change
+        long period = limits[2] == 0 ? DEFAULT_CPU_PERIOD_MICROS : limits[2];
+        String starved = nanoCpus > 0 ? "--cpus=0.1" : "--cpu-quota=" + period / 10;
+        String original = nanoCpus > 0 ? "--cpus=" + nanoCpus / 1e9 : "--cpu-quota=" + quota;
+        return injectOrRevert(
+                () -> docker.runChecked("update", starved, node.container()),
+                () -> docker.runChecked("update", original, node.container()));
     }
 
     private Runnable dropPackets(ComposeNode node) {

@@ -4,12 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Drops all packets between the nodes of two datacenters, with iptables rules in the network namespaces of their containers. Packets within
- * a cluster, and those of its clients, pass. Not thread-safe.
+ * Drops packets between nodes, with iptables rules in the network namespaces of their containers. The packets of clients pass. Not
+ * thread-safe.
  */
 final class LinkCutter {
     private static final String PROCESS_AND_ADDRESSES =
             "{{.State.Pid}}{{range .NetworkSettings.Networks}} {{.IPAddress}} {{.GlobalIPv6Address}}{{end}}";
+
+    /** Matches the connections that the sender has opened, by the ephemeral ports with which every network namespace starts. */
+    private static final String OPENED_BY_SENDER = " -p tcp --sport 32768:60999";
 
     private final ExternalProgram docker;
     private final ExternalProgram nsenter;
@@ -17,7 +20,7 @@ final class LinkCutter {
 
     private record Container(String process, List<String> addresses) {}
 
-    private record DropRule(String process, String source) {}
+    private record DropRule(String process, String source, String filter) {}
 
     LinkCutter(ExternalProgram docker, ExternalProgram nsenter) {
         this.docker = docker;
@@ -28,8 +31,17 @@ final class LinkCutter {
     void cut(DatacenterLink link) {
         List<Container> local = link.local().stream().map(this::inspect).toList();
         List<Container> remote = link.remote().stream().map(this::inspect).toList();
-        drop(local, remote);
-        drop(remote, local);
+        drop(local, remote, "");
+        drop(remote, local, "");
+    }
+
+    /** Blocks the connections that the other members open to a node. Those that the node opens keep working. */
+    void blockConnections(List<ComposeNode> members, ComposeNode to) {
+        List<Container> others = members.stream()
+                .filter(member -> !member.equals(to))
+                .map(this::inspect)
+                .toList();
+        drop(others, List.of(inspect(to)), OPENED_BY_SENDER);
     }
 
     /** Removes every rule, even if the removal of another fails. May be repeated after a failure. */
@@ -49,10 +61,10 @@ final class LinkCutter {
     }
 
     /** Drops packets as they arrive, so that the sender gets no error, as in a real partition. */
-    private void drop(List<Container> senders, List<Container> receivers) {
+    private void drop(List<Container> senders, List<Container> receivers, String filter) {
         for (Container receiver : receivers) {
             senders.stream().flatMap(sender -> sender.addresses().stream()).forEach(source -> {
-                DropRule rule = new DropRule(receiver.process(), source);
+                DropRule rule = new DropRule(receiver.process(), source, filter);
                 iptables("-I", rule);
                 inserted.add(rule);
             });
@@ -71,7 +83,8 @@ final class LinkCutter {
 
     private void iptables(String action, DropRule rule) {
         String program = rule.source().contains(":") ? "ip6tables" : "iptables";
-        nsenter.runChecked(
-                "-t", rule.process(), "-n", program, "-w", action, "INPUT", "-s", rule.source(), "-j", "DROP");
+        nsenter.runChecked("-t %s -n %s -w %s INPUT -s %s%s -j DROP"
+                .formatted(rule.process(), program, action, rule.source(), rule.filter())
+                .split(" "));
     }
 }

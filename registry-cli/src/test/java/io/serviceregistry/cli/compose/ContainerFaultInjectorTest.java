@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Verifies, with stub scripts in place of docker and nsenter, that each fault is injected and then reverted. */
 class ContainerFaultInjectorTest {
     private static final ComposeNode NODE = new ComposeNode("n2", "second", "c2");
+    private static final ComposeNode OTHER = new ComposeNode("n4", "fourth", "c4");
     private static final List<ComposeNode> THREE = List.of(NODE, NODE, NODE);
     private static final DatacenterLink ONE_CLUSTER = new DatacenterLink(THREE, List.of());
 
@@ -105,6 +106,36 @@ class ContainerFaultInjectorTest {
     }
 
     @Test
+    void aOneWayBlockDropsOnlyTheConnectionsThatOtherNodesOpen() throws IOException {
+        new ContainerFaultInjector(
+                        dockerWithAddresses(),
+                        scripts.program("nsenter", "exit 0\n"),
+                        new DatacenterLink(List.of(NODE, OTHER), List.of()))
+                .inject(ContainerFault.ONEWAY, NODE, random)
+                .run();
+
+        String rule = " INPUT -s 10.0.0.4 -p tcp --sport 32768:60999 -j DROP";
+        assertThat(scripts.invocations("nsenter"))
+                .containsExactly("-t 22 -n iptables -w -I" + rule, "-t 22 -n iptables -w -D" + rule);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0 0 0, --cpu-quota=10000, --cpu-quota=-1",
+        "0 75000 50000, --cpu-quota=5000, --cpu-quota=75000",
+        "1500000000 0 0, --cpus=0.1, --cpus=1.5"
+    })
+    void aStarvedNodeGetsItsOwnLimitBack(String limits, String starved, String restored) throws IOException {
+        ExternalProgram docker = scripts.program("engine", "echo " + limits + '\n');
+
+        new ContainerFaultInjector(docker, docker, ONE_CLUSTER)
+                .inject(ContainerFault.STARVE, NODE, random)
+                .run();
+
+        assertThat(scripts.invocations("engine")).endsWith("update " + starved + " c2", "update " + restored + " c2");
+    }
+
+    @Test
     void aCutNeedsASecondCluster() {
         assertThat(faults.unsupportedReason(ContainerFault.CUT, THREE))
                 .contains("the Compose project has only one cluster");
@@ -112,9 +143,13 @@ class ContainerFaultInjectorTest {
 
     private ContainerFaultInjector twoDatacenters(String nsenter) throws IOException {
         return new ContainerFaultInjector(
-                scripts.program("docker", "case $* in *c2) echo '22 10.0.0.2 ' ;; *) echo '44 10.0.0.4 ' ;; esac\n"),
+                dockerWithAddresses(),
                 scripts.program("nsenter", nsenter),
-                new DatacenterLink(List.of(NODE), List.of(new ComposeNode("n4", "fourth", "c4"))));
+                new DatacenterLink(List.of(NODE), List.of(OTHER)));
+    }
+
+    private ExternalProgram dockerWithAddresses() throws IOException {
+        return scripts.program("docker", "case $* in *c2) echo '22 10.0.0.2 ' ;; *) echo '44 10.0.0.4 ' ;; esac\n");
     }
 
     @Test

@@ -52,11 +52,13 @@ public final class ChaosCommand extends CliCommand {
             split = ",",
             defaultValue = "kill,pause,disconnect,loss",
             description = {
-                "Comma-separated kinds of fault: kill, pause, disconnect, loss, cut, tear, damage, wipe."
+                "Comma-separated kinds of fault: kill, pause, disconnect, loss, oneway, starve, cut, tear, damage, wipe."
                         + " Default: ${DEFAULT-VALUE}.",
                 "loss drops a third of the incoming packets, and requires root, nsenter and iptables on"
                         + " the Docker host.",
-                "cut drops all packets between the datacenters of a project that has two, and has the same requirements.",
+                "oneway blocks the connections that other nodes open to a node, and has the same requirements.",
+                "starve limits a node to a tenth of a core.",
+                "cut drops all packets between the datacenters of a project that has two, and has the requirements of loss.",
                 "tear, damage and wipe kill a node, then append a torn write to its log, flip a bit in"
                         + " its log, or delete its data.",
                 "Kinds that are unavailable or unsafe are skipped and reported."
