@@ -3,17 +3,14 @@ package io.serviceregistry.bench.robustness.scenario;
 import io.serviceregistry.bench.robustness.harness.FaultScenario;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
-import io.serviceregistry.bench.robustness.inject.FaultType;
-import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
 import io.serviceregistry.bench.robustness.inject.InjectedFault;
 import io.serviceregistry.bench.robustness.inject.ProcessFaults;
 import io.serviceregistry.bench.robustness.inject.SeededShuffle;
+import io.serviceregistry.bench.robustness.scenario.FaultPicker.Fault;
 import io.serviceregistry.bench.robustness.workload.HistoryRecorder;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +25,7 @@ import java.util.stream.Collectors;
  */
 public final class FaultScheduleRunner extends FaultScenario {
     private static final int MAX_DELAY_MILLIS = 800; // upper bound of the random delay before a fault
-    private static final int COMBINE_ONE_IN = 3; // one fault in this many is combined with a second
+
     private static final Duration READ_LEAD_TIME = Duration.ofMillis(40);
     private static final Duration MIN_FAULT_DURATION = Duration.ofMillis(500);
     private static final Duration BETWEEN_BURSTS = Duration.ofMillis(100);
@@ -37,14 +34,6 @@ public final class FaultScheduleRunner extends FaultScenario {
     /** The fraction of the initial write throughput to regain before the next fault. It is low because other programs share the CPU. */
     private static final double MIN_THROUGHPUT = 0.25;
 
-    private record Fault(FaultType kind, List<String> victims) {
-        @Override
-        public String toString() {
-            return kind.description() + ' ' + String.join(" ", victims);
-        }
-    }
-
-    private final Deque<FaultType> remaining = new ArrayDeque<>();
     private final Map<String, Integer> counts = new LinkedHashMap<>();
     private int done;
 
@@ -54,13 +43,14 @@ public final class FaultScheduleRunner extends FaultScenario {
 
     @Override
     protected void injectFaults(FaultSchedule schedule) {
+        FaultPicker picker = new FaultPicker(schedule, cluster, random);
         double baseline = writesPerSecond(Duration.ofSeconds(5));
         progress("baseline: %.0f writes per second".formatted(baseline));
         while (done < schedule.faults() && report.isClean()) {
             if (load().awaitProgress()
                     && Polling.until(() -> writesPerSecond(Duration.ofSeconds(1)) >= MIN_THROUGHPUT * baseline)) {
                 Polling.sleep(Duration.ofMillis(random.nextInt(MAX_DELAY_MILLIS)));
-                round(schedule);
+                round(schedule, picker.next());
             } else {
                 report.violated("Availability", "throughput did not recover after fault " + done);
             }
@@ -78,8 +68,7 @@ public final class FaultScheduleRunner extends FaultScenario {
     }
 
     /** Injects one fault, or two concurrent ones, heals them, and waits until the cluster is healthy again. */
-    private void round(FaultSchedule schedule) {
-        List<Fault> chosen = choose(schedule);
+    private void round(FaultSchedule schedule, List<Fault> chosen) {
         String names = chosen.stream().map(Fault::toString).collect(Collectors.joining(", and "));
         progress((done + 1) + " of " + schedule.faults() + ": " + names);
         List<InjectedFault> injected = new ArrayList<>();
@@ -134,56 +123,5 @@ public final class FaultScheduleRunner extends FaultScenario {
 
     private static Duration leftUntil(long endNanos) {
         return Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
-    }
-
-    private List<Fault> choose(FaultSchedule schedule) {
-        if (remaining.isEmpty()) {
-            remaining.addAll(SeededShuffle.shuffled(schedule.kinds(), random));
-        }
-        FaultType first = remaining.removeFirst();
-        List<String> victims = victims(first, schedule.targetsLeader());
-        List<Fault> chosen = new ArrayList<>(List.of(new Fault(first, victims)));
-        if (schedule.allowsOverlap() && done + 1 < schedule.faults() && random.nextInt(COMBINE_ONE_IN) == 0) {
-            remaining.stream()
-                    .filter(kind -> first.canCombineWith(kind) && kind.scope() == VictimScope.ONE)
-                    .findFirst()
-                    .ifPresent(kind -> {
-                        remaining.remove(kind);
-                        chosen.add(new Fault(kind, List.of(secondVictim(victims))));
-                    });
-        }
-        return chosen;
-    }
-
-    /**
-     * Picks the victim of a second fault: a healthy node if the faulty nodes would still be a minority, otherwise an already faulty node.
-     */
-    private String secondVictim(List<String> faulty) {
-        List<String> from = new ArrayList<>(cluster.nodes());
-        from.removeIf(node -> faulty.contains(node) == faulty.size() < plan.minority());
-        return any(from);
-    }
-
-    private List<String> victims(FaultType kind, boolean targetsLeader) {
-        if (kind.onlyNode().isPresent()) {
-            return List.of(kind.onlyNode().get());
-        }
-        List<String> shuffled = SeededShuffle.shuffled(cluster.nodes(), random);
-        Polling.until(() -> cluster.leader().isPresent());
-        String leader = cluster.leader().orElse(shuffled.get(0));
-        if (targetsLeader) {
-            return List.of(leader);
-        }
-        if (kind.scope() == VictimScope.FOLLOWER) {
-            shuffled.remove(leader);
-        } else if (kind.scope() == VictimScope.LEADER || random.nextBoolean()) { // half of the faults hit the leader
-            shuffled.remove(leader);
-            shuffled.add(0, leader);
-        }
-        return switch (kind.scope()) {
-            case LEADER, FOLLOWER, ONE -> shuffled.subList(0, 1);
-            case MINORITY -> shuffled.subList(0, 1 + random.nextInt(plan.minority()));
-            case ALL -> shuffled;
-        };
     }
 }
