@@ -140,6 +140,11 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
         iptables(to, "-A INPUT -s " + host(from) + " -j DROP");
     }
 
+    /** Drops the packets from one node to a TCP port of another. Connections in the opposite direction keep working. */
+    public void blockPort(String from, String to, int port) {
+        iptables(to, "-A INPUT -s " + host(from) + " -p tcp --dport " + port + " -j DROP");
+    }
+
     /** Randomly drops the given percentage of the packets from one node to another. */
     public void dropPackets(String from, String to, int percent) {
         String drop = " -m statistic --mode random --probability " + percent / 100.0 + " -j DROP";

@@ -10,6 +10,7 @@ import io.serviceregistry.bench.robustness.inject.NetworkFaults;
 import io.serviceregistry.bench.robustness.inject.PowerCuts;
 import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
 import io.serviceregistry.bench.robustness.inject.ProcessFaults;
+import io.serviceregistry.bench.robustness.inject.SlownessFaults;
 import io.serviceregistry.testkit.Strace;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -97,18 +98,36 @@ public record FaultSchedule(List<FaultType> kinds, int faults, boolean targetsLe
             } catch (IllegalStateException e) {
                 environment.checkAvailable("full disk", Optional.of(String.valueOf(e.getMessage())));
             }
-            if (environment.checkAvailable("network faults", NetworkNamespaces.unavailableReason())) {
-                kinds.addAll(NetworkFaults.ALL);
-                if (environment.checkAvailable("slow links", NetworkNamespaces.redirectUnavailableReason())) {
-                    kinds.add(NetworkFaults.SLOW_LINKS);
-                }
-                environment.addNetwork();
-            }
+            addNetworkFaults(environment, NetworkFaults.ALL, kinds);
             if (environment.checkAvailable("wall clock jumps", FakeWallClocks.unavailableReason())) {
                 kinds.addAll(ClockFaults.ALL);
                 environment.addClocks();
             }
             return new FaultSchedule(kinds, faults, false, true);
         };
+    }
+
+    /** Returns a schedule of {@code faults} partial failures, for {@code DegradedScenario}. */
+    public static Factory degraded(int faults) {
+        return environment -> {
+            List<FaultType> kinds = new ArrayList<>(SlownessFaults.PROCESSES);
+            if (environment.checkAvailable("slow disks", Strace.unavailableReason())) {
+                kinds.addAll(SlownessFaults.DISKS);
+            }
+            addNetworkFaults(environment, NetworkFaults.BLOCKED_PORTS, kinds);
+            return new FaultSchedule(kinds, faults, false, true);
+        };
+    }
+
+    /** Adds the given faults and slow links to {@code kinds}, as far as this machine supports them. */
+    private static void addNetworkFaults(
+            FaultInjectionEnvironment environment, List<FaultType> faults, List<FaultType> kinds) {
+        if (environment.checkAvailable("network faults", NetworkNamespaces.unavailableReason())) {
+            kinds.addAll(faults);
+            if (environment.checkAvailable("slow links", NetworkNamespaces.redirectUnavailableReason())) {
+                kinds.add(NetworkFaults.SLOW_LINKS);
+            }
+            environment.addNetwork();
+        }
     }
 }

@@ -3,12 +3,14 @@ package io.serviceregistry.bench.robustness.inject;
 import io.serviceregistry.bench.cluster.DelayProxy;
 import io.serviceregistry.bench.cluster.NetworkNamespaces;
 import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
+import io.serviceregistry.testkit.MemberAddresses;
 import io.serviceregistry.testkit.Polling;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** Network faults between nodes. Clients can still reach every node during these faults. */
@@ -20,7 +22,7 @@ public final class NetworkFaults {
 
     public static final FaultType LEADER_ISOLATED = kind("leader isolation", VictimScope.LEADER, partition(true, true));
 
-    /** All network faults except {@link #SLOW_LINKS}, which has additional requirements on the machine. */
+    /** The network faults of the {@code storm} scenario, except {@link #SLOW_LINKS}, which has additional requirements on the machine. */
     public static final List<FaultType> ALL = List.of(
             LEADER_ISOLATED,
             kind("partition", VictimScope.MINORITY, partition(true, true)),
@@ -55,6 +57,13 @@ public final class NetworkFaults {
     public static final FaultType SLOW_LINKS =
             FaultType.of("slow links", VictimScope.ONE, NetworkFaults::slow).asNetworkFault();
 
+    /** Wrong firewall rules, under which some connections between two nodes work and others do not. */
+    public static final List<FaultType> BLOCKED_PORTS = List.of(
+            kind("blocked peer port", VictimScope.ONE, blockPorts(true, member -> List.of(member.peerPort()))),
+            kind("blocked Raft port", VictimScope.ONE, blockPorts(true, member -> List.of(member.raftPort()))),
+            kind("blocked inbound connections", VictimScope.ONE, blockPorts(true, NetworkFaults::internalPorts)),
+            kind("blocked outbound connections", VictimScope.ONE, blockPorts(false, NetworkFaults::internalPorts)));
+
     private NetworkFaults() {}
 
     private interface Disruption {
@@ -84,6 +93,19 @@ public final class NetworkFaults {
                 target.network().block(node, other);
             }
         });
+    }
+
+    private static Disruption blockPorts(boolean inbound, Function<MemberAddresses, List<Integer>> ports) {
+        return (target, victims, random) -> fromOthers(target, victims, (other, node) -> {
+            String from = inbound ? other : node;
+            String to = inbound ? node : other;
+            ports.apply(target.cluster().member(to))
+                    .forEach(port -> target.network().blockPort(from, to, port));
+        });
+    }
+
+    private static List<Integer> internalPorts(MemberAddresses member) {
+        return List.of(member.peerPort(), member.raftPort());
     }
 
     private static void fromOthers(

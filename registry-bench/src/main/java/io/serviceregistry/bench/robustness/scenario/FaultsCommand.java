@@ -56,6 +56,7 @@ public final class FaultsCommand implements Callable<Integer> {
         DAMAGE,
         WATCH,
         STORM,
+        DEGRADED,
         KILLS,
         LAPSE,
         MEMBERS,
@@ -82,6 +83,7 @@ public final class FaultsCommand implements Callable<Integer> {
                 "damage: random damage to a file of one node, while another node is down or partitioned.",
                 "watch: 100 watches on 50 busy services while nodes are killed.",
                 "storm: a random mix of process, disk, clock and network faults, one or two at a time.",
+                "degraded: slow disks and links, hung and starved processes and blocked ports; checks progress too.",
                 "kills: repeated leader kills; measures how long writes are unavailable.",
                 "lapse: a mass expiry of leases, without and with self-preservation.",
                 "members: membership changes, restarts, leadership transfers and a backup, without a failed request;",
@@ -107,7 +109,7 @@ public final class FaultsCommand implements Callable<Integer> {
     @Option(names = "--cuts", description = "Power cuts (power, partial-power).")
     private int cuts = 30;
 
-    @Option(names = "--faults", description = "Faults to inject (storm, damage, operator).")
+    @Option(names = "--faults", description = "Faults to inject (storm, degraded, damage, operator).")
     private int faults = 60;
 
     @Option(
@@ -156,6 +158,12 @@ public final class FaultsCommand implements Callable<Integer> {
             description = "The directory for configuration files, logs and data. Default: a temporary one.")
     private @Nullable Path directory;
 
+    @Option(
+            names = "--checkout",
+            paramLabel = "DIR",
+            description = "The built checkout whose nodes run. Default: this one.")
+    private @Nullable Path otherCheckout;
+
     @Option(names = "--keep", description = "Keep logs and data of a clean run too.")
     private boolean keep;
 
@@ -167,6 +175,7 @@ public final class FaultsCommand implements Callable<Integer> {
         if (secure
                 && Set.of(
                                 ScenarioName.WATCH,
+                                ScenarioName.DEGRADED,
                                 ScenarioName.KILLS,
                                 ScenarioName.LAPSE,
                                 ScenarioName.MEMBERS,
@@ -181,7 +190,9 @@ public final class FaultsCommand implements Callable<Integer> {
         PrintStream out = System.out;
         long theSeed = seed == null ? new Random().nextInt(1_000_000) : seed;
         Path theDirectory = directory == null ? Files.createTempDirectory("registry-faults-") : directory;
-        Path checkout = Path.of(System.getProperty("registry-bench.checkout", "."));
+        Path checkout = otherCheckout != null
+                ? otherCheckout.toAbsolutePath()
+                : Path.of(System.getProperty("registry-bench.checkout", "."));
         NodeJvmCommand shipped = NodeJvmCommand.ofCheckout(checkout);
         // The lapse scenario never restarts a node, and measures timing.
         NodeJvmCommand nodeJava = productionJvm || scenario == ScenarioName.LAPSE
@@ -195,7 +206,8 @@ public final class FaultsCommand implements Callable<Integer> {
         out.println("again: " + System.getProperty("registry-bench.program", "registry-bench") + " faults --seed "
                 + theSeed + (scenario == ScenarioName.LEADER ? "" : " --scenario " + scenario) + scenarioOptions()
                 + " --nodes " + nodes + (pace == 1 ? "" : " --pace " + pace) + (secure ? " --secure" : "")
-                + (productionJvm ? " --production-jvm" : ""));
+                + (productionJvm ? " --production-jvm" : "")
+                + (otherCheckout == null ? "" : " --checkout " + checkout));
         if (report.isClean() && !keep && directory == null) {
             DirectoryDeleter.delete(theDirectory);
         } else {
@@ -216,6 +228,7 @@ public final class FaultsCommand implements Callable<Integer> {
             case DAMAGE -> new FileCorruptionScenario(plan, faults).run();
             case WATCH -> new WatchFailoverScenario(plan, duration()).run();
             case STORM -> new FaultScheduleRunner(plan, FaultSchedule.storm(plan, faults)).run();
+            case DEGRADED -> new DegradedScenario(plan, faults).run();
             case KILLS -> new LeaderFailoverScenario(plan, kills()).run();
             case LAPSE -> MassExpiryScenario.runBoth(plan, dying);
             case MEMBERS -> new MembershipScenario(plan, new MembershipScenario.Size(rate, leases, shortForm)).run();
@@ -230,7 +243,7 @@ public final class FaultsCommand implements Callable<Integer> {
             case LEADER -> " --kills %d --pauses %d --isolations %d".formatted(kills(), pauses, isolations);
             case OUTAGE -> "";
             case POWER, PARTIAL_POWER -> " --cuts " + cuts;
-            case STORM, DAMAGE -> " --faults " + faults;
+            case STORM, DEGRADED, DAMAGE -> " --faults " + faults;
             case OPERATOR ->
                 " --faults " + faults
                         + (mistakes.equals(List.of(OperatorMistake.values()))

@@ -6,6 +6,7 @@ import io.serviceregistry.bench.robustness.harness.MonitoredCluster;
 import io.serviceregistry.bench.robustness.harness.RobustnessScenario;
 import io.serviceregistry.bench.robustness.workload.WriteOutageProbe;
 import io.serviceregistry.testkit.Polling;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class LeaderFailoverScenario extends RobustnessScenario {
         start(cluster);
         onClose(() -> writers.forEach(WriteOutageProbe::close));
         for (int i = 1; i <= plan.nodes(); i++) {
-            writers.add(new WriteOutageProbe("steady-" + i, cluster.addresses()));
+            writers.add(new WriteOutageProbe("steady-" + i, cluster.addresses(), Duration.ofMillis(5)));
         }
         for (int kill = 1; kill <= kills && report.isClean(); kill++) {
             kill(kill).ifPresent(problem -> report.violated("Availability", problem));

@@ -15,10 +15,10 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class WriteOutageProbe implements AutoCloseable {
     private static final int KEYS = 20;
-    private static final long THINK_NANOS = Duration.ofMillis(5).toNanos();
 
     private final RegistryClient client;
     private final String service;
+    private final Duration pause;
     private final Thread thread = new Thread(this::write, "steady-writer");
     private volatile boolean stopping;
     private long acknowledged;
@@ -27,8 +27,9 @@ public final class WriteOutageProbe implements AutoCloseable {
     private long lastAckedCallNanos;
     private long longestGapNanos;
 
-    /** Starts writing on a background thread. */
-    public WriteOutageProbe(String service, List<String> addresses) {
+    /** Starts writing on a background thread, with a pause after each write. */
+    public WriteOutageProbe(String service, List<String> addresses, Duration pause) {
+        this.pause = pause;
         this.service = service;
         this.client =
                 RegistryClient.builder().addresses(addresses).name(service).build();
@@ -46,7 +47,7 @@ public final class WriteOutageProbe implements AutoCloseable {
             } catch (RegistryException e) {
                 failed();
             }
-            LockSupport.parkNanos(THINK_NANOS);
+            LockSupport.parkNanos(pause.toNanos());
         }
     }
 
@@ -71,6 +72,11 @@ public final class WriteOutageProbe implements AutoCloseable {
     /** Returns the longest time between two consecutive acknowledgements since the last reset, in nanoseconds. */
     public synchronized long longestGapNanos() {
         return longestGapNanos;
+    }
+
+    /** Like {@link #longestGapNanos}, but includes the time since the last acknowledgement. */
+    public synchronized Duration longestOutage() {
+        return Duration.ofNanos(Math.max(longestGapNanos, System.nanoTime() - lastAckNanos));
     }
 
     public synchronized long lastAckedCallNanos() {

@@ -14,7 +14,6 @@ import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.testkit.NodeProcesses;
-import io.serviceregistry.testkit.SystemCommand;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -87,22 +86,7 @@ class PartialFailureClusterTest {
     }
 
     private static void blockPeerPort(NetworkNamespaces network, NodeProcesses nodes, String from, String to) {
-        String port = nodes.member(to).peer().replaceFirst(".*:", "");
-        SystemCommand.run(network.command(
-                to,
-                List.of(
-                        "iptables",
-                        "-w",
-                        "-A",
-                        "INPUT",
-                        "-s",
-                        network.host(from),
-                        "-p",
-                        "tcp",
-                        "--dport",
-                        port,
-                        "-j",
-                        "DROP")));
+        network.blockPort(from, to, nodes.member(to).peerPort());
     }
 
     private static String awaitLeader(NodeProcesses nodes) {
