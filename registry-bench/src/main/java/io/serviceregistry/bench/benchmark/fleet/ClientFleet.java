@@ -97,6 +97,11 @@ final class ClientFleet implements AutoCloseable {
         return Duration.ofNanos(maxLagNanos.getThenReset());
     }
 
+    /** Like {@link #drainMaxLag}, without a reset. */
+    Duration maxLag() {
+        return Duration.ofNanos(maxLagNanos.get());
+    }
+
     /** Closes many clients at a time, because each waits for its event loop several times. */
     @Override
     public void close() {

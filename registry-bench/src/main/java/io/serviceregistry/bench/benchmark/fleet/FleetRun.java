@@ -161,13 +161,14 @@ final class FleetRun {
     }
 
     private String state() {
-        return "%d renewed and %d synced of %d, %d connections, %d expired"
+        return "%d renewed and %d synced of %d, %d connections, %d expired, generator up to %d ms late"
                 .formatted(
                         fleet.renewed(),
                         fleet.synced(),
                         fleet.size(),
                         fleet.connections(),
-                        losses.peek().expired());
+                        losses.peek().expired(),
+                        fleet.maxLag().toMillis());
     }
 
     private void progress(String text) {
