@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class HandshakePacer {
 
-    static final int MAX_PER_ROUND = 4;
+    /** Large enough that the first calls of these connections share log entries and watch messages. */
+    static final int MAX_PER_ROUND = 16;
+
+    static final int MAX_PER_SLOW_ROUND = 4;
 
     /** Maximum duration of a round, so that a stuck pool does not close the ports. */
     static final Duration MAX_ROUND = Duration.ofMillis(500);
@@ -38,7 +41,7 @@ public final class HandshakePacer {
     }
 
     /**
-     * Makes each round last {@link #MAX_ROUND} while the node starts: it could only reject the calls, and their retries would delay its
+     * Makes each round smaller, and last {@link #MAX_ROUND} while the node starts: it could only reject the calls, and their retries would delay its
      * start. Not for the event loops that serve liveness probes.
      */
     public void enableSlowStart() {
@@ -68,7 +71,8 @@ public final class HandshakePacer {
     private void startQueued() {
         while (startedInRound < MAX_PER_ROUND && !queue.isEmpty()) {
             Runnable handshake = (startedInRound % 2 == 0 ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
-            if (++startedInRound == MAX_PER_ROUND) {
+            if (++startedInRound >= (isSlow() ? MAX_PER_SLOW_ROUND : MAX_PER_ROUND)) {
+                startedInRound = MAX_PER_ROUND;
                 scheduleNextRound();
             }
             handshake.run();
@@ -78,7 +82,7 @@ public final class HandshakePacer {
 
     private void scheduleNextRound() {
         Future<?> timeout = eventLoop.schedule(this::startRound, MAX_ROUND.toNanos(), TimeUnit.NANOSECONDS);
-        if (!(slowStart && backlog.isStarting())) {
+        if (!isSlow()) {
             var unused = backlog.drainPools()
                     .thenRunAsync(
                             () -> {
@@ -90,6 +94,10 @@ public final class HandshakePacer {
                             },
                             eventLoop);
         }
+    }
+
+    private boolean isSlow() {
+        return slowStart && backlog.isStarting();
     }
 
     private void startRound() {

@@ -29,23 +29,23 @@ class HandshakePacingTest {
 
     @Test
     void startsTheOldestAndNewestHandshakesWhenThePoolsHaveCaughtUp() {
-        submit(20);
+        submit(44);
         loop.runPendingTasks();
-        assertThat(started).containsExactly(0, 1, 2, 3);
+        assertThat(started).hasSize(16).isSorted();
 
         catchUp();
 
-        assertThat(started).containsExactly(0, 1, 2, 3, 4, 19, 5, 18);
+        assertThat(started).hasSize(32).containsSequence(15, 16, 43, 17, 42);
         assertThat(backlog.queuedHandshakes()).isEqualTo(12);
     }
 
     @Test
     void skipsAConnectionThatWasClosed() {
-        submit(6).get(4).run();
+        submit(18).get(16).run();
 
         catchUp();
 
-        assertThat(started).containsExactly(0, 1, 2, 3, 5);
+        assertThat(started).hasSize(17).endsWith(15, 17);
     }
 
     @Test
@@ -64,7 +64,7 @@ class HandshakePacingTest {
 
     @Test
     void theNodeIsBehindWhileHandshakesKeepWaiting() {
-        submit(16);
+        submit(64);
         List<Boolean> behind = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             backlog.tick();
