@@ -71,7 +71,7 @@ public final class ConnectionQuota {
             rejections.record(PortLimitKind.CONNECTIONS, from, open + " sockets are already open");
             return Optional.empty();
         }
-        if (waiting.size >= limits.handshakes()) {
+        while (hasTooManyPending()) {
             String reason = "more than " + limits.handshakes() + " concurrent handshakes";
             evict(waiting.oldestOfBusiestAddress(), PortLimitKind.HANDSHAKES, reason);
         }
@@ -79,6 +79,15 @@ public final class ConnectionQuota {
         waiting.add(slot);
         open++;
         return Optional.of(slot);
+    }
+
+    /**
+     * Returns true if another connection needs the place of a pending one. Connections in the queues of the pacers may use the free slots of
+     * served connections: an evicted client reconnects at once, and would evict the next one.
+     */
+    private boolean hasTooManyPending() {
+        int borrowed = Math.min(backlog.queuedHandshakes(), Math.max(0, limits.connections() - served.size));
+        return waiting.size - borrowed >= limits.handshakes();
     }
 
     synchronized void onHandshakeComplete(ConnectionSlot slot, boolean encrypted) {

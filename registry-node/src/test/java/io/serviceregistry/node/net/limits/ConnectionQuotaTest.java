@@ -37,6 +37,26 @@ class ConnectionQuotaTest {
     }
 
     @Test
+    void queuedHandshakesUseTheFreeSlotsOfServedConnections() throws Exception {
+        ManualScheduler eventLoop = new ManualScheduler(clock);
+        quota.backlog().attach(List.of(), () -> true);
+        quota.backlog().pacerOf(eventLoop).enableSlowStart();
+        for (int i = 0; i < HandshakePacer.MAX_PER_SLOW_ROUND; i++) {
+            quota.backlog().pacerOf(eventLoop).submit(() -> {});
+        }
+
+        for (int host = 1; host <= LIMITS.handshakes() + LIMITS.connections(); host++) {
+            connect(host).queueHandshake(eventLoop, () -> {});
+        }
+        clock.runReady();
+        assertThat(closed).isEmpty();
+
+        connect(100);
+        clock.runReady();
+        assertThat(closed).hasSize(1);
+    }
+
+    @Test
     void evictedSocketsCountUntilTheyAreClosed() throws Exception {
         for (int i = 0; i < LIMITS.maxSockets(); i++) {
             connect(1);
