@@ -20,6 +20,7 @@ import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.Strace;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,27 +30,20 @@ class LeaderStallClusterTest {
     private static final InstanceKey KEY =
             InstanceKey.newBuilder().setService("orders").setInstanceId("a").build();
 
+    @BeforeAll
+    static void requireStrace() {
+        Strace.unavailableReason().ifPresent(reason -> abort("strace cannot trace processes: " + reason));
+    }
+
     @Test
     void aLeaseExpiresOnlyAfterAGracePeriod(@TempDir Path directory) {
-        Strace.unavailableReason().ifPresent(reason -> abort("strace cannot trace processes: " + reason));
+
         try (NodeProcesses nodes = NodeProcesses.started(1, directory)) {
             String address = nodes.address("n1");
             await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> register(address, KEY, TIMEOUT));
             await().atMost(TIMEOUT).until(() -> instance(address).getLeaseRemainingMillis() < 4_500);
 
-            long recoveredNanos;
-            try (Strace hang = Strace.record(
-                    nodes.process("n1").pid(),
-                    "-e",
-                    "trace=fdatasync",
-                    "-e",
-                    "inject=fdatasync:delay_enter=60000000")) {
-                InstanceKey other = KEY.toBuilder().setInstanceId("b").build();
-                assertThatThrownBy(() -> register(address, other, Duration.ofSeconds(3)))
-                        .hasMessageFindingMatch("UNAVAILABLE|DEADLINE_EXCEEDED");
-                assertThat(hang.calls()).isNotEmpty();
-                recoveredNanos = System.nanoTime();
-            }
+            long recoveredNanos = stall(nodes);
 
             await().atMost(TIMEOUT)
                     .ignoreExceptions()
@@ -60,7 +54,7 @@ class LeaderStallClusterTest {
 
     @Test
     void aRenewalWaitsForASlowDisk(@TempDir Path directory) {
-        Strace.unavailableReason().ifPresent(reason -> abort("strace cannot trace processes: " + reason));
+
         try (NodeProcesses nodes = NodeProcesses.started(1, directory)) {
             String address = nodes.address("n1");
             await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> register(address, KEY, TIMEOUT));
@@ -82,9 +76,46 @@ class LeaderStallClusterTest {
         }
     }
 
+    /** Four of ten leases expire before the stall and three after it. Only together are they a mass expiry. */
+    @Test
+    void aStallDoesNotHideAMassExpiry(@TempDir Path directory) {
+        try (NodeProcesses nodes = NodeProcesses.started(1, directory)) {
+            String address = nodes.address("n1");
+            await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> register(address, KEY, TIMEOUT));
+            register(address, KEY, TIMEOUT, 5_000);
+            int[] ttls = {5_000, 5_000, 5_000, 7_000, 7_000, 7_000, 600_000, 600_000, 600_000};
+            for (int i = 0; i < ttls.length; i++) {
+                register(address, KEY.toBuilder().setInstanceId("i" + i).build(), TIMEOUT, ttls[i]);
+            }
+            await().atMost(TIMEOUT).until(() -> instance(address).getLapses() == 1);
+
+            stall(nodes);
+
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> assertThat(instance(address).getHeld()).isTrue());
+        }
+    }
+
+    /** Blocks the disk for three seconds, and returns a time just before it recovered. */
+    private static long stall(NodeProcesses nodes) {
+        try (Strace hang = Strace.record(
+                nodes.process("n1").pid(), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=60000000")) {
+            InstanceKey other = KEY.toBuilder().setInstanceId("b").build();
+            assertThatThrownBy(() -> register(nodes.address("n1"), other, Duration.ofSeconds(3)))
+                    .hasMessageFindingMatch("UNAVAILABLE|DEADLINE_EXCEEDED");
+            assertThat(hang.calls()).isNotEmpty();
+            return System.nanoTime();
+        }
+    }
+
     private static void register(String address, InstanceKey key, Duration deadline) {
+        register(address, key, deadline, 8_000);
+    }
+
+    private static void register(String address, InstanceKey key, Duration deadline, int ttlMillis) {
         RegisterRequest.Builder request = RegisterRequest.newBuilder();
-        request.getInstanceBuilder().setKey(key).getLeaseBuilder().setTtlMillis(8_000);
+        request.getInstanceBuilder().setKey(key).getLeaseBuilder().setTtlMillis(ttlMillis);
         call(
                 address,
                 channel -> RegistrationServiceGrpc.newBlockingStub(channel)
