@@ -508,6 +508,10 @@
             <!-- The lint profile enables all warnings and treats them as errors. -->
             <showWarnings>false</showWarnings>
             <proc>none</proc>
+            <compilerArgs>
+              <!-- With invokedynamic, each concatenation generates classes when it first runs, which slows down a start. -->
+              <arg>-XDstringConcat=inline</arg>
+            </compilerArgs>
           </configuration>
         </plugin>
         <plugin>

@@ -160,7 +160,9 @@
               <execution>
                 <id>default-compile</id>
                 <configuration>
-                  <compilerArgs combine.self="override"/>
+                  <compilerArgs combine.self="override">
+                    <arg>-XDstringConcat=inline</arg>
+                  </compilerArgs>
                   <showWarnings>false</showWarnings>
                   <failOnWarning>false</failOnWarning>
                 </configuration>
