@@ -147,7 +147,7 @@
         <scope>import</scope>
       </dependency>
 
-      <!-- Excludes native libraries for five platforms. The JDK's TLS is sufficient, Brotli is unused, and gRPC would
+      <!-- Excludes native libraries for five platforms. The node names its own BoringSSL, Brotli is unused, and gRPC would
            switch its own servers to the native transports if they were on the class path. -->
       <dependency>
         <groupId>com.linecorp.armeria</groupId>

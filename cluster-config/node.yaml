@@ -222,6 +222,9 @@ tls:
   reload-every: 10s  # 100ms to 1h
   # The age at which gRPC and Raft connections are re-established, so that certificates are verified again.
   connection-age: 1h  # 5s to 24h
+  # The TLS implementation of the gRPC and HTTP ports. `boringssl` has cheaper handshakes, but does not support client
+  # certificates with Ed25519 or P-521 keys. If it cannot be used, the node logs a warning and uses `jdk`.
+  provider: jdk  # jdk or boringssl
 
 # Authentication and access control. See Security (docs/operations/security.md).
 auth:

@@ -236,7 +236,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule nettyStaysInTransports =
-            onlyIn("net.listener net.http peer federation protocol", "io.netty..");
+            onlyIn("net.listener net.http net.tls peer federation protocol", "io.netty..");
 
     @ArchTest
     static final ArchRule armeriaStaysInHttp = onlyIn("boot net.http protocol", "com.linecorp.armeria..");

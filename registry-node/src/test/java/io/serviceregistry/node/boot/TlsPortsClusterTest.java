@@ -49,11 +49,12 @@ import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests which clients each of a node's four ports accepts, in every mode that enables TLS. */
+/** Tests which clients each of a node's four ports accepts, in every mode that enables TLS, and with both providers. */
 @ParameterizedClass
-@EnumSource(names = {"ACCEPT", "PREFER", "REQUIRED"})
+@CsvSource({"ACCEPT, jdk", "PREFER, boringssl", "REQUIRED, jdk"})
 @SuppressWarnings("NullAway.Init") // initialized before the tests of each mode
 class TlsPortsClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -68,18 +69,19 @@ class TlsPortsClusterTest {
 
     private final NodeTlsMode mode;
 
-    TlsPortsClusterTest(NodeTlsMode mode) {
+    TlsPortsClusterTest(NodeTlsMode mode, String provider) {
         this.mode = mode;
     }
 
     @BeforeParameterizedClassInvocation
-    static void start(NodeTlsMode mode) throws Exception {
+    static void start(NodeTlsMode mode, String provider) throws Exception {
         authority = new TestCertificateAuthority();
         files = NodeTlsFiles.issued(directory, authority, "test", "n1");
         nodes = new InProcessCluster(
                 1,
                 directory.resolve(mode.configValue()),
-                InProcessCluster.QUICK_STOP + files.section(mode) + "  reload-every: 100ms\n");
+                InProcessCluster.QUICK_STOP + files.section(mode) + "  reload-every: 100ms\n  provider: " + provider
+                        + '\n');
         nodes.replaceChannel("n1", new TlsTestClient(null, authority).channel(port(PortType.GRPC)));
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.status("n1").getReady()).isTrue());

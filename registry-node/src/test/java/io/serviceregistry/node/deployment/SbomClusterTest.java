@@ -36,8 +36,9 @@ class SbomClusterTest {
         assertThat(sbom.waitFor()).as(output).isZero();
         for (JsonNode each : new ObjectMapper().readTree(output).get("components")) {
             BY_JAR.put(
-                    LIB.resolve(each.get("name").asText() + "-"
-                            + each.get("version").asText() + ".jar"),
+                    LIB.resolve(
+                            each.get("purl").asText().replaceFirst(".*/", "").replaceAll("@|\\?classifier=", "-")
+                                    + ".jar"),
                     each);
         }
     }
@@ -76,6 +77,7 @@ class SbomClusterTest {
                     Properties pom = new Properties();
                     pom.load(zip.getInputStream(entry));
                     assertThat(component.findValuesAsText("purl"))
+                            .map(purl -> purl.replaceFirst("\\?.*", ""))
                             .contains("pkg:maven/" + pom.get("groupId") + "/" + pom.get("artifactId") + "@"
                                     + pom.get("version"));
                 }

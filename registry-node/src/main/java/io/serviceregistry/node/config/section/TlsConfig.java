@@ -4,6 +4,7 @@ import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.ConfigKeys;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.config.value.SettingsSection;
+import io.serviceregistry.node.config.value.TlsProvider;
 import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +23,8 @@ public record TlsConfig(
         Optional<Path> ca,
         Optional<Path> nodesCa,
         Duration reloadEvery,
-        Duration connectionAge) {
+        Duration connectionAge,
+        TlsProvider provider) {
     public static final String CERT = "tls.cert";
     public static final String KEY = "tls.key";
     public static final String CA = "tls.ca";
@@ -66,6 +68,9 @@ public record TlsConfig(
                 section.duration("tls.reload-every", "10s", "100ms..1h", """
                         The interval at which the files are reloaded. Invalid files are not applied."""),
                 section.duration("tls.connection-age", "1h", "5s..24h", """
-                        The age at which gRPC and Raft connections are re-established, so that certificates are verified again."""));
+                        The age at which gRPC and Raft connections are re-established, so that certificates are verified again."""),
+                section.choice("tls.provider", TlsProvider.JDK, """
+                        The TLS implementation of the gRPC and HTTP ports. `boringssl` has cheaper handshakes, but does not support client
+                        certificates with Ed25519 or P-521 keys. If it cannot be used, the node logs a warning and uses `jdk`."""));
     }
 }

@@ -2,7 +2,6 @@ package io.serviceregistry.node.net.listener;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
@@ -21,18 +20,17 @@ import javax.net.ssl.SSLSessionContext;
 public final class ReloadingSslContext extends SslContext {
     private final Supplier<SslContext> current;
 
-    private ReloadingSslContext(
-            Supplier<SSLContext> material, boolean client, ClientAuth certificate, String... protocols) {
-        this.current = () -> new JdkSslContext(
-                material.get(),
+    private ReloadingSslContext(Supplier<SslContext> current) {
+        this.current = current;
+    }
+
+    private static SslContext jdk(SSLContext material, boolean client, ClientAuth certificate, String... protocols) {
+        return new JdkSslContext(
+                material,
                 client,
                 Http2SecurityUtil.CIPHERS,
                 SupportedCipherSuiteFilter.INSTANCE,
-                new ApplicationProtocolConfig(
-                        ApplicationProtocolConfig.Protocol.ALPN,
-                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                        protocols),
+                NodeTls.alpn(protocols),
                 certificate,
                 NodeTls.VERSIONS.toArray(String[]::new),
                 false);
@@ -40,22 +38,23 @@ public final class ReloadingSslContext extends SslContext {
 
     /** Returns a server context for clients, whose certificates are optional. {@code protocols} are ALPN names in order of preference. */
     public static SslContext forClients(NodeTls tls, String... protocols) {
-        return new ReloadingSslContext(tls::forClients, false, ClientAuth.OPTIONAL, protocols);
+        return new ReloadingSslContext(() ->
+                tls.findBoringSsl().orElseGet(() -> jdk(tls.forClients(), false, ClientAuth.OPTIONAL, protocols)));
     }
 
     /** Returns a server context that accepts only the nodes of this cluster (mTLS). */
     public static SslContext forNodes(NodeTls tls) {
-        return new ReloadingSslContext(tls::forNodes, false, ClientAuth.REQUIRE, "h2");
+        return new ReloadingSslContext(() -> jdk(tls.forNodes(), false, ClientAuth.REQUIRE, "h2"));
     }
 
     /** Returns a client context for connections to other nodes. The channel's authority must be the id of the expected node. */
     public static SslContext toNodes(NodeTls tls) {
-        return new ReloadingSslContext(tls::forNodes, true, ClientAuth.NONE, "h2");
+        return new ReloadingSslContext(() -> jdk(tls.forNodes(), true, ClientAuth.NONE, "h2"));
     }
 
     /** Returns a client context for a connection to a remote cluster, which trusts only the CAs of {@code context}. */
     public static SslContext toRemote(SSLContext context) {
-        return new ReloadingSslContext(() -> context, true, ClientAuth.NONE, "h2");
+        return new ReloadingSslContext(() -> jdk(context, true, ClientAuth.NONE, "h2"));
     }
 
     @Override

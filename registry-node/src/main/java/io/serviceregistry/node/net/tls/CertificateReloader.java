@@ -69,7 +69,7 @@ final class CertificateReloader {
     }
 
     private void activate(TlsFiles valid) throws InvalidTlsFileException {
-        material = valid.toContexts(names, handshakes);
+        material = valid.toContexts(names, handshakes, config.provider());
         files = valid;
         loadedAtNanos = clock.monotonicNanos();
     }

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.net.tls;
 
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.SslContext;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.TlsConfig;
 import io.serviceregistry.node.config.value.HostPort;
@@ -72,6 +74,21 @@ public final class NodeTls {
     /** Returns the TLS context for client connections. Must not be called if TLS is off. */
     public SSLContext forClients() {
         return Objects.requireNonNull(certificates).current().forClients();
+    }
+
+    /** Returns the context that replaces {@link #forClients} if BoringSSL is configured and usable. Must not be called if TLS is off. */
+    public Optional<SslContext> findBoringSsl() {
+        return Optional.ofNullable(
+                Objects.requireNonNull(certificates).current().boringSsl());
+    }
+
+    /** Returns the ALPN settings for protocols in order of preference. A peer that offers none of them is still accepted. */
+    public static ApplicationProtocolConfig alpn(String... protocols) {
+        return new ApplicationProtocolConfig(
+                ApplicationProtocolConfig.Protocol.ALPN,
+                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                protocols);
     }
 
     /** Returns the node's current certificate and key, without its trusted CAs. Must not be called if TLS is off. */

@@ -2,9 +2,11 @@ package io.serviceregistry.node.net.tls;
 
 import io.serviceregistry.internal.Certificates;
 import io.serviceregistry.node.config.section.TlsConfig;
+import io.serviceregistry.node.config.value.TlsProvider;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -65,17 +67,22 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
     }
 
     /** Creates new TLS contexts with empty session caches. */
-    NodeTlsContexts toContexts(NodeCertificateNames names, TlsHandshakeMonitor handshakes)
+    NodeTlsContexts toContexts(NodeCertificateNames names, TlsHandshakeMonitor handshakes, TlsProvider provider)
             throws InvalidTlsFileException {
         X509Certificate[] chain = chain();
         try {
             KeyStore own = emptyStore();
-            own.setKeyEntry("node", key.privateKeyOf(chain[0].getPublicKey()), NO_PASSWORD, chain);
+            PrivateKey privateKey = key.privateKeyOf(chain[0].getPublicKey());
+            own.setKeyEntry("node", privateKey, NO_PASSWORD, chain);
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(own, NO_PASSWORD);
+            TrustManager clientRoots = TrustedRoots.trustManager(ca);
             return new NodeTlsContexts(
                     context(keys, new NodeTrustVerifier(TrustedRoots.trustManager(nodesCa), names, handshakes)),
-                    context(keys, TrustedRoots.trustManager(ca)),
+                    context(keys, clientRoots),
+                    provider == TlsProvider.BORINGSSL
+                            ? BoringSslContextFactory.create(privateKey, chain, clientRoots)
+                            : null,
                     keys,
                     CertificateExpiry.of(this));
         } catch (GeneralSecurityException | IOException | RuntimeException e) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.http;
 
 import com.linecorp.armeria.common.FlagsProvider;
 import com.linecorp.armeria.common.metric.NoopMeterRegistry;
+import com.linecorp.armeria.common.util.TlsEngineType;
 import com.linecorp.armeria.common.util.TransportType;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.serviceregistry.internal.PoolSizes;
@@ -23,6 +24,12 @@ public final class ArmeriaFlags implements FlagsProvider {
     @Override
     public Integer numCommonBlockingTaskThreads() {
         return PoolSizes.maxThreads();
+    }
+
+    /** The node terminates TLS itself. Armeria would load BoringSSL at every start. */
+    @Override
+    public TlsEngineType tlsEngineType() {
+        return TlsEngineType.JDK;
     }
 
     /** The build enforces a single Netty version. Armeria also compares build stamps, which causes false warnings. */
