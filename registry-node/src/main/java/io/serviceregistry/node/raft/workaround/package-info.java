@@ -1,6 +1,6 @@
 /**
- * Workarounds for defects of Ratis 3.3.0 in log replication, snapshot transfer and connection handling. The documentation of {@code
- * node.raft} lists each defect with its test.
+ * Workarounds for defects of Ratis 3.3.0 in log replication, snapshot transfer and connection handling.
+ * docs/internals/ratis.md lists each defect with its test.
  */
 @NullMarked
 package io.serviceregistry.node.raft.workaround;
