@@ -102,7 +102,7 @@ public final class DegradedScenario extends FaultScenario {
                         "ReadyMeansServing",
                         node + " reported ready for " + MAX_READY_WITHOUT_SERVING.toSeconds()
                                 + " s without serving, during: " + names));
-        injected.forEach(fault -> fault.heal().get());
+        injected.forEach(fault -> fault.heal().get().ifPresent(failure -> report.violated("CrashOnly", failure)));
         awaitRecovery("after: " + names);
 
         Duration outage = writes.longestOutage();
