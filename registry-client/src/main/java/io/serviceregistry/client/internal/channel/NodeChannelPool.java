@@ -269,7 +269,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
             draining.removeIf(ManagedChannel::isTerminated);
             draining.add(shared.channel());
             // A call that has no stream yet would report the shutdown, instead of why the connection failed.
-            shared.usage().whenUnused(shared.channel()::shutdown);
+            shared.usage().afterStartingCalls(shared.channel()::shutdown);
             listener.accept(address, ConnectivityState.SHUTDOWN);
         }
     }

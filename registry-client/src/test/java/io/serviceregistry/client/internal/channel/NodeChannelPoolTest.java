@@ -170,6 +170,21 @@ class NodeChannelPoolTest {
     }
 
     @Test
+    void anEstablishedStreamDoesNotKeepADiscardedChannelReconnecting() {
+        node.script(request ->
+                request instanceof WatchRequest ? WatchResponse.getDefaultInstance() : node.defaultResponse(request));
+        try (NodeChannelPool channels = channels(requested -> loopbackIf(true))) {
+            ManagedChannel channel = Objects.requireNonNull(channels.channelTo(node.address()));
+            startUnreadWatch(channels, node.address());
+
+            channels.closeAllExcept(List.of());
+
+            await().untilAsserted(() -> assertThat(channel.isShutdown()).isTrue());
+            assertThat(channel.isTerminated()).isFalse();
+        }
+    }
+
+    @Test
     void closesAPendingHandshakeThatNoCallNeeds() throws Exception {
         try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 NodeChannelPool channels = channels(requested -> loopbackIf(true))) {
