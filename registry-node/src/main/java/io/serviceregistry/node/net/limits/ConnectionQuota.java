@@ -71,23 +71,24 @@ public final class ConnectionQuota {
             rejections.record(PortLimitKind.CONNECTIONS, from, open + " sockets are already open");
             return Optional.empty();
         }
-        while (hasTooManyPending()) {
-            String reason = "more than " + limits.handshakes() + " concurrent handshakes";
-            evict(waiting.oldestOfBusiestAddress(), PortLimitKind.HANDSHAKES, reason);
-        }
+        evictPendingAbove(limits.handshakes() - 1);
         ConnectionSlot slot = new ConnectionSlot(this, from);
         waiting.add(slot);
         open++;
         return Optional.of(slot);
     }
 
-    /**
-     * Returns true if another connection needs the place of a pending one. Connections in the queues of the pacers may use the free slots of
-     * served connections: an evicted client reconnects at once, and would evict the next one.
-     */
-    private boolean hasTooManyPending() {
-        int borrowed = Math.min(backlog.queuedHandshakes(), Math.max(0, limits.connections() - served.size));
-        return waiting.size - borrowed >= limits.handshakes();
+    /** Closes pending connections until at most {@code max} count against the handshake limit. */
+    synchronized void evictPendingAbove(int max) {
+        while (waiting.size - borrowedSlots() > max) {
+            String reason = "more than " + limits.handshakes() + " concurrent handshakes";
+            evict(waiting.oldestOfBusiestAddress(), PortLimitKind.HANDSHAKES, reason);
+        }
+    }
+
+    /** Queued handshakes may use the free slots of served connections: an evicted client reconnects at once, and would evict the next one. */
+    private int borrowedSlots() {
+        return Math.min(backlog.queuedHandshakes(), Math.max(0, limits.connections() - served.size));
     }
 
     synchronized void onHandshakeComplete(ConnectionSlot slot, boolean encrypted) {

@@ -47,6 +47,7 @@ public final class ConnectionSlot {
     public Runnable queueHandshake(ScheduledExecutorService eventLoop, Runnable handshake) {
         cancelHandshakeTimer();
         return quota.backlog().pacerOf(eventLoop).submit(() -> {
+            quota.evictPendingAbove(limits().handshakes()); // a started handshake takes more memory than a queued one
             startHandshakeTimer(eventLoop);
             handshake.run();
         });

@@ -72,9 +72,10 @@ public final class HandshakePacer {
         while (startedInRound < MAX_PER_ROUND && !queue.isEmpty()) {
             Runnable handshake = (startedInRound % 2 == 0 ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
             if (++startedInRound >= (isSlow() ? MAX_PER_SLOW_ROUND : MAX_PER_ROUND)) {
-                startedInRound = MAX_PER_ROUND;
+                startedInRound = MAX_PER_ROUND; // also ends a slow round
                 scheduleNextRound();
             }
+            publishSize();
             handshake.run();
         }
         publishSize();

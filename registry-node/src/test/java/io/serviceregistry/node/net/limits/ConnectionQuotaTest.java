@@ -38,22 +38,21 @@ class ConnectionQuotaTest {
 
     @Test
     void queuedHandshakesUseTheFreeSlotsOfServedConnections() throws Exception {
-        ManualScheduler eventLoop = new ManualScheduler(clock);
-        quota.backlog().attach(List.of(), () -> true);
-        quota.backlog().pacerOf(eventLoop).enableSlowStart();
-        for (int i = 0; i < HandshakePacer.MAX_PER_SLOW_ROUND; i++) {
-            quota.backlog().pacerOf(eventLoop).submit(() -> {});
-        }
-
-        for (int host = 1; host <= LIMITS.handshakes() + LIMITS.connections(); host++) {
-            connect(host).queueHandshake(eventLoop, () -> {});
-        }
-        clock.runReady();
+        fillQueue();
         assertThat(closed).isEmpty();
 
         connect(100);
         clock.runReady();
         assertThat(closed).hasSize(1);
+    }
+
+    @Test
+    void handshakesThatLeaveTheQueueAndStallStayWithinTheLimit() throws Exception {
+        fillQueue();
+
+        clock.advance(TIME.dividedBy(2));
+
+        assertThat(closed).hasSize(LIMITS.connections());
     }
 
     @Test
@@ -123,6 +122,20 @@ class ConnectionQuotaTest {
         assertThat(PortLimits.forClients(more, NodeTlsMode.ACCEPT, 65_536, 512 << 20)
                         .connections())
                 .isEqualTo(20_000);
+    }
+
+    /** Queues a handshake for every slot. None of them ever completes. */
+    private void fillQueue() throws IOException {
+        ManualScheduler eventLoop = new ManualScheduler(clock);
+        quota.backlog().attach(List.of(), () -> true);
+        quota.backlog().pacerOf(eventLoop).enableSlowStart();
+        for (int i = 0; i < HandshakePacer.MAX_PER_SLOW_ROUND; i++) {
+            quota.backlog().pacerOf(eventLoop).submit(() -> {});
+        }
+        for (int host = 1; host <= LIMITS.handshakes() + LIMITS.connections(); host++) {
+            connect(host).queueHandshake(eventLoop, () -> {});
+        }
+        clock.runReady();
     }
 
     private ConnectionSlot connect(int host) throws IOException {
