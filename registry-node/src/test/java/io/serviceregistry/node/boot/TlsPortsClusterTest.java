@@ -36,8 +36,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -54,7 +56,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests which clients each of a node's four ports accepts, in every mode that enables TLS, and with both providers. */
 @ParameterizedClass
-@CsvSource({"ACCEPT, jdk", "PREFER, boringssl", "REQUIRED, jdk"})
+@CsvSource({"ACCEPT, jdk", "PREFER, jdk", "REQUIRED, jdk", "REQUIRED, boringssl"})
 @SuppressWarnings("NullAway.Init") // initialized before the tests of each mode
 class TlsPortsClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -154,6 +156,25 @@ class TlsPortsClusterTest {
     }
 
     @Test
+    void aResumedSessionKeepsItsIdentityAndLendsItToNoOtherClient() throws Exception {
+        String name = "spiffe://test/workload/payments";
+        for (String version : NodeTls.VERSIONS) {
+            TlsTestClient client =
+                    new TlsTestClient(authority.issue(TestCertificateAuthority.request(name)), authority);
+            SSLSession first =
+                    whoAmI(client, version, response -> assertThat(response).contains(name));
+            SSLSession second =
+                    whoAmI(client, version, response -> assertThat(response).contains(name));
+
+            assertThat(second.getCreationTime()).as("resumed with " + version).isEqualTo(first.getCreationTime());
+            whoAmI(
+                    new TlsTestClient(null, authority),
+                    version,
+                    response -> assertThat(response).doesNotContain(name));
+        }
+    }
+
+    @Test
     void aNodeCannotImpersonateAnotherOnThePeerPort() throws Exception {
         List<String> methods = Stream.of(
                         PeerServiceGrpc.getServiceDescriptor(),
@@ -242,6 +263,15 @@ class TlsPortsClusterTest {
                     .as(version)
                     .containsExactly(expected);
         }
+    }
+
+    /** Checks the response on a new connection, and returns its TLS session. */
+    private static SSLSession whoAmI(TlsTestClient client, String version, Consumer<String> check) throws Exception {
+        HttpResponse<String> response =
+                client.http(version).send(request("/v1/whoami").build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).isEqualTo(200);
+        check.accept(response.body());
+        return response.sslSession().orElseThrow();
     }
 
     private static void awaitNewSession(X509Bundle certificate, boolean accepted) {

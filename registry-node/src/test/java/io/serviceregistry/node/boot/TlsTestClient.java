@@ -83,6 +83,13 @@ final class TlsTestClient {
         return HttpClient.newBuilder().sslContext(context).version(version).build();
     }
 
+    HttpClient http(String tlsVersion) {
+        return HttpClient.newBuilder()
+                .sslContext(context)
+                .sslParameters(new SSLParameters(null, new String[] {tlsVersion}))
+                .build();
+    }
+
     private static boolean completesHandshake(Socket socket) throws IOException {
         socket.setSoTimeout(TIMEOUT_MILLIS);
         try {
