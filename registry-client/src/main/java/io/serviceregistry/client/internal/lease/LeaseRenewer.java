@@ -1,5 +1,7 @@
 package io.serviceregistry.client.internal.lease;
 
+import java.time.InstantSource;
+import java.time.Instant;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.RenewalStatus;
@@ -57,6 +59,7 @@ public final class LeaseRenewer {
     private final RenewalNodeSelector nodes;
     private final RandomGenerator random;
     private final LeaseCounters counts;
+private final InstantSource wallClock;
 
     private final Map<Long, TrackedLease> leases = new HashMap<>();
     private final RenewalQueue dueQueue = new RenewalQueue();
@@ -75,7 +78,7 @@ public final class LeaseRenewer {
      */
     public LeaseRenewer(
             SerialScheduler scheduler, RenewalStreams streams, Supplier<List<String>> nodes, RandomGenerator random) {
-        this(scheduler, streams, nodes, random, new LeaseCounters());
+        this(scheduler, streams, nodes, random, new LeaseCounters(), () -> Instant.EPOCH.plusNanos(scheduler.nowNanos()));
     }
 
     /** Creates a renewer whose counters may be shared with the renewers of other clusters. */
@@ -84,7 +87,8 @@ public final class LeaseRenewer {
             RenewalStreams streams,
             Supplier<List<String>> nodes,
             RandomGenerator random,
-            LeaseCounters counts) {
+            LeaseCounters counts, InstantSource wallClock) {
+this.wallClock = wallClock;
         this.counts = counts;
         this.outstanding = new OutstandingRenewals(counts);
         this.loop = new RecoveringScheduler(scheduler, this::recover);
@@ -106,7 +110,7 @@ public final class LeaseRenewer {
         }
         TrackedLease lease = new TrackedLease(leaseId, cluster, ttlNanos, grantedNanos, listener);
         counts.addActive(leases.put(leaseId, lease) == null ? 1 : 0);
-        dueQueue.schedule(lease, lease.dueAfter(random.nextDouble()));
+        scheduleRenewal(lease, random.nextDouble());
         scheduleTick();
     }
 
@@ -373,7 +377,7 @@ public final class LeaseRenewer {
                 if (attempt.sentNanos - lease.renewedNanos > 0) {
                     lease.renewedNanos = attempt.sentNanos;
                 }
-                dueQueue.schedule(lease, lease.dueAfter(jitter));
+                scheduleRenewal(lease, jitter);
                 lease.notifyListener(listener -> listener.onRenewed(lease.id, status == RenewalStatus.RECOVERED));
             }
             case REPLACED -> {
@@ -398,7 +402,11 @@ public final class LeaseRenewer {
         }
     }
 
-    /** Fails all pending attempts at a node whose stream broke or timed out. */
+    private void scheduleRenewal(TrackedLease lease, double jitter) {
+dueQueue.schedule(lease, lease.dueAfter(jitter, loop.nowNanos() - wallClock.instant().getNano()));
+}
+
+/** Fails all pending attempts at a node whose stream broke or timed out. */
     private void failAttempts(String node) {
         outstanding.removeAll(node).forEach(this::tryNext);
     }

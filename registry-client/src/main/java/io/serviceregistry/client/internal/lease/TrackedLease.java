@@ -19,6 +19,12 @@ final class TrackedLease {
     /** Renewals are sent up to 10% early, so that many clients do not renew in lockstep. */
     private static final double JITTER = 0.1;
 
+    /**
+     * Renewals are due at multiples of this period on the wall clock, so that those of different clients share log entries. An entry costs the
+     * cluster far more than a renewal. A wrong clock only forfeits the saving.
+     */
+    private static final long SLOT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     final long id;
     final long ttlNanos;
     final RenewalListener listener;
@@ -63,10 +69,23 @@ final class TrackedLease {
         return Math.min(ttlNanos / 9, MAX_ATTEMPT_NANOS);
     }
 
-    /** Returns the time of the next renewal, for a jitter between 0 and 1. */
-    long dueAfter(double jitter) {
+    /**
+     * Returns the time of the next renewal.
+     *
+     * @param jitter a random number between 0 and 1
+     * @param wholeSecondNanos any time at which the wall clock shows a whole second
+     */
+    long dueAfter(double jitter, long wholeSecondNanos) {
         double third = ttlNanos / 3.0;
-        return renewedNanos + (long) (third * (1 - JITTER * jitter));
+        long due = renewedNanos + (long) (third * (1 - JITTER * jitter));
+        if (third * JITTER < SLOT_NANOS) {
+            return due;
+        }
+        long slot = due - Math.floorMod(due - wholeSecondNanos, SLOT_NANOS);
+        // The jitter chooses between two slots, so that clients which have started together still drift apart.
+        boolean later =
+                due - slot > SLOT_NANOS / 2 && slot + SLOT_NANOS - renewedNanos <= third + LeaseRenewer.TICK_NANOS;
+        return later ? slot + SLOT_NANOS : slot;
     }
 
     /** Calls the listener and logs any exception, so that other leases are not affected. */

@@ -97,12 +97,13 @@ public final class ClusterConnection implements AutoCloseable {
             selector.prefer(node);
             registryTime.observe(header, true, scheduler.nowNanos());
         });
-        LeaseRenewer renewer =
-                new LeaseRenewer(scheduler, streams, selector::ringFromPreferred, RANDOM, shared.leases());
+        InstantSource wallClock = InstantSource.system();
+LeaseRenewer renewer =
+                new LeaseRenewer(scheduler, streams, selector::ringFromPreferred, RANDOM, shared.leases(), wallClock);
         streams.deliverTo(renewer);
         rebalancer = new NodeRebalancer(selector, channels, scheduler, RANDOM, renewer::moveTo);
         Backoff backoff = BACKGROUND_BACKOFF;
-        InstantSource wallClock = InstantSource.system();
+        
         registrations = new RegistrationDependencies(scheduler, calls, renewer, backoff, wallClock, shared.notifier());
         var watchStreams = new CountingWatchStreams(
                 new SharedWatchStreams(new GrpcWatchStreams(channels, shared.watcher())), shared.streams());

@@ -65,6 +65,35 @@ class LeaseRenewerTest {
         }
 
         @Test
+        void leasesWithTheDefaultTtlAreRenewedInTimeAtCommonInstants() {
+            scheduler.advance(Duration.ofMinutes(1)); // past the overflow of the clock
+            for (int id = 1; id <= 100; id++) {
+                renewer.startRenewing(
+                        id, ClusterIdentity.UNKNOWN, Duration.ofSeconds(15).toNanos(), scheduler.nowNanos(), listener);
+                scheduler.advance(Duration.ofMillis(37));
+            }
+
+            scheduler.advance(Duration.ofMinutes(1));
+
+            assertThat(nodes.sent())
+                    .allMatch(request ->
+                            request.atNanos() % Duration.ofMillis(500).toNanos() == 0);
+            assertThat(listener.renewals).isBetween(1_200, 1_420);
+        }
+
+        @Test
+        void alignedRenewalsKeepTheirJitter() {
+            renewer.startRenewing(
+                    1, ClusterIdentity.UNKNOWN, Duration.ofSeconds(15).toNanos(), scheduler.nowNanos(), listener);
+
+            scheduler.advance(Duration.ofMinutes(10));
+
+            assertThat(gaps())
+                    .contains(Duration.ofMillis(4_500), Duration.ofSeconds(5))
+                    .allMatch(gap -> gap.minus(TICK).toMillis() <= 5_000);
+        }
+
+        @Test
         void timeCountsFromTheSendingOfTheRenewal() {
             nodes.delay("a", Duration.ofMillis(900));
             addLease(1);
