@@ -99,6 +99,21 @@ class RegistryClientIntegrationTest {
 
         @Test
         @RunsConcurrently
+        void firstSnapshotLeavesAHungNodeWithoutWaitingForTheStreamTimeout() {
+            ScriptedNode one = node("n1");
+            ScriptedNode other = node("n2");
+            RegistryClient client = client(one.address(), other.address());
+            client.discover(ServiceQuery.of("payments"));
+            (one.received(DiscoverRequest.class).isEmpty() ? other : one).hang();
+
+            InstanceWatch watch = client.watch(WatchQuery.of("payments"));
+            watch.awaitSynced(Duration.ofSeconds(14));
+
+            assertThat(watch.state()).isInstanceOf(WatchState.Following.class);
+        }
+
+        @Test
+        @RunsConcurrently
         void failsOverFromAHungNodeWithinTheDeadline() {
             ScriptedNode one = node("n1");
             ScriptedNode other = node("n2");

@@ -148,7 +148,8 @@ class ExceptionRecoveryTest {
                                     backoff(random),
                                     clock,
                                     ended -> {},
-                                    () -> 0),
+                                    () -> 0,
+                                    () -> {}),
                             new ListenerNotifier(executor, executor),
                             clock));
             fault.arm();

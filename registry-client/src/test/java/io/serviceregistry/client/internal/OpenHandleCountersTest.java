@@ -135,7 +135,8 @@ class OpenHandleCountersTest {
                 backoff,
                 () -> Instant.EPOCH,
                 ended -> {},
-                () -> 0);
+                () -> 0,
+                () -> {});
         LiveServiceView view = new LiveServiceView(
                         query,
                         ClusterChoice.DEFAULT,

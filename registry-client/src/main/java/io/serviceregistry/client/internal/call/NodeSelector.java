@@ -102,6 +102,11 @@ public final class NodeSelector {
         return Optional.ofNullable(preference);
     }
 
+    /** Returns true if an attempt at the node has failed or timed out since its last response. */
+    public synchronized boolean hasFailed(String address) {
+        return penalties.containsKey(address);
+    }
+
     public synchronized boolean isConnected(String address) {
         return connected.contains(address);
     }

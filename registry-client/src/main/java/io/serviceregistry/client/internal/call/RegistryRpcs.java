@@ -228,6 +228,11 @@ public final class RegistryRpcs implements RegistrationRpcs {
         return caller.call(address == null ? call : call.pinnedTo(address), limits());
     }
 
+    /** Makes the client prefer another node if the current one does not respond within a second. Never blocks. */
+    public void probeNode() {
+        stamps.probe(limits(Duration.ofSeconds(1)));
+    }
+
     /** Lists the members without their status. This is background work, so it waits for a slow node instead of trying another. */
     public CompletableFuture<ListMembersResponse> listMemberAddresses() {
         var request = ListMembersRequest.newBuilder().setWithoutStatus(true).build();

@@ -37,6 +37,14 @@ final class RequestIdTimeSource {
         return queryTime(limits, now).handle((response, error) -> caller.registryTime.stampMillis(caller.nowNanos()));
     }
 
+    /** Queries the time only for the failover that it causes. Does nothing in a slow cluster, where that would only add load. */
+    void probe(CallTimeLimits limits) {
+        long now = caller.nowNanos();
+        if (!caller.timeouts.isSlow(now)) {
+            var unused = queryTime(limits, now);
+        }
+    }
+
     /** Returns a Status call. Its response confirms the registry time only if the node is ready. */
     static UnaryCallSpec<StatusRequest, StatusResponse> statusCall() {
         return new UnaryCallSpec<StatusRequest, StatusResponse>(

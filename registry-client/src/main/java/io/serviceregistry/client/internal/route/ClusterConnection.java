@@ -98,12 +98,12 @@ public final class ClusterConnection implements AutoCloseable {
             registryTime.observe(header, true, scheduler.nowNanos());
         });
         InstantSource wallClock = InstantSource.system();
-LeaseRenewer renewer =
+        LeaseRenewer renewer =
                 new LeaseRenewer(scheduler, streams, selector::ringFromPreferred, RANDOM, shared.leases(), wallClock);
         streams.deliverTo(renewer);
         rebalancer = new NodeRebalancer(selector, channels, scheduler, RANDOM, renewer::moveTo);
         Backoff backoff = BACKGROUND_BACKOFF;
-        
+
         registrations = new RegistrationDependencies(scheduler, calls, renewer, backoff, wallClock, shared.notifier());
         var watchStreams = new CountingWatchStreams(
                 new SharedWatchStreams(new GrpcWatchStreams(channels, shared.watcher())), shared.streams());
@@ -114,7 +114,8 @@ LeaseRenewer renewer =
                 backoff,
                 wallClock,
                 shared.onWatchTerminated(),
-                channels::credentialChanges);
+                channels::credentialChanges,
+                calls::probeNode);
         followConnections();
         discoverMembers();
     }

@@ -259,7 +259,7 @@ public final class ReconnectingWatch {
             }
         });
         WatchPlacement placement = new WatchPlacement(env.nodes(), node, now);
-        scheduleConnectingCheck(number, placement);
+        scheduleConnectingCheck(number, placement, !resumed);
         scheduleLivenessCheck(number, placement);
     }
 
@@ -292,16 +292,20 @@ public final class ReconnectingWatch {
         });
     }
 
-    private void scheduleConnectingCheck(int number, WatchPlacement placement) {
+    /** Leaves a hung node early. A timeout cannot tell it from a node that has queued the snapshot, but a cheap call can. */
+private void scheduleConnectingCheck(int number, WatchPlacement placement, boolean probe) {
         loop.schedule(CONNECTING_CHECK_NANOS, () -> {
             if (number != attempt || established) {
                 return;
             }
             if (placement.shouldStopConnecting()) {
                 moveToPreferredNode();
-            } else {
-                scheduleConnectingCheck(number, placement);
-            }
+            return;
+}
+scheduleConnectingCheck(number, placement, false);
+if (probe && env.nodes().ring().size() > 1) {
+env.probeNode().run();
+}
         });
     }
 

@@ -12,6 +12,7 @@ import java.util.function.LongSupplier;
  *
  * @param onTerminated called once for each watch that terminates
  * @param credentialChanges a counter that increases whenever the token or the client certificate changes
+ * @param probeNode starts a call that makes another node the preferred one if the current one hangs
  */
 public record WatchDependencies(
         SerialScheduler scheduler,
@@ -20,4 +21,5 @@ public record WatchDependencies(
         Backoff backoff,
         InstantSource wallClock,
         Consumer<ReconnectingWatch> onTerminated,
-        LongSupplier credentialChanges) {}
+        LongSupplier credentialChanges,
+        Runnable probeNode) {}

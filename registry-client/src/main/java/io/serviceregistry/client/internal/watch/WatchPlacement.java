@@ -24,9 +24,9 @@ final class WatchPlacement {
         this.atStart = nodes.preference().orElse(null);
     }
 
-    /** Returns true if the stream still waits for a connection, while another node has started to serve the client. */
+    /** Returns true if the stream still waits for a connection or a hung node, while another node has started to serve the client. */
     boolean shouldStopConnecting() {
-        return !nodes.isConnected(node)
+        return (!nodes.isConnected(node) || nodes.hasFailed(node))
                 && findOtherPreferred()
                         .filter(other -> !other.equals(atStart) && nodes.isConnected(other.node()))
                         .isPresent();

@@ -129,8 +129,8 @@ class FederatedViewTest {
     private LiveServiceView open(ViewQuery query, ClusterChoice cluster) {
         Backoff backoff = new Backoff(
                 Duration.ofMillis(200), Duration.ofSeconds(5), new SplittableRandom(ClientTestSeeds.seed()));
-        WatchDependencies watches =
-                new WatchDependencies(scheduler, streams, nodes, backoff, InstantSource.system(), ended -> {}, () -> 0);
+        WatchDependencies watches = new WatchDependencies(
+                scheduler, streams, nodes, backoff, InstantSource.system(), ended -> {}, () -> 0, () -> {});
         var environment = new LiveServiceView.Environment(
                 scheduler, () -> watches, new ListenerNotifier(Runnable::run, Runnable::run), InstantSource.system());
         LiveServiceView view = new LiveServiceView(query, cluster, environment).start();

@@ -384,7 +384,8 @@ class LiveServiceViewTest {
                 new Backoff(Duration.ofMillis(200), MAX_BACKOFF, new SplittableRandom(ClientTestSeeds.seed())),
                 () -> wallClock,
                 ended -> {},
-                () -> 0);
+                () -> 0,
+                () -> {});
         LiveServiceView view = new LiveServiceView(
                 query,
                 ClusterChoice.DEFAULT,

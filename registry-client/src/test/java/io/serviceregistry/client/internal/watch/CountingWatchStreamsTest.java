@@ -43,7 +43,8 @@ class CountingWatchStreamsTest {
                     new Backoff(Duration.ofMillis(200), MAX_BACKOFF, new SplittableRandom(ClientTestSeeds.seed())),
                     InstantSource.system(),
                     ended -> {},
-                    () -> 0));
+                    () -> 0,
+                    () -> {}));
 
     @BeforeEach
     void start() {

@@ -361,7 +361,8 @@ class ReconnectingWatchTest {
                 new Backoff(Duration.ofMillis(200), MAX_BACKOFF, new SplittableRandom(ClientTestSeeds.seed())),
                 InstantSource.system(),
                 ended::add,
-                () -> 0);
+                () -> 0,
+                () -> {});
     }
 
     private void sendSnapshot(long revision, String... ids) {
