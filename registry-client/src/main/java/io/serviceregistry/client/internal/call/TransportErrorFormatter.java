@@ -14,6 +14,11 @@ public final class TransportErrorFormatter {
 
     static String of(Status status) {
         IOException system = rootIoException(status.getCause());
+        // By name, because the class is not on the compile class path.
+        if (system != null && system.getClass().getSimpleName().endsWith("ProxyConnectException")) {
+            return "the proxy of https.proxyHost did not connect to the node; to bypass it, add the node to http.nonProxyHosts: "
+                    + system.getMessage();
+        }
         if (system instanceof UnknownHostException) { // its message is only the host name
             return "unknown host";
         }

@@ -11,6 +11,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
@@ -54,6 +55,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
     private final Map<String, NodeStream> streams = new HashMap<>();
     private final Set<ManagedChannel> monitored = new HashSet<>();
     private @Nullable LeaseRenewer renewer;
+    private @Nullable String lastError; // since the last renewal
 
     /** Creates streams over {@code channels}. {@code headers} receives the node address and the header of every response. */
     public GrpcRenewalStreams(
@@ -85,6 +87,11 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         if (stream != null) {
             stream.cancel();
         }
+    }
+
+    @Override
+    public String describeFailure() {
+        return lastError == null ? RenewalStreams.super.describeFailure() : lastError;
     }
 
     private @Nullable NodeStream open(String node) {
@@ -206,8 +213,10 @@ public final class GrpcRenewalStreams implements RenewalStreams {
                     log.debug("The renewal stream to {} broke: {}", node, error.toString());
                     AttemptFailure failure =
                             new AttemptFailure(Status.fromThrowable(error), Status.trailersFromThrowable(error), true);
-                    if (GrpcExceptionMapper.toException(failure, CallRetrySafety.READ, "KeepAlive at " + node)
-                            instanceof AccessRefusedException denial) {
+                    RegistryException cause =
+                            GrpcExceptionMapper.toException(failure, CallRetrySafety.READ, "KeepAlive at " + node);
+                    lastError = cause.getMessage();
+                    if (cause instanceof AccessRefusedException denial) {
                         renewer.onAccessDenied(node, denial);
                     } else {
                         renewer.onStreamBroken(node);
@@ -227,6 +236,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
                 headers.accept(node, response.getHeader());
             }
             if (isRenewal(response)) {
+                lastError = null;
                 ClusterIdentity cluster = ClusterIdentity.of(response.getHeader());
                 to.onResponse(node, id, cluster, ClientResponseMapper.outcomes(response.getExceptionsList()));
             } else if (response.getError() == ErrorReason.ERROR_REASON_UNAUTHENTICATED) {
@@ -235,6 +245,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
                 to.onAccessDenied(node, id, GrpcExceptionMapper.renewalDenied(node, PERMISSION_DENIED));
             } else {
                 log.debug("{} did not renew: {}", node, response.getError());
+                lastError = node + " responded with " + response.getError();
                 to.onRejected(node, id);
             }
         }

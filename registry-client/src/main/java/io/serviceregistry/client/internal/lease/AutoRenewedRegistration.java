@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.lease;
 
+import io.serviceregistry.client.internal.call.RetryLog;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.InstanceExistsException;
@@ -55,6 +56,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
     private final RegistrationEpoch epoch;
     private final InstanceUpdateSender updates;
 
+
     private volatile @Nullable RegistryException failure; // last Register failure; null once registered
     private boolean closing;
     private @Nullable PendingRegistration pending;
@@ -75,10 +77,11 @@ public final class AutoRenewedRegistration implements RenewalListener {
         this.env = route.current();
         this.key = spec.key();
         this.options = options;
+
         this.desired = new DesiredInstanceSpec(spec, env.notifier().completions());
         this.state = new RegistrationStateHolder(spec.key(), options.listener(), env);
         this.loop = new RecoveringScheduler(env.scheduler(), this::recover);
-        this.epoch = new RegistrationEpoch(loop, env.backoff(), env.limiter());
+        this.epoch = new RegistrationEpoch(loop, env.backoff(), env.limiter(), new RetryLog(log, "register or update " + key));
         this.updates = new InstanceUpdateSender(desired, () -> env.calls(), epoch, this::fence, this::loseLease);
     }
 
@@ -216,8 +219,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
             registerAgain();
         } else {
             failure = notFollowed;
-            log.info("Failed to register {}; retrying: {}", key, notFollowed.getMessage());
-            epoch.retry(this::registerAgain);
+            epoch.retry(notFollowed, this::registerAgain);
         }
     }
 
@@ -330,7 +332,6 @@ public final class AutoRenewedRegistration implements RenewalListener {
                 terminate(new RegistrationState.Rejected(error));
             } else {
                 // The cause (registry full, access denied, no leader) may clear, so a healthy process keeps retrying.
-                log.info("Failed to register {}; retrying: {}", attempt.spec.key(), error.getMessage());
                 Runnable startOver = () -> startRegistering(attempt.condition, attempt.reclaiming);
                 epoch.retry(error, lost != null ? () -> reclaim(lost) : startOver);
             }
@@ -351,7 +352,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
                             || unverified != null) {
                         reclaimed(lost, ResponseHeader.getDefaultInstance(), null);
                     } else {
-                        epoch.retry(() -> reclaim(lost));
+                        epoch.retry(error, () -> reclaim(lost));
                     }
                 });
     }

@@ -76,7 +76,7 @@ final class InstanceUpdateSender {
                                 .build(),
                         spec,
                         version),
-                error -> scheduleRetry(),
+                this::scheduleRetry,
                 calls::releaseId);
     }
 
@@ -103,15 +103,15 @@ final class InstanceUpdateSender {
             onLeaseLost.run();
         } else if (error instanceof InvalidFieldException) {
             desired.revert(error);
-            scheduleRetry(); // restores the acknowledged values, in case an earlier update was applied
+            scheduleRetry(error); // restores the acknowledged values, in case an earlier update was applied
         } else {
-            scheduleRetry();
+            scheduleRetry(error);
         }
     }
 
     /** Retries with a new request id. This is safe, because an update sets absolute values and is therefore idempotent. */
-    private void scheduleRetry() {
+    private void scheduleRetry(RegistryException error) {
         inFlight = false;
-        epoch.retry(this::sendPending);
+        epoch.retry(error, this::sendPending);
     }
 }

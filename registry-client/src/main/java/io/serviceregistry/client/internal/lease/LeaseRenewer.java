@@ -1,14 +1,15 @@
 package io.serviceregistry.client.internal.lease;
 
-import java.time.InstantSource;
-import java.time.Instant;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.RetryLog;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -59,12 +60,13 @@ public final class LeaseRenewer {
     private final RenewalNodeSelector nodes;
     private final RandomGenerator random;
     private final LeaseCounters counts;
-private final InstantSource wallClock;
+    private final InstantSource wallClock;
 
     private final Map<Long, TrackedLease> leases = new HashMap<>();
     private final RenewalQueue dueQueue = new RenewalQueue();
     private final OutstandingRenewals outstanding;
     private final RenewalTimeouts timeouts = new RenewalTimeouts();
+    private final RetryLog retries = new RetryLog(log, "renew leases");
     private final Set<String> streamsTo = new HashSet<>();
 
     private long lastCorrelationId;
@@ -78,7 +80,13 @@ private final InstantSource wallClock;
      */
     public LeaseRenewer(
             SerialScheduler scheduler, RenewalStreams streams, Supplier<List<String>> nodes, RandomGenerator random) {
-        this(scheduler, streams, nodes, random, new LeaseCounters(), () -> Instant.EPOCH.plusNanos(scheduler.nowNanos()));
+        this(
+                scheduler,
+                streams,
+                nodes,
+                random,
+                new LeaseCounters(),
+                () -> Instant.EPOCH.plusNanos(scheduler.nowNanos()));
     }
 
     /** Creates a renewer whose counters may be shared with the renewers of other clusters. */
@@ -87,8 +95,9 @@ private final InstantSource wallClock;
             RenewalStreams streams,
             Supplier<List<String>> nodes,
             RandomGenerator random,
-            LeaseCounters counts, InstantSource wallClock) {
-this.wallClock = wallClock;
+            LeaseCounters counts,
+            InstantSource wallClock) {
+        this.wallClock = wallClock;
         this.counts = counts;
         this.outstanding = new OutstandingRenewals(counts);
         this.loop = new RecoveringScheduler(scheduler, this::recover);
@@ -155,6 +164,7 @@ this.wallClock = wallClock;
     }
 
     private void applyResult(RenewalAttempt attempt, ClusterIdentity cluster, Map<Long, RenewalStatus> exceptions) {
+        retries.onSuccess();
         if (attempt.isAwaited()) {
             timeouts.onResponse(loop.nowNanos() - attempt.sentNanos);
             if (attempt.timedOut || attempt.turn > 1) {
@@ -359,7 +369,7 @@ this.wallClock = wallClock;
             return;
         }
         nodes.clear();
-        log.debug("No node renewed {} leases; trying again", waiting.size());
+        retries.onFailure(loop.nowNanos(), streams.describeFailure());
         double jitter = random.nextDouble();
         for (TrackedLease lease : waiting) {
             backOff(lease, jitter);
@@ -403,10 +413,12 @@ this.wallClock = wallClock;
     }
 
     private void scheduleRenewal(TrackedLease lease, double jitter) {
-dueQueue.schedule(lease, lease.dueAfter(jitter, loop.nowNanos() - wallClock.instant().getNano()));
-}
+        dueQueue.schedule(
+                lease,
+                lease.dueAfter(jitter, loop.nowNanos() - wallClock.instant().getNano()));
+    }
 
-/** Fails all pending attempts at a node whose stream broke or timed out. */
+    /** Fails all pending attempts at a node whose stream broke or timed out. */
     private void failAttempts(String node) {
         outstanding.removeAll(node).forEach(this::tryNext);
     }

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.lease;
 
+import io.serviceregistry.client.internal.call.RetryLog;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.Backoff;
@@ -17,11 +18,13 @@ final class RegistrationEpoch {
 
     private final SerialScheduler scheduler;
     private final Backoff backoff;
+private final RetryLog retries;
     private RegisterConcurrencyLimiter limiter;
     private int number;
     private int failures; // consecutive
 
-    RegistrationEpoch(SerialScheduler scheduler, Backoff backoff, RegisterConcurrencyLimiter limiter) {
+    RegistrationEpoch(SerialScheduler scheduler, Backoff backoff, RegisterConcurrencyLimiter limiter, RetryLog retries) {
+this.retries = retries;
         this.scheduler = scheduler;
         this.backoff = backoff;
         this.limiter = limiter;
@@ -51,6 +54,7 @@ final class RegistrationEpoch {
 
     /** Resets the failure count and releases the permit. */
     void onSuccess() {
+retries.onSuccess();
         failures = 0;
         limiter.release(this);
     }
@@ -89,6 +93,7 @@ final class RegistrationEpoch {
 
     /** Schedules a retry, with a longer backoff if {@code error} is an authentication or permission error. */
     void retry(RegistryException error, Runnable again) {
+retries.onFailure(scheduler.nowNanos(), error.getMessage());
         failures++;
         limiter.release(this);
         boolean denied = error instanceof AccessRefusedException;

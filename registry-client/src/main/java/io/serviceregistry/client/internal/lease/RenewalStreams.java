@@ -15,4 +15,9 @@ public interface RenewalStreams {
 
     /** Cancels the stream to a node and discards its pending responses. The next request opens a new stream. */
     void reset(String node);
+
+    /** Describes why the latest renewals have failed. */
+    default String describeFailure() {
+        return "no node responded in time";
+    }
 }

@@ -17,6 +17,7 @@ import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.internal.call.FederationErrors;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.HomeRoute;
+import io.serviceregistry.client.internal.call.RetryLog;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
@@ -77,6 +78,7 @@ public final class ReconnectingWatch {
     private final RecoveringScheduler loop;
     private final WatchStateHolder state;
     private final WatchResponseAssembler watched;
+    private final RetryLog retries;
     private final WatchFreshness freshness = new WatchFreshness();
     private final Set<String> tried = new HashSet<>();
     private int failures;
@@ -110,6 +112,7 @@ public final class ReconnectingWatch {
             HomeRoute<WatchDependencies> route,
             boolean allowStale) {
         this.query = query;
+        this.retries = new RetryLog(log, "watch " + query.namespace() + '/' + query.services());
         this.cluster = cluster;
         this.allowStale = allowStale;
         this.observer = observer;
@@ -293,19 +296,19 @@ public final class ReconnectingWatch {
     }
 
     /** Leaves a hung node early. A timeout cannot tell it from a node that has queued the snapshot, but a cheap call can. */
-private void scheduleConnectingCheck(int number, WatchPlacement placement, boolean probe) {
+    private void scheduleConnectingCheck(int number, WatchPlacement placement, boolean probe) {
         loop.schedule(CONNECTING_CHECK_NANOS, () -> {
             if (number != attempt || established) {
                 return;
             }
             if (placement.shouldStopConnecting()) {
                 moveToPreferredNode();
-            return;
-}
-scheduleConnectingCheck(number, placement, false);
-if (probe && env.nodes().ring().size() > 1) {
-env.probeNode().run();
-}
+                return;
+            }
+            scheduleConnectingCheck(number, placement, false);
+            if (probe && env.nodes().ring().size() > 1) {
+                env.probeNode().run();
+            }
         });
     }
 
@@ -379,6 +382,7 @@ env.probeNode().run();
             env.nodes().markHealthy(node);
             env.nodes().preferIfUndecided(node);
             route.onAccepted();
+            retries.onSuccess();
             state.transitionTo(new WatchState.Following(node));
         }
     }
@@ -463,6 +467,9 @@ env.probeNode().run();
     private void reconnect(@Nullable RegistryException cause, long retryAfterNanos) {
         closeStream();
         state.onReconnecting(cause);
+        if (cause != null) {
+            retries.onFailure(loop.nowNanos(), cause.getMessage());
+        }
         failures++;
         int number = attempt;
         long wait = failures == 1
