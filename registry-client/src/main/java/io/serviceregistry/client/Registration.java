@@ -30,6 +30,23 @@ public final class Registration implements AutoCloseable {
         this.closeTimeout = closeTimeout;
     }
 
+    /**
+     * Keeps this registration open if a newer one replaces it. Its state is then {@code Registering} instead of {@code Fenced}, and it
+     * registers again within seconds after the newer one has deregistered or expired, as after a failed deployment. Has no effect once
+     * this registration is fenced.
+     *
+     * @return this registration
+     */
+    public Registration reclaimWhenVacant() {
+        kept.reclaimWhenVacant();
+        return this;
+    }
+
+    /** Returns true if a newer registration has replaced this one, until this one has {@linkplain #reclaimWhenVacant reclaimed} the id. */
+    public boolean isReplaced() {
+        return kept.state().isReplaced();
+    }
+
     /** Returns the current state of this registration. */
     public RegistrationState state() {
         return kept.state().current();

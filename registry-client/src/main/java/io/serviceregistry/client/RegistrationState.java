@@ -52,7 +52,7 @@ public sealed interface RegistrationState {
 
     /**
      * A newer registration of the instance has replaced this one. The client never re-registers automatically; that decision is left to the
-     * application.
+     * application. See {@link Registration#reclaimWhenVacant}.
      *
      * @param leaseId the replaced lease, or 0 if the client never received a lease id
      */

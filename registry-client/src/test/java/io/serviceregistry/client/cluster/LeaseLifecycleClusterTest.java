@@ -25,6 +25,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.ServiceInstances;
+import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchedInstances;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests lease expiry, recovery and fencing on three real nodes, as seen by the lease holder and by other clients. */
@@ -147,6 +149,33 @@ class LeaseLifecycleClusterTest {
                     .as("still REPLACED after the newer registration is removed")
                     .containsEntry(oldLease, RenewalStatus.REPLACED);
         }
+    }
+
+    @Test
+    void replacedRegistrationReclaimsItsIdOnceTheReplacementHasDeregisteredOrExpired() {
+        InstanceSpec left = InstanceSpec.of("reclaimed", "left", "http://old:1");
+        InstanceSpec crashed = InstanceSpec.of("reclaimed", "crashed", "http://old:1");
+        InstanceSpec alive = InstanceSpec.of("reclaimed", "alive", "http://old:1");
+        LeasePolicy brief = LeasePolicy.ofTtl(TTL).withoutRemoval();
+        List<Registration> old = Stream.of(left, crashed, alive)
+                .map(spec -> client.keepRegistered(spec.withLease(brief)).reclaimWhenVacant())
+                .toList();
+        old.forEach(registration -> registration.awaitRegistered(WAIT_TIMEOUT));
+
+        long aliveLease = client.register(alive.withLease(LeasePolicy.ofTtl(Duration.ofHours(1))))
+                .leaseId();
+        client.deregister(left.key(), client.register(left).leaseId());
+        client.register(crashed.withLease(brief));
+
+        await().atMost(WAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(old)
+                        .extracting(registration -> registration.counters().reRegistrations())
+                        .containsExactly(1L, 1L, 0L));
+        assertThat(old).extracting(Registration::isReplaced).containsExactly(false, false, true);
+        old.forEach(Registration::close);
+        assertThat(client.discover(ServiceQuery.of("reclaimed")).instances())
+                .extracting(Instance::leaseId)
+                .containsExactly(aliveLease);
     }
 
     private List<ServiceInstances> readOnAllNodes(String service) {

@@ -1,6 +1,5 @@
 package io.serviceregistry.client.internal.lease;
 
-import io.serviceregistry.client.internal.call.RetryLog;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.InstanceExistsException;
@@ -17,6 +16,7 @@ import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.HomeRoute;
+import io.serviceregistry.client.internal.call.RetryLog;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.proto.v1.Instance;
@@ -56,8 +56,8 @@ public final class AutoRenewedRegistration implements RenewalListener {
     private final RegistrationEpoch epoch;
     private final InstanceUpdateSender updates;
 
-
     private volatile @Nullable RegistryException failure; // last Register failure; null once registered
+    private volatile boolean reclaimWhenVacant;
     private boolean closing;
     private @Nullable PendingRegistration pending;
     private @Nullable PreviousHomeLease previousHome;
@@ -81,13 +81,19 @@ public final class AutoRenewedRegistration implements RenewalListener {
         this.desired = new DesiredInstanceSpec(spec, env.notifier().completions());
         this.state = new RegistrationStateHolder(spec.key(), options.listener(), env);
         this.loop = new RecoveringScheduler(env.scheduler(), this::recover);
-        this.epoch = new RegistrationEpoch(loop, env.backoff(), env.limiter(), new RetryLog(log, "register or update " + key));
+        this.epoch = new RegistrationEpoch(
+                loop, env.backoff(), env.limiter(), new RetryLog(log, "register or update " + key));
         this.updates = new InstanceUpdateSender(desired, () -> env.calls(), epoch, this::fence, this::loseLease);
     }
 
     /** Starts registering. Must be called once. Thread-safe. */
     public void start() {
         loop.execute(this::registerAgain);
+    }
+
+    /** Makes a replaced registration wait for its id instead of terminating. Thread-safe. */
+    public void reclaimWhenVacant() {
+        reclaimWhenVacant = true;
     }
 
     /** Returns the holder of the current registration state. Thread-safe. */
@@ -224,17 +230,25 @@ public final class AutoRenewedRegistration implements RenewalListener {
     }
 
     private void registerAgain() {
+        if (state.isReplaced()) {
+            startRegistering(RegisterCondition.ifAbsent(), true);
+            return;
+        }
         RegisterCondition first = options.ifAbsent() ? RegisterCondition.ifAbsent() : RegisterCondition.none();
         startRegistering(leaseId == 0 ? first : RegisterCondition.previousLease(leaseId), false);
     }
 
     private void startRegistering(RegisterCondition condition, boolean reclaiming) {
+        becomeUnregistered();
+        epoch.runWithPermit(() -> createRequest(condition, reclaiming));
+    }
+
+    private void becomeUnregistered() {
         epoch.next();
         hasLease = false;
         pending = null;
         updates.stop();
         state.transitionTo(new RegistrationState.Registering(leaseId));
-        epoch.runWithPermit(() -> createRequest(condition, reclaiming));
     }
 
     private void createRequest(RegisterCondition condition, boolean reclaiming) {
@@ -332,7 +346,10 @@ public final class AutoRenewedRegistration implements RenewalListener {
                 terminate(new RegistrationState.Rejected(error));
             } else {
                 // The cause (registry full, access denied, no leader) may clear, so a healthy process keeps retrying.
-                Runnable startOver = () -> startRegistering(attempt.condition, attempt.reclaiming);
+                // An expired replacement may recover in the meantime, so its condition is not reused.
+                Runnable startOver = state.isReplaced()
+                        ? this::registerAgain
+                        : () -> startRegistering(attempt.condition, attempt.reclaiming);
                 epoch.retry(error, lost != null ? () -> reclaim(lost) : startOver);
             }
         }
@@ -367,9 +384,9 @@ public final class AutoRenewedRegistration implements RenewalListener {
             // The lease has not been renewed since it was granted, so make it due immediately.
             long longAgo = env.scheduler().nowNanos() - TimeUnit.MILLISECONDS.toNanos(ttlMillis);
             acceptLease(lost, header, adopted.getLeaseId(), adopted.getRegisteredRevision(), ttlMillis, longAgo);
-        } else if (condition != null && !closing) {
+        } else if (condition != null && !closing && !state.isReplaced()) {
             startRegistering(condition, true);
-        } else if (condition != null) {
+        } else if (closing) {
             terminate(new RegistrationState.Closed());
         } else {
             fence();
@@ -429,8 +446,15 @@ public final class AutoRenewedRegistration implements RenewalListener {
     }
 
     private void fence() {
-        log.warn("Fenced: a newer registration has replaced {}", key);
-        terminate(closing ? new RegistrationState.Closed() : new RegistrationState.Fenced(leaseId));
+        boolean reclaims = reclaimWhenVacant && !closing;
+        state.onReplaced(reclaims);
+        if (!reclaims) {
+            terminate(closing ? new RegistrationState.Closed() : new RegistrationState.Fenced(leaseId));
+            return;
+        }
+        env.renewer().stopRenewing(leaseId);
+        becomeUnregistered();
+        new VacancyPoller(env, epoch, key, condition -> startRegistering(condition, true)).schedule();
     }
 
     private void terminate(RegistrationState last) {

@@ -1,10 +1,10 @@
 package io.serviceregistry.client.internal.lease;
 
-import io.serviceregistry.client.internal.call.RetryLog;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.RetryLog;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -18,13 +18,14 @@ final class RegistrationEpoch {
 
     private final SerialScheduler scheduler;
     private final Backoff backoff;
-private final RetryLog retries;
+    private final RetryLog retries;
     private RegisterConcurrencyLimiter limiter;
     private int number;
     private int failures; // consecutive
 
-    RegistrationEpoch(SerialScheduler scheduler, Backoff backoff, RegisterConcurrencyLimiter limiter, RetryLog retries) {
-this.retries = retries;
+    RegistrationEpoch(
+            SerialScheduler scheduler, Backoff backoff, RegisterConcurrencyLimiter limiter, RetryLog retries) {
+        this.retries = retries;
         this.scheduler = scheduler;
         this.backoff = backoff;
         this.limiter = limiter;
@@ -54,7 +55,7 @@ this.retries = retries;
 
     /** Resets the failure count and releases the permit. */
     void onSuccess() {
-retries.onSuccess();
+        retries.onSuccess();
         failures = 0;
         limiter.release(this);
     }
@@ -93,14 +94,15 @@ retries.onSuccess();
 
     /** Schedules a retry, with a longer backoff if {@code error} is an authentication or permission error. */
     void retry(RegistryException error, Runnable again) {
-retries.onFailure(scheduler.nowNanos(), error.getMessage());
+        retries.onFailure(scheduler.nowNanos(), error.getMessage());
         failures++;
         limiter.release(this);
         boolean denied = error instanceof AccessRefusedException;
         after(denied ? backoff.slowDelayNanos(failures) : backoff.delayNanos(failures), again);
     }
 
-    private void after(long delayNanos, Runnable again) {
+    /** Runs a step after a delay, unless the epoch has ended by then. */
+    void after(long delayNanos, Runnable again) {
         int epoch = number;
         scheduler.schedule(delayNanos, () -> {
             if (number == epoch) {

@@ -22,6 +22,7 @@ public final class RegistrationStateHolder extends AwaitableState<RegistrationSt
     private final InstanceKey key;
     private final RegistrationListener listener;
     private final RegistrationDependencies env;
+    private volatile boolean replaced;
     private volatile RegistrationCounters counts = new RegistrationCounters(0, 0, 0);
     private volatile CompletableFuture<RegistrationState> settled = new CompletableFuture<>();
     private @Nullable AccessRefusedException refusal; // guarded by this
@@ -51,6 +52,23 @@ public final class RegistrationStateHolder extends AwaitableState<RegistrationSt
         return settled;
     }
 
+    /** Returns true if another registration has taken the instance's id since the last lease was granted. */
+    public boolean isReplaced() {
+        return replaced;
+    }
+
+    void onReplaced(boolean reclaims) {
+        if (!replaced) {
+            log.warn(
+                    "Fenced: a newer registration has replaced {}. {}",
+                    key,
+                    reclaims
+                            ? "This process registers again once that one has ended"
+                            : "This process stays unregistered");
+        }
+        replaced = true;
+    }
+
     void transitionTo(RegistrationState next) {
         RegistrationState previous = current();
         if (!previous.equals(next)) {
@@ -69,6 +87,7 @@ public final class RegistrationStateHolder extends AwaitableState<RegistrationSt
 
     /** Records that a lease was granted, before the state changes. */
     void onLeaseGranted(boolean first) {
+        replaced = false;
         if (!first) {
             counts = new RegistrationCounters(counts.renewals(), counts.recoveries(), counts.reRegistrations() + 1);
             env.renewer().counts().reRegistered();
