@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient.Response;
 import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
 import io.serviceregistry.node.protocol.eureka.model.EurekaXmlNames;
@@ -135,6 +136,23 @@ class EurekaFetchHandlerTest {
         assertThat(response.findValues("weight")).containsExactly("50", "100");
         assertThat(response.body())
                 .contains("\"securePort\":{\"$\":443,\"@enabled\":\"true\"}", "\"tags\":\"x,y\"", "\"zone\":\"z\"");
+    }
+
+    @Test
+    void derivesTheActuatorUrlsOfInstancesOfOtherProtocols() {
+        api.register(spec("billing/a")
+                .endpoints(List.of(
+                        new Endpoint("", "http://a:80"), new Endpoint("management", "https://[::1]:9/admin/"))));
+        api.register(spec("billing/b").endpoints(List.of(new Endpoint("", "http://b:81"))));
+
+        Response response = client.get("/apps");
+
+        assertThat(response.findValues("homePageUrl")).containsExactly("http://a:80/", "http://b:81/");
+        assertThat(response.findValues("healthCheckUrl"))
+                .containsExactly("https://[::1]:9/admin/health", "http://b:81/actuator/health");
+        assertThat(response.findValues("management.port")).containsExactly("9");
+        assertThat(ConsulInstance.of(api.find("billing/a").orElseThrow()).meta())
+                .containsEntry("management-context-path", "/admin/");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.consul.model;
 
+import io.serviceregistry.node.api.validation.DerivedMetadata;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
@@ -121,6 +122,10 @@ public record ConsulInstance(
     /** Returns the {@code Meta} field, with the {@code zone} and {@code secure} entries from which Spring reads the zone and scheme. */
     public SortedMap<String, String> meta() {
         SortedMap<String, String> meta = registeredMeta();
+        if (!isConsulRegistered()) {
+            // Consul allows no dots in keys, and Spring Boot Admin accepts hyphens instead.
+            DerivedMetadata.forEach(spec(), (key, value) -> meta.putIfAbsent(key.replace('.', '-'), value));
+        }
         if (!spec().zone().isEmpty()) {
             meta.putIfAbsent("zone", spec().zone());
         }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.api.validation.DerivedMetadata;
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
@@ -171,7 +172,9 @@ public final class EurekaMapper {
         json.putObject("securePort").put("$", first.port()).put("@enabled", secure);
         json.putObject("dataCenterInfo").put("name", "MyOwn");
         ObjectNode metadata = json.putObject("metadata");
+        DerivedMetadata.forEach(spec, metadata::put);
         spec.metadata().forEach(metadata::put);
+        addUrls(json, new ParsedEndpoint(secure ? "https" : "http", first.host(), first.port()), metadata);
         if (!spec.zone().isEmpty()) {
             metadata.put("zone", spec.zone());
         }
@@ -179,5 +182,21 @@ public final class EurekaMapper {
             metadata.put("tags", String.join(",", spec.tags()));
         }
         return EurekaInstanceParser.parse(json);
+    }
+
+    /** Adds the URLs that every Spring Cloud Netflix instance has, with its defaults. Spring Boot Admin fails on an instance without them. */
+    private static void addUrls(ObjectNode json, ParsedEndpoint home, JsonNode metadata) {
+        String scheme = metadata.path("management.scheme").asText(home.scheme());
+        String host = home.hostAndPort().substring(0, home.hostAndPort().lastIndexOf(':'));
+        String path = metadata.path("management.context-path").asText("/actuator");
+        String actuator = scheme + "://" + metadata.path("management.address").asText(host) + ':'
+                + metadata.path("management.port").asInt(home.port()) + (path.startsWith("/") ? "" : "/") + path
+                + (path.isEmpty() || path.endsWith("/") ? "" : "/");
+        json.put("homePageUrl", home.scheme() + "://" + home.hostAndPort() + '/');
+        json.put("statusPageUrl", actuator + "info");
+        json.put("healthCheckUrl", actuator + "health");
+        if (scheme.equals("https")) {
+            json.put("secureHealthCheckUrl", actuator + "health");
+        }
     }
 }
