@@ -35,6 +35,7 @@ export function startPolling() {
   poll('changeHistory', 3_000, changeHistoryPath);
   poll('overrides', 2_000, ({page, namespace}) => page === 'overrides' && !missingPermission('OPERATE')
       && `/v1/overrides?${new URLSearchParams({namespace, page_size: 1000, 'read.consistency': 'local'})}`);
+  poll('weights', 2_000, weightOverridesPath, loadWeightOverrides);
   poll('locks', 2_000, ({page}) => page === 'locks' && !missingPermission('LOCK') && lockListPath(page));
   poll('sessions', 2_000, ({page}) => page === 'sessions' && !missingPermission('LOCK') && lockListPath(page));
   poll('keys', 2_000, ({page}) => page === 'keys' && !missingPermission('KV_READ') && lockListPath(page), loadKeys);
@@ -67,6 +68,12 @@ export function lockListPath(list) {
 export function changeHistoryPath({namespace, service, instanceId = ''}) {
   const query = {instance_id: instanceId, page_size: HISTORY_ROWS, page_token: state.filter.historyPages.at(-1) ?? '', 'read.consistency': 'local'};
   return service !== undefined && !homeOf(namespace) && mayReadHistory(service) && `${servicePath(namespace, service)}/history?${new URLSearchParams(query)}`;
+}
+
+/** Returns the request path for the weight overrides of the current namespace, or false if the page shows none. */
+export function weightOverridesPath({page, namespace, service}) {
+  return (page === 'overrides' || page === 'service') && !homeOf(namespace) && !missingPermission('OPERATE', service)
+      && `/v1/weight-overrides?${new URLSearchParams({namespace, page_size: 1000, 'read.consistency': 'local'})}`;
 }
 
 function mirrorListPath() {
@@ -178,6 +185,16 @@ async function loadGrants(path) {
     grants.push(...page.grants);
   } while (page.next_page_token !== '');
   return {grants, revision: Number(page.header.revision)};
+}
+
+async function loadWeightOverrides(path) {
+  const overrides = [];
+  let page = {next_page_token: ''};
+  do {
+    page = await get(state.connection.origin, `${path}&page_token=${page.next_page_token}`);
+    overrides.push(...page.overrides);
+  } while (page.next_page_token !== '');
+  return overrides;
 }
 
 /** Loads a page of keys, and decodes their values once instead of at every rendering. */

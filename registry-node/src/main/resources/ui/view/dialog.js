@@ -8,13 +8,14 @@ import {changed, originOf, state} from '../state.js';
 import {LOCK_FORMS} from './lock-forms.js';
 import {OVERRIDE_FORMS, toValues} from './override-forms.js';
 import {TOKEN_FORMS} from './token-forms.js';
+import {WEIGHT_FORMS} from './weight-forms.js';
 
 /**
  * The forms by name. A form has the texts `title`, `text` and `action`, and the functions `subject`, `fields` (optional), `submit` and
  * `success`, which receive its values. All values are strings, so that they fit into a URL. A form that does not change the catalog also
  * has the function `revision`, which returns the revision to report from the response, or null.
  */
-const FORMS = {...OVERRIDE_FORMS, ...TOKEN_FORMS, ...LOCK_FORMS};
+const FORMS = {...OVERRIDE_FORMS, ...WEIGHT_FORMS, ...TOKEN_FORMS, ...LOCK_FORMS};
 
 let lastId = 0;
 let shownId = 0;

@@ -7,6 +7,7 @@ import {deniedNotice} from './access.js';
 import {historySection, removalSentence} from './change-history.js';
 import {ago, badge, chip, empty, endpointText, lastChange, leaseRemaining, selfPreservationBadge, statusChip, table} from './components.js';
 import {overrideButtons} from './service.js';
+import {weightButton} from './weights.js';
 
 export function instancePage() {
   const {namespace, service, instanceId} = state.route;
@@ -35,7 +36,7 @@ function details(instance) {
           ['Last change', lastChange(instance)],
           ['Revision', number(instance.modified_revision)],
           ['Zone', spec.zone || '–'],
-          ['Weight', number(spec.weight)],
+          ['Weight', weightButton(instance)],
         ])),
         card('Lease', facts([
           ['Remaining', leaseRemaining(instance)],

@@ -23,9 +23,7 @@ export const OVERRIDE_FORMS = {
     action: 'Set override',
     submit: values => write('PUT', overridePath(toScope(values)), {
       status: values.status ?? 'EFFECTIVE_STATUS_DRAINING',
-      reason: values.reason ?? '',
-      owner: state.owner = values.owner ?? '',
-      expires_after_millis: values.expires ?? '0',
+      ...noteOf(values),
     }),
     success: (values, {registered}) => `Set the override of ${nameOf(values)}${registered === '0' ? ', which has no registered instances' : ''}`,
   },
@@ -87,11 +85,24 @@ function overrideFields(values) {
     values.free ? scopeFields(values) : null,
     instanceCount(values),
     selectField('Status', 'status', STATUSES, values.status),
+    noteFields(values),
+    values.current ? el.p({class: 'dim'}, `The current override is ${status(values.current)}.`) : null,
+  ];
+}
+
+/** Returns the fields that status and weight overrides have in common. */
+export function noteFields(values) {
+  return [
     field('Reason', el.input({name: 'reason', maxlength: 255, defaultValue: values.reason ?? '', autocomplete: 'off'})),
     field('Owner', el.input({name: 'owner', maxlength: 128, defaultValue: values.owner || state.owner, autocomplete: 'off'})),
     selectField('Expires', 'expires', EXPIRIES, values.expires),
-    values.current ? el.p({class: 'dim'}, `The current override is ${status(values.current)}.`) : null,
   ];
+}
+
+/** Converts the values of `noteFields` to request fields, and remembers the owner for the next form. */
+export function noteOf(values) {
+  state.owner = values.owner ?? '';
+  return {reason: values.reason ?? '', owner: state.owner, expires_after_millis: values.expires ?? '0'};
 }
 
 /** Returns the fields that select the scope of an override. The scope does not need to have any instances. */

@@ -1,4 +1,4 @@
-// The list of the status overrides in a namespace.
+// The lists of the status and weight overrides in a namespace.
 import {el} from '../dom.js';
 import {duration, number} from '../format.js';
 import {to} from '../route.js';
@@ -7,6 +7,7 @@ import {deniedNotice, partialNote} from './access.js';
 import {dash, empty, instanceLink, moreButton, namespaceField, sorted, statusChip, table, visibleRows, withResource} from './components.js';
 import {openClearOverride, openOverride} from './dialog.js';
 import {instancesIn} from './override-forms.js';
+import {weightOverridesSection} from './weights.js';
 
 const COLUMNS = [
   {text: 'Scope', by: scopeType},
@@ -24,7 +25,7 @@ export function overridesPage() {
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Overrides'),
           el.button({type: 'button', class: 'end', onClick: () => openOverride(null)}, 'Add override…')),
       el.div({class: 'tools'}, namespaceField()),
-      deniedNotice('OPERATE') ?? [withResource('overrides', 'overrides', list), partialNote('OPERATE')]);
+      deniedNotice('OPERATE') ?? [withResource('overrides', 'overrides', list), weightOverridesSection(), partialNote('OPERATE')]);
 }
 
 function list({overrides}) {

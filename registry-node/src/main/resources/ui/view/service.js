@@ -4,12 +4,14 @@ import {el} from '../dom.js';
 import {plural} from '../format.js';
 import {MAX_LEASES} from '../polling.js';
 import {to, toWith} from '../route.js';
+import {sharesOf} from '../shares.js';
 import {state} from '../state.js';
 import {deniedNotice} from './access.js';
 import {historySection, removalSentence} from './change-history.js';
 import {badge, checkBadges, dash, empty, endpointText, filterField, instanceLink, lastChange, leaseRemaining, matches, moreButton, selfPreservationBadge,
   sorted, statusChip, statusFilter, table, visibleRows} from './components.js';
-import {openClearOverride, openOverride, openRelease} from './dialog.js';
+import {openClearOverride, openDialog, openOverride, openRelease} from './dialog.js';
+import {weightButton, weightOverridesSection} from './weights.js';
 
 const COLUMNS = [
   {text: 'Instance', class: 'clip', by: ({spec}) => spec.key.instance_id},
@@ -17,6 +19,7 @@ const COLUMNS = [
   {text: 'Address', class: 'clip', by: ({spec}) => spec.endpoints[0]?.uri},
   {text: 'Zone', by: ({spec}) => spec.zone || undefined},
   {text: 'Weight', class: 'right', by: ({spec}) => spec.weight},
+  {text: 'Share', class: 'right'},
   {text: 'Lease', by: ({spec}) => state.leases.byId.get(spec.key.instance_id)?.remainingMillis ?? undefined},
   {text: 'Last change', by: instance => Number(instance.modified_at_millis), descending: true},
   '',
@@ -30,23 +33,26 @@ export function servicePage() {
       el.header({class: 'page'}, el.h1({tabindex: -1}, name), service ? statusFilter(service.counts.statuses) : null,
           el.span({class: 'actions end'},
               el.a({class: 'button', href: toWith({service: name}, 'events', namespace)}, 'View events'),
+              el.button({type: 'button', onClick: () => openDialog('weight', {namespace, service: name, free: 'yes'})}, 'Set weights…'),
               el.button({type: 'button', onClick: () => openOverride({service: {namespace, service: name}})}, 'Override service…'))),
       service
           ? instances(namespace, service)
           : deniedNotice('DISCOVER', name) ?? empty(state.catalog === null
               ? 'Loading instances…'
               : `This service has no registered instances.${removalSentence('The last one')}`),
+      weightOverridesSection(),
       historySection());
 }
 
 function instances(namespace, service) {
   const shown = service.sorted.filter(isShown);
+  const shares = sharesOf(service.sorted);
   return [
     service.counts.held ? selfPreservationNotice(namespace, service.name) : null,
     el.div({class: 'tools'}, filterField('text', 'Filter', 'ID, address, zone, tag or metadata')),
     shown.length === 0
         ? empty('No instances match the filter.')
-        : table(COLUMNS, visibleRows(sorted('Instances', COLUMNS, shown), row), {label: 'Instances'}),
+        : table(COLUMNS, visibleRows(sorted('Instances', COLUMNS, shown), instance => row(instance, shares)), {label: 'Instances'}),
     moreButton(shown.length, 'instances'),
     service.counts.total > MAX_LEASES ? el.p({class: 'dim'},
         `Lease times are shown for the first ${plural(MAX_LEASES, 'instance')}. Open another instance to see its lease.`) : null,
@@ -67,7 +73,7 @@ function selfPreservationNotice(namespace, service) {
       el.button({type: 'button', onClick: () => openRelease(namespace, service)}, 'End self-preservation…'));
 }
 
-function row(instance) {
+function row(instance, shares) {
   const {spec} = instance;
   const [endpoint, ...others] = spec.endpoints;
   return el.tr({key: spec.key.instance_id},
@@ -79,7 +85,8 @@ function row(instance) {
           endpoint ? endpointText(endpoint.uri) : dash(),
           others.length > 0 ? el.span({class: 'dim', 'aria-label': `and ${others.length} more`}, ` +${others.length}`) : null),
       el.td(null, spec.zone || dash()),
-      el.td({class: 'number right minor'}, spec.weight),
+      el.td({class: 'number right minor'}, weightButton(instance)),
+      el.td({class: 'number right minor'}, shares.get(spec.key.instance_id) ?? dash()),
       el.td(null, leaseRemaining(instance)),
       el.td(null, lastChange(instance)),
       el.td({class: 'right actions'}, overrideButtons(instance)));

@@ -1,6 +1,7 @@
 package io.serviceregistry.node;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -24,6 +25,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.serviceregistry.internal.AccessSyntax;
+import io.serviceregistry.internal.SelectorSyntax;
+import io.serviceregistry.internal.WarmupSyntax;
 import io.serviceregistry.internal.sync.Reconciler;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.request.ApiCaller;
@@ -167,7 +170,8 @@ class ArchitectureTest {
                             "java.util.stream",
                             "org.jspecify.annotations..",
                             "org.pcollections..")
-                    .or(equivalentTo(AccessSyntax.class)))
+                    .or(equivalentTo(AccessSyntax.class))
+                    .or(belongToAnyOf(SelectorSyntax.class, WarmupSyntax.class)))
             .because("every replica must compute the same state from the same log, on any machine");
 
     @ArchTest

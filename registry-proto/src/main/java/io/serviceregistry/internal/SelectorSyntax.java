@@ -2,14 +2,16 @@ package io.serviceregistry.internal;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
- * Parses instance selectors, for the node and for the Kubernetes bridge.
+ * Parses instance selectors, for the node and for the Kubernetes bridge. Apply parses the selectors of weight overrides, so extending the
+ * grammar requires a new feature level.
  *
  * <pre>
  * selector := [ term { "," term } ]
@@ -44,7 +46,7 @@ public final class SelectorSyntax {
 
     /** One condition. The name is empty for the zone, and the values are empty for a tag. */
     public record Term(Subject subject, String name, SortedSet<String> values, boolean negated) {
-        public boolean matches(Set<String> tags, String zone, Map<String, String> metadata) {
+        public boolean matches(Collection<String> tags, String zone, Map<String, String> metadata) {
             String value = subject == Subject.ZONE ? zone : metadata.get(name);
             return negated != (subject == Subject.TAG ? tags.contains(name) : value != null && values.contains(value));
         }
@@ -67,6 +69,34 @@ public final class SelectorSyntax {
             throw new IllegalArgumentException(RULE);
         }
         return new SelectorSyntax(text).selector();
+    }
+
+    /** Returns the canonical text of a selector, which does not depend on the spacing, quoting or order of the parsed text. */
+    public static String format(List<Term> terms) {
+        return terms.stream()
+                .map(SelectorSyntax::formatTerm)
+                .sorted()
+                .distinct()
+                .collect(Collectors.joining(","));
+    }
+
+    private static String formatTerm(Term term) {
+        if (term.subject() == Subject.TAG) {
+            return (term.negated() ? "!" : "") + term.name();
+        }
+        boolean ambiguous =
+                term.name().isEmpty() || term.name().equals(ZONE) || term.name().startsWith(METADATA);
+        String name = term.subject() == Subject.ZONE ? ZONE : (ambiguous ? METADATA : "") + term.name();
+        String values = term.values().stream().map(SelectorSyntax::formatValue).collect(Collectors.joining(","));
+        return term.values().size() == 1
+                ? name + (term.negated() ? "!=" : "=") + values
+                : name + (term.negated() ? " notin (" : " in (") + values + ')';
+    }
+
+    private static String formatValue(String value) {
+        return !value.isEmpty() && value.chars().allMatch(character -> isWord((char) character))
+                ? value
+                : '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
     private List<Term> selector() {

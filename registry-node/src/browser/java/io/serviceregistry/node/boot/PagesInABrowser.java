@@ -461,6 +461,30 @@ class PagesInABrowser {
     }
 
     @Test
+    void aWeightOverrideChangesTheShares() throws Exception {
+        register("n1", "weights", "w1", "\"lease\": {\"ttl_millis\": 600000}");
+        register("n1", "weights", "w2", "\"lease\": {\"ttl_millis\": 600000}, \"tags\": [\"canary\"]");
+        Page page = chromium.open(nodes.http("n2") + "/ui/#/services/default/weights");
+        var dialog = page.getByRole(AriaRole.DIALOG);
+
+        page.getByText("Set weights…").click();
+        dialog.getByLabel("Selector").fill("canary");
+        dialog.getByRole(AriaRole.SPINBUTTON).fill("25");
+        page.keyboard().press("Enter");
+        assertThat(row(page, "declared 100")).containsText("20.0%");
+
+        page.getByLabel("Weight of w1").click();
+        dialog.getByRole(AriaRole.SPINBUTTON).fill("75");
+        assertThat(dialog).containsText("would now get 75.0% of the calls");
+        page.keyboard().press("Enter");
+        assertThat(row(page, "75.0%")).containsText("w1");
+
+        page.getByLabel("Clear the weight of weights where canary").click();
+        page.getByRole(AriaRole.BUTTON, named("Clear weight")).click();
+        assertThat(row(page, "57.1%")).containsText("w2");
+    }
+
+    @Test
     void showsAndEndsSelfPreservation() throws Exception {
         // Uses a separate zone, so that all its leases expire regardless of the instances of other tests.
         for (int i = 1; i <= 6; i++) {

@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightState;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -46,14 +47,20 @@ final class CatalogRecordCodec {
 
     static InstanceRecord toProto(Instance instance) {
         InstanceRecord.Builder proto = InstanceRecord.newBuilder()
-                .setSpec(SharedTypesCodec.toProto(instance.spec()))
+                .setSpec(SharedTypesCodec.toProto(instance.declaredSpec()))
                 .setLeaseId(instance.leaseId())
                 .setRegisteredRevision(instance.registeredRevision())
                 .setModifiedRevision(instance.modifiedRevision())
                 .setRegisteredAtMillis(instance.registeredAtMillis())
                 .setModifiedAtMillis(instance.modifiedAtMillis())
                 .setReason(instance.reason().number())
-                .setLapses(instance.expiryCount());
+                .setLapses(instance.expiryCount())
+                .setWarmupStartedAtMillis(instance.weighting().warmupStartedAtMillis())
+                .setWarmupMillis(instance.weighting().warmupMillis());
+        Integer overriddenWeight = instance.overriddenWeight();
+        if (overriddenWeight != null) {
+            proto.setOverriddenWeight(overriddenWeight);
+        }
         if (instance.expired()) {
             proto.setLapsedAtMillis(instance.expiredAtMillis());
         }
@@ -72,7 +79,7 @@ final class CatalogRecordCodec {
         if (proto.hasLapsedAtMillis() && proto.getLapsedAtMillis() == Instance.NOT_EXPIRED) {
             throw corrupt(proto, "lapsed_at_millis: " + Instance.NOT_EXPIRED + " (expected: a time)");
         }
-        return new Instance(
+        Instance instance = new Instance(
                 interner.intern(SharedTypesCodec.spec(proto.getSpec(), key)),
                 proto.getLeaseId(),
                 proto.getRegisteredRevision(),
@@ -81,7 +88,9 @@ final class CatalogRecordCodec {
                 proto.getModifiedAtMillis(),
                 reason(proto.getReason(), proto),
                 proto.getLapses(),
-                proto.hasLapsedAtMillis() ? proto.getLapsedAtMillis() : Instance.NOT_EXPIRED);
+                proto.hasLapsedAtMillis() ? proto.getLapsedAtMillis() : Instance.NOT_EXPIRED,
+                new WeightState(null, proto.getWarmupStartedAtMillis(), proto.getWarmupMillis()));
+        return proto.hasOverriddenWeight() ? instance.weighted(instance.spec(), proto.getOverriddenWeight()) : instance;
     }
 
     static OverrideRecord toProto(StatusOverride override) {

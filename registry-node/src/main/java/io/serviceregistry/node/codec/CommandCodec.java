@@ -22,6 +22,7 @@ public final class CommandCodec {
         KernelCodec.register(FORMATS);
         LeaseCodec.register(FORMATS);
         CatalogCommandCodec.register(FORMATS);
+        WeightOverrideCodec.register(FORMATS);
         AccessCodec.register(FORMATS);
         ClusterCodec.register(FORMATS);
         LockCodec.register(FORMATS);

@@ -73,6 +73,7 @@ public final class StateImageCodec {
         if (!image.locks().fence().equals(LockFence.NONE)) {
             writer.write(next().setLockFence(LockCodec.toProto(image.locks().fence())));
         }
+        writer.writeAll(image.weightOverrides(), row -> next().setWeightOverride(WeightOverrideCodec.toProto(row)));
         writer.end();
     }
 

@@ -9,6 +9,8 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightOverride;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -59,6 +61,8 @@ final class StateImageReader {
     private final PresortedMapBuilder<Long, Lease> leases = new PresortedMapBuilder<>(Lease::id);
     private final PresortedMapBuilder<OverrideScope, StatusOverride> overrides =
             new PresortedMapBuilder<>(StatusOverride::scope);
+    private final PresortedMapBuilder<WeightScope, WeightOverride> weightOverrides =
+            new PresortedMapBuilder<>(WeightOverride::scope);
     private final PresortedMapBuilder<Long, RecentLeaseExpiry> expiries =
             new PresortedMapBuilder<>(RecentLeaseExpiry::leaseId);
     private final PresortedMapBuilder<ServiceKey, SelfPreservationPeriod> preserved =
@@ -161,7 +165,8 @@ final class StateImageReader {
             case REMOTE -> 23;
             case ADOPTED_NAMESPACE -> 24;
             case LOCK_FENCE -> 25;
-            case END -> 26;
+            case WEIGHT_OVERRIDE -> 26;
+            case END -> 27;
             case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         };
     }
@@ -214,6 +219,8 @@ final class StateImageReader {
             case REMOTE -> remotes.append(FederationCodec.remote(proto.getRemote()), proto);
             case ADOPTED_NAMESPACE -> adopted.append(FederationCodec.adopted(proto.getAdoptedNamespace()), proto);
             case LOCK_FENCE -> fence = LockCodec.fence(proto.getLockFence());
+            case WEIGHT_OVERRIDE ->
+                weightOverrides.append(WeightOverrideCodec.override(proto.getWeightOverride()), proto);
             case END -> end(proto.getEnd());
             case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         }
@@ -273,6 +280,7 @@ final class StateImageReader {
                 PersistentIdMap.from(leases),
                 TreePMap.fromSortedMap(replacedLeases),
                 TreePMap.fromSortedMap(overrides),
+                TreePMap.fromSortedMap(weightOverrides),
                 TreePMap.fromSortedMap(expiries),
                 TreePMap.fromSortedMap(preserved),
                 TreePMap.fromSortedMap(clients),

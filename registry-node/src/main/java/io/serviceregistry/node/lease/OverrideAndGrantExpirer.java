@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Leader task that expires status overrides, self-preservation periods and permission grants. Checks once a second, which is enough because
+ * Leader task that expires overrides, self-preservation periods and permission grants. Checks once a second, which is enough because
  * they last minutes.
  */
 public final class OverrideAndGrantExpirer implements LeaderTask {
@@ -33,6 +33,8 @@ public final class OverrideAndGrantExpirer implements LeaderTask {
         boolean due = view.locks().fence().untilMillis() != 0
                 || view.image().preserved().values().stream().anyMatch(hold -> hold.untilMillis() <= timeMillis)
                 || view.image().overrides().values().stream().anyMatch(override -> override.isExpiredAt(timeMillis))
+                || view.image().weightOverrides().values().stream()
+                        .anyMatch(override -> override.isExpiredAt(timeMillis))
                 || view.image().access().grants().values().stream().anyMatch(grant -> grant.isExpiredAt(timeMillis));
         return due ? List.of(new EndDue(term)) : List.of();
     }

@@ -158,6 +158,7 @@ public record MirrorContent(
                 empty.leases(),
                 empty.replacedLeases(),
                 overrides,
+                empty.weightOverrides(),
                 expiries,
                 preserved,
                 empty.clients(),

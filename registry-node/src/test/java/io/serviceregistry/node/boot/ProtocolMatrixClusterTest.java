@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.testkit.Shared;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import org.assertj.core.api.SoftAssertions;
@@ -35,6 +36,27 @@ class ProtocolMatrixClusterTest {
         assertEveryReaderFinds(1, writer, service, "in service again");
         writer.deregister(endpoints.get(1), service);
         assertEveryReaderFinds(0, writer, service, "deregistered");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyProtocolWithWeightsShowsAnOverride(ProtocolWriter writer) throws Exception {
+        String service = "weighted-" + writer.name().toLowerCase(Locale.ROOT);
+        String path = NodeEndpoints.rest(service) + "/weight-override";
+        NodeEndpoints target = endpoints.get(0);
+        writer.register(target, service);
+        assertEveryReaderFinds(1, writer, service, "registered");
+
+        target.http().send("PUT", target.node(), path, "{\"selector\": \"!old\", \"weight\": 900}");
+        writer.register(target, service);
+        target.json(NodeEndpoints.rest(service) + "/instances"); // waits until the node is current
+        for (ProtocolReader reader : EnumSet.complementOf(EnumSet.of(ProtocolReader.PROMETHEUS))) {
+            assertThat(reader.find(target, service).get(0)).as("%s", reader).containsEntry("weight", "900");
+        }
+
+        target.http().send("DELETE", target.node(), path + "?selector=!old", "");
+        assertEveryReaderFinds(1, writer, service, "override cleared");
+        writer.deregister(target, service);
     }
 
     /** Asserts that every protocol of every node returns the expected instances on the first attempt, without retries. */

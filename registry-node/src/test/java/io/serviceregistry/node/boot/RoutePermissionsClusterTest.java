@@ -98,6 +98,9 @@ class RoutePermissionsClusterTest {
             DELETE SERVICE/instances/_/override       OPERATE   OVERRULE
             DELETE SERVICE/override                   OPERATE   OVERRULE
             DELETE /v1/namespaces/_/zones/_/override  OPERATE   OVERRULE
+            PUT    SERVICE/weight-override            OPERATE   OVERRULE {'weight': 5}
+            GET    /v1/weight-overrides               OPERATE   READ
+            DELETE SERVICE/weight-override            OPERATE   OVERRULE
             DELETE SERVICE/hold                       OPERATE   OVERRULE
             GET    SERVICE/history                    HISTORY   READ
             GET    /v1/diagnostics                    OPERATE   LOOK

@@ -54,6 +54,7 @@ import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
+import io.serviceregistry.node.testkit.WeightSamples;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -84,7 +85,7 @@ class GoldenFormatTest {
     private static final int FILE_FOOTER_BYTES = 48;
 
     /** The highest feature level that adds a field to snapshots. */
-    private static final int NEWEST_SNAPSHOT_LEVEL = FeatureLevel.REPEATABLE_RECOVERY;
+    private static final int NEWEST_SNAPSHOT_LEVEL = FeatureLevel.WEIGHTS;
 
     /** The commands of each feature level that adds a domain. */
     private static final Map<Integer, List<Command>> DOMAIN_COMMANDS = Map.of(
@@ -95,7 +96,9 @@ class GoldenFormatTest {
             FeatureLevel.FEDERATION,
             RemoteSamples.COMMANDS,
             FeatureLevel.REPEATABLE_RECOVERY,
-            RecoverySamples.COMMANDS);
+            RecoverySamples.COMMANDS,
+            FeatureLevel.WEIGHTS,
+            WeightSamples.COMMANDS);
 
     @TempDir
     Path directory;
@@ -176,7 +179,7 @@ class GoldenFormatTest {
     }
 
     @Test
-    void levels7To10MatchTheGoldenFiles() throws IOException {
+    void levels7To11MatchTheGoldenFiles() throws IOException {
         for (int level : DOMAIN_COMMANDS.keySet()) {
             GoldenHexFile entries = entryFile("entry-level" + level + ".hex", domainEntry(level));
             assertThat(entries.text()).isEqualTo(entries.golden());
@@ -199,7 +202,8 @@ class GoldenFormatTest {
                 domainEntry(FeatureLevel.LOCKS),
                 domainEntry(FeatureLevel.KEY_VALUE),
                 domainEntry(FeatureLevel.FEDERATION),
-                domainEntry(FeatureLevel.REPEATABLE_RECOVERY))) {
+                domainEntry(FeatureLevel.REPEATABLE_RECOVERY),
+                domainEntry(FeatureLevel.WEIGHTS))) {
             byte[] logged = LogEntryCodec.encode(proposed);
 
             assertThat(committed.read(ByteBuffer.wrap(logged), proposed))

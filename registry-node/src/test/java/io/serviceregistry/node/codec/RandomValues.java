@@ -15,6 +15,7 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
@@ -24,6 +25,7 @@ import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.RemoveCritical;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
@@ -123,7 +125,7 @@ final class RandomValues {
         return new LoggedCommand(
                 request,
                 number(),
-                bareCommand(random.nextInt(30)),
+                bareCommand(random.nextInt(31)),
                 orNull(() -> new CallerIdentity(list(3, this::text), text(), text(), text())));
     }
 
@@ -171,6 +173,9 @@ final class RandomValues {
             case 27 -> new RemoveRemote(text());
             case 28 -> new ResumeLocks(random.nextBoolean(), random.nextBoolean(), text());
             case 29 -> new ConfirmHomes(text(), list(4, this::text), list(4, this::text));
+            case 30 ->
+                new SetWeightOverride(
+                        new WeightScope(service(), text(), text()), smallNumber(), text(), text(), number());
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }

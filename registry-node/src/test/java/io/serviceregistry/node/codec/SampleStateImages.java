@@ -44,6 +44,7 @@ import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
+import io.serviceregistry.node.testkit.WeightSamples;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -174,6 +175,13 @@ public final class SampleStateImages {
         if (featureLevel >= FeatureLevel.REPEATABLE_RECOVERY) {
             contents.locks = RecoverySamples.withFence(contents.locks);
             contents.federation = contents.federation.withAdopted(RecoverySamples.ADOPTED);
+        }
+        if (featureLevel >= FeatureLevel.WEIGHTS) {
+            InstanceSpec canary = spec(new InstanceKey(payments, "canary"), DeclaredInstanceStatus.UP);
+            contents.put(new Instance(canary, 30, 2, 3, 4, 86_300_000, ChangeReason.OVERRIDDEN, 0, Instance.NOT_EXPIRED)
+                    .weighted(canary, 5)
+                    .withWarmup(86_290_000, 60_000));
+            contents.leases.put(30L, new Lease(30, canary.key(), 15_000, 86_410_000, 0));
         }
         contents.comparison = new DigestComparison(
                 4_700,
@@ -338,6 +346,7 @@ public final class SampleStateImages {
                     PersistentIdMap.from(leases),
                     TreePMap.from(replacedLeases),
                     TreePMap.from(overrides),
+                    scalars.featureLevel() >= FeatureLevel.WEIGHTS ? WeightSamples.OVERRIDES : TreePMap.empty(),
                     TreePMap.from(expiries),
                     TreePMap.from(preserved),
                     TreePMap.from(clients),

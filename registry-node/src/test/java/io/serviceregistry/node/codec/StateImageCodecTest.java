@@ -64,6 +64,7 @@ class StateImageCodecTest {
                     PersistentIdMap.from(image.leases()),
                     reinserted(image.replacedLeases(), random),
                     reinserted(image.overrides(), random),
+                    reinserted(image.weightOverrides(), random),
                     reinserted(image.expiries(), random),
                     reinserted(image.preserved(), random),
                     reinserted(image.clients(), random),

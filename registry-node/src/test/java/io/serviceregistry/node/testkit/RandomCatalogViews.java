@@ -7,10 +7,12 @@ import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -94,7 +96,15 @@ public final class RandomCatalogViews {
                 registry.advance(Fixtures.TTL_MILLIS);
                 registry.expireAll();
             }
-            case 9 -> registry.apply(new ReleaseHold(key.service()));
+            case 9 ->
+                registry.applyTogether(
+                        new ReleaseHold(key.service()),
+                        new SetWeightOverride(
+                                new WeightScope(key.service(), random.nextBoolean() ? "" : key.instanceId(), ""),
+                                50 * random.nextInt(3),
+                                "",
+                                "",
+                                0));
             case 10 ->
                 IntStream.range(0, INSTANCES).forEach(i -> registry.apply(Fixtures.deregister(service + "/i-" + i, 0)));
             case 11, 12 -> IntStream.range(0, INSTANCES).forEach(i -> register(registry, service + "/i-" + i));

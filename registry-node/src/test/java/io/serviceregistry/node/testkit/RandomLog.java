@@ -1,5 +1,6 @@
 package io.serviceregistry.node.testkit;
 
+import io.serviceregistry.internal.WarmupSyntax;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
@@ -9,6 +10,7 @@ import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
@@ -17,6 +19,7 @@ import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.RemoveCritical;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.cluster.CompareStates;
@@ -222,6 +225,9 @@ public final class RandomLog {
             case 11:
                 return new DeregisterInstance(key(), oneIn(3) ? UpdateInstance.ANY : leaseId(image));
             case 12, 13:
+                if (image.featureLevel() >= FeatureLevel.WEIGHTS ? oneIn(2) : oneIn(20)) {
+                    return weightOverride();
+                }
                 return new SetOverride(
                         scope(),
                         oneOf(List.of(DeclaredInstanceStatus.values())),
@@ -366,7 +372,10 @@ public final class RandomLog {
     private InstanceSpec spec() {
         return InstanceSpec.builder(key())
                 .endpoints(List.of(new Endpoint("", "http://10.0.0." + random.nextInt(3))))
-                .metadata(oneIn(2) ? new TreeMap<>() : Fixtures.metadata("version", "" + random.nextInt(3)))
+                .metadata(
+                        oneIn(2)
+                                ? new TreeMap<>()
+                                : Fixtures.metadata(oneIn(2) ? "version" : WarmupSyntax.KEY, "" + random.nextInt(3)))
                 .tags(List.of("blue"))
                 .zone(zone())
                 .weight(1 + random.nextInt(3))
@@ -383,6 +392,15 @@ public final class RandomLog {
 
     private InstanceKey key() {
         return Fixtures.key(oneOf(SERVICES) + "/i-" + random.nextInt(INSTANCES));
+    }
+
+    private SetWeightOverride weightOverride() {
+        InstanceKey key = key();
+        WeightScope scope = oneIn(3)
+                ? new WeightScope(key.service(), key.instanceId(), "")
+                : new WeightScope(key.service(), "", oneOf(List.of("", "blue", "version=1", "version!=2")));
+        return new SetWeightOverride(
+                scope, random.nextInt(4), "why", "who", oneIn(2) ? 0 : number(1 + random.nextLong(4_000)));
     }
 
     private OverrideScope scope() {

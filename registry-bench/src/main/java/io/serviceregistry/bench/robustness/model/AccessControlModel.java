@@ -38,6 +38,10 @@ record AccessControlModel(ModelState state) {
                 authorizeOverride(command.getSetWideOverride().getScope(), caller);
             case CLEAR_WIDE_OVERRIDE ->
                 authorizeOverride(command.getClearWideOverride().getScope(), caller);
+            case SET_WEIGHT_OVERRIDE -> {
+                var scope = command.getSetWeightOverride().getScope();
+                yield authorize(caller, Verb.VERB_OPERATE, scope.getNamespace(), scope.getService());
+            }
             case RELEASE_HOLD -> {
                 var hold = command.getReleaseHold();
                 yield authorize(caller, Verb.VERB_OPERATE, hold.getNamespace(), hold.getService());

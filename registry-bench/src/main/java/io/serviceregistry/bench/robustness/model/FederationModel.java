@@ -3,6 +3,7 @@ package io.serviceregistry.bench.robustness.model;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.log.v1.RemoteRecord;
+import io.serviceregistry.proto.log.v1.WeightScopeRecord;
 import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -36,6 +37,8 @@ record FederationModel(ModelState state) {
                     case CLEAR_WIDE_OVERRIDE ->
                         ModelOverrideScope.of(command.getClearWideOverride().getScope())
                                 .namespace();
+                    case SET_WEIGHT_OVERRIDE ->
+                        command.getSetWeightOverride().getScope().getNamespace();
                     case RELEASE_HOLD -> command.getReleaseHold().getNamespace();
                     case OPEN_SESSION -> command.getOpenSession().getName().getNamespace();
                     case CLOSE_SESSION -> command.getCloseSession().getNamespace();
@@ -104,6 +107,7 @@ record FederationModel(ModelState state) {
         return Stream.of(
                         state.services.keySet().stream().map(ModelServiceKey::namespace),
                         state.overrides.keySet().stream().map(ModelOverrideScope::namespace),
+                        state.weights.keySet().stream().map(WeightScopeRecord::getNamespace),
                         state.sessions.values().stream()
                                 .map(session -> session.getSpec().getName().getNamespace()),
                         state.keys.keySet().stream().map(ModelName::namespace))

@@ -21,8 +21,9 @@ record ModelCommandDispatcher(
         }
         HealthCheckModel checks = new HealthCheckModel(state);
         LeaseModel leases = new LeaseModel(state, changes, preservation, checks);
-        RegistrationModel registrations = new RegistrationModel(state, changes, preservation, leases, checks);
-        OverrideModel overrides = new OverrideModel(state, changes, reads);
+        WeightModel weights = new WeightModel(state, changes, reads);
+        RegistrationModel registrations = new RegistrationModel(state, changes, preservation, leases, checks, weights);
+        OverrideModel overrides = new OverrideModel(state, changes, reads, weights);
         LockModel locks = new LockModel(state, changes);
         RecoveryModel recovery = new RecoveryModel(state, locks);
         return switch (command.getCommandCase()) {
@@ -82,6 +83,7 @@ record ModelCommandDispatcher(
             case CLEAR_WIDE_OVERRIDE ->
                 overrides.clear(
                         ModelOverrideScope.of(command.getClearWideOverride().getScope()));
+            case SET_WEIGHT_OVERRIDE -> weights.set(command.getSetWeightOverride());
             case RELEASE_HOLD ->
                 leases.release(new ModelServiceKey(
                         command.getReleaseHold().getNamespace(),
@@ -89,6 +91,7 @@ record ModelCommandDispatcher(
             case END_DUE -> {
                 if (command.getEndDue().getProposerTerm() == state.term) {
                     overrides.removeExpired();
+                    weights.removeExpired();
                     preservation.due().forEach(leases::release);
                     grants.removeExpired();
                     recovery.endWaitIfDue();

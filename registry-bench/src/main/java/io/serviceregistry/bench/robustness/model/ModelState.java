@@ -18,6 +18,8 @@ import io.serviceregistry.proto.log.v1.SessionRecord;
 import io.serviceregistry.proto.log.v1.SnapshotHeader;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import io.serviceregistry.proto.log.v1.TombstoneRecord;
+import io.serviceregistry.proto.log.v1.WeightOverrideRecord;
+import io.serviceregistry.proto.log.v1.WeightScopeRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -73,6 +75,7 @@ final class ModelState {
     final SortedMap<Long, LeaseRecord> leases = new TreeMap<>();
     final SortedMap<Long, ModelInstanceKey> replaced = new TreeMap<>();
     final SortedMap<ModelOverrideScope, ModelStatusOverride> overrides = new TreeMap<>();
+    final Map<WeightScopeRecord, WeightOverrideRecord> weights = new HashMap<>();
     final SortedMap<Long, LapseRecord> lapses = new TreeMap<>();
     final SortedMap<ModelServiceKey, HoldRecord> holds = new TreeMap<>();
     final SortedMap<String, GrantRecord> grants = new TreeMap<>();
@@ -228,6 +231,7 @@ final class ModelState {
                         override.getOwner(),
                         override.getExpiresAtMillis()));
             }
+            case WEIGHT_OVERRIDE -> weights.put(record.getWeightOverride().getScope(), record.getWeightOverride());
             case LAPSE -> lapses.put(record.getLapse().getLeaseId(), record.getLapse());
             case HOLD -> holds.put(serviceOf(record.getHold()), record.getHold());
             case CLIENT -> clients.put(record.getClient().getClientId(), record.getClient());

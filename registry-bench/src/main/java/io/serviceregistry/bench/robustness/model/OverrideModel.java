@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Models the commands that set, clear and expire status overrides. */
-record OverrideModel(ModelState state, ModelChangeCollector changes, ReadModel reads) {
+record OverrideModel(ModelState state, ModelChangeCollector changes, ReadModel reads, WeightModel weights) {
     private static final int MAX_WIDE = 1_000;
 
     Outcome set(ModelStatusOverride override) {
@@ -52,7 +52,10 @@ record OverrideModel(ModelState state, ModelChangeCollector changes, ReadModel r
             if (!reads.effectiveOverride(instance).equals(overridesBefore.get(i))) {
                 ModelInstanceKey name = ModelInstanceKey.of(instance);
                 changes.touch(name, Optional.of(viewsBefore.get(i)), ChangeReason.CHANGE_REASON_OVERRIDDEN);
-                changes.modify(instance.toBuilder(), ChangeReason.CHANGE_REASON_OVERRIDDEN);
+                boolean wasReady = ReadModel.isHealthy(ReadModel.statusIfAlive(instance, overridesBefore.get(i)));
+                changes.modify(
+                        weights.derive(wasReady ? Optional.of(instance) : Optional.empty(), instance.toBuilder()),
+                        ChangeReason.CHANGE_REASON_OVERRIDDEN);
             }
         }
     }

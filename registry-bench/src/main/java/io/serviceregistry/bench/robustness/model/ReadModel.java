@@ -40,6 +40,16 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
                 .setModifiedAtMillis(instance.getModifiedAtMillis())
                 .setReason(ChangeReason.forNumber(instance.getReason()))
                 .setLapses(instance.getLapses());
+        if (instance.hasOverriddenWeight()) {
+            builder.setDeclaredWeight(instance.getSpec().getWeight())
+                    .getSpecBuilder()
+                    .setWeight(instance.getOverriddenWeight());
+        }
+        if (instance.getWarmupMillis() != 0) {
+            builder.getWarmupBuilder()
+                    .setStartedAtMillis(instance.getWarmupStartedAtMillis())
+                    .setDurationMillis(instance.getWarmupMillis());
+        }
         candidate.ifPresent(effectiveOverride -> builder.setOverride(override(effectiveOverride)));
         return builder.build();
     }
@@ -72,7 +82,7 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
                         .thenComparing(candidate -> candidate.scope().kind(), Comparator.reverseOrder()));
     }
 
-    private static EffectiveStatus statusIfAlive(InstanceRecord instance, Optional<ModelStatusOverride> candidate) {
+    static EffectiveStatus statusIfAlive(InstanceRecord instance, Optional<ModelStatusOverride> candidate) {
         EffectiveStatus own = ownStatus(instance.getSpec());
         EffectiveStatus wanted = candidate.map(each -> ofStatus(each.status())).orElse(own);
         return wanted.compareTo(own) > 0 ? wanted : own;

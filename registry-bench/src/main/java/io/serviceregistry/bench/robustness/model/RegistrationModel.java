@@ -21,7 +21,8 @@ record RegistrationModel(
         ModelChangeCollector changes,
         SelfPreservationModel preservation,
         LeaseModel leases,
-        HealthCheckModel checks) {
+        HealthCheckModel checks,
+        WeightModel weights) {
     private static final int MAX_REPLACED = 100_000;
 
     Outcome register(RegisterInstance command) {
@@ -43,15 +44,18 @@ record RegistrationModel(
         changes.touch(name, reason);
         previous.ifPresent(instance -> replace(name, instance.getLeaseId()));
         long leaseId = state.grantLease(LeaseRecord.newBuilder().setKey(spec.getKey()), spec.getTtlMillis());
-        state.put(InstanceRecord.newBuilder()
-                .setSpec(kept.get())
+        InstanceRecord.Builder registered = InstanceRecord.newBuilder()
+                .setSpec(WeightModel.withoutEcho(previous.orElse(InstanceRecord.getDefaultInstance()), kept.get()))
                 .setLeaseId(leaseId)
                 .setRegisteredRevision(changes.revisionAfter())
                 .setModifiedRevision(changes.revisionAfter())
                 .setRegisteredAtMillis(state.nowMillis)
                 .setModifiedAtMillis(state.nowMillis)
-                .setReason(reason.getNumber())
-                .build());
+                .setReason(reason.getNumber());
+        boolean conditional = command.hasPreviousLeaseId() || command.getExpectedRevision() != 0;
+        Optional<InstanceRecord> ready =
+                previous.filter(old -> conditional && !old.hasLapsedAtMillis() && weights.isReady(old));
+        state.put(weights.derive(ready, registered).build());
         leases.releaseIfRecovered(name.service());
         return Outcome.newBuilder().setRegisteredLeaseId(leaseId).build();
     }
@@ -106,6 +110,9 @@ record RegistrationModel(
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_REVISION_MISMATCH, present);
         }
         InstanceSpec requested = updated(instance.getSpec(), command);
+        if (command.getStatusValue() != 0 || command.hasMetadata() || command.hasChecks() || command.hasOrigin()) {
+            requested = WeightModel.withoutEcho(instance, requested);
+        }
         Optional<InstanceSpec> kept =
                 command.hasChecks() ? checks.merge(instance.getSpec(), requested, true) : Optional.of(requested);
         return kept.map(spec -> setSpec(name, spec))
@@ -123,7 +130,11 @@ record RegistrationModel(
     private Outcome setSpec(ModelInstanceKey name, InstanceSpec updated) {
         InstanceRecord instance = state.instance(name);
         if (!updated.equals(instance.getSpec())) {
-            changes.modify(instance.toBuilder().setSpec(updated), ChangeReason.CHANGE_REASON_UPDATED);
+            changes.modify(
+                    weights.derive(
+                            Optional.of(instance).filter(weights::isReady),
+                            instance.toBuilder().setSpec(updated)),
+                    ChangeReason.CHANGE_REASON_UPDATED);
         }
         long revision = state.instance(name).getModifiedRevision();
         return ModelOutcomes.updated(revision);

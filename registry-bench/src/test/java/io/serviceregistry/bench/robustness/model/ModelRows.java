@@ -24,6 +24,7 @@ final class ModelRows {
                         record -> rows.add(record.toBuilder().clearFingerprint().build()));
         rows.addAll(state.replaced.entrySet());
         rows.addAll(state.overrides.values());
+        rows.addAll(state.weights.values());
         rows.addAll(state.grants.values());
         rows.add(state.access);
         rows.addAll(state.sessions.values());

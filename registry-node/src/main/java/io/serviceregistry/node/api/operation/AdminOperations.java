@@ -11,15 +11,18 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.WeightValidator;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
@@ -44,7 +47,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * API operations for operators: status, membership, leadership and status overrides. Thread-safe and non-blocking.
+ * API operations for operators: status, membership, leadership and overrides. Thread-safe and non-blocking.
  *
  * <p>Status requests are served even if the node is not ready. The other methods fail like those of {@link RegistrationOperations}.
  */
@@ -268,6 +271,24 @@ public final class AdminOperations {
     public CompletableFuture<CommandPosition> clearOverride(
             ApiCaller caller, @Nullable RequestId request, OverrideScope scope) {
         return submit(caller, request, new ClearOverride(InstanceValidator.scope(scope)));
+    }
+
+    /** Sets or replaces a weight override, even if no instance is registered in its scope. */
+    public CompletableFuture<CommandPosition> setWeightOverride(
+            ApiCaller caller, @Nullable RequestId request, SetWeightOverride draft) {
+        SetWeightOverride command = new SetWeightOverride(
+                WeightValidator.scope(draft.scope()),
+                InstanceValidator.weight("weight", draft.weight()),
+                FieldValidator.text("reason", draft.reason(), MAX_REASON_BYTES),
+                FieldValidator.text("owner", draft.owner(), MAX_OWNER_BYTES),
+                FieldValidator.number("expires_after_millis", draft.expiresAfterMillis(), 0, MAX_OVERRIDE_MILLIS));
+        return submit(caller, request, command);
+    }
+
+    /** Removes the weight override with exactly this scope. */
+    public CompletableFuture<CommandPosition> clearWeightOverride(
+            ApiCaller caller, @Nullable RequestId request, WeightScope scope) {
+        return submit(caller, request, SetWeightOverride.clear(WeightValidator.scope(scope)));
     }
 
     /** Ends self-preservation for a service. */

@@ -14,6 +14,7 @@ import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.federation.RemoteCluster;
@@ -103,6 +104,12 @@ record AuditRecorder(
         }
         if (command instanceof ClearOverride clear) {
             return "clear the override of " + clear.scope();
+        }
+        if (command instanceof SetWeightOverride set) {
+            return set.weight() == SetWeightOverride.CLEAR
+                    ? "clear the weight override of " + set.scope()
+                    : "override the weight of " + set.scope() + " as " + set.weight()
+                            + (set.reason().isEmpty() ? "" : ": " + set.reason());
         }
         if (command instanceof ReleaseHold release) {
             return "release the hold of " + release.service();

@@ -54,6 +54,11 @@ record PageTokenCodec(String list, String parameterNames) {
         return new PageTokenCodec(String.join("\n", "overrides", clusterId, namespace), "namespace");
     }
 
+    /** Returns the token codec for listing the weight overrides of one namespace, or of all if it is empty. */
+    static PageTokenCodec ofWeightOverrides(String clusterId, String namespace) {
+        return new PageTokenCodec(String.join("\n", "weights", clusterId, namespace), "namespace");
+    }
+
     /** Returns the token codec for listing the sessions, locks or keys with a prefix. */
     static PageTokenCodec ofPrefix(String kind, String clusterId, QualifiedName prefix) {
         return new PageTokenCodec(

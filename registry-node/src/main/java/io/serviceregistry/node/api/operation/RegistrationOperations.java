@@ -9,6 +9,7 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.WeightValidator;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -72,7 +73,7 @@ public final class RegistrationOperations {
             InstanceSpec.Builder draft,
             Condition condition,
             long previousLeaseId) {
-        InstanceSpec spec = InstanceValidator.spec("instance", draft);
+        InstanceSpec spec = validated(draft);
         if (condition == Condition.PREVIOUS_LEASE) {
             FieldValidator.number("previous_lease_id", previousLeaseId, 1, Long.MAX_VALUE);
         }
@@ -89,10 +90,7 @@ public final class RegistrationOperations {
     /** Registers an instance only if its current revision is {@code seenRevision}, where 0 means that it must not exist. */
     public CompletableFuture<CommandPosition> replace(ApiCaller caller, InstanceSpec.Builder draft, long seenRevision) {
         RegisterInstance command = new RegisterInstance(
-                InstanceValidator.spec("instance", draft),
-                seenRevision == 0 ? Condition.IF_ABSENT : Condition.NONE,
-                0,
-                seenRevision);
+                validated(draft), seenRevision == 0 ? Condition.IF_ABSENT : Condition.NONE, 0, seenRevision);
         return submissions
                 .submit(caller, ApiRequestKind.REGISTER, WritePriority.REGISTRATION, null, command)
                 .thenApply(CommandResult::position);
@@ -108,6 +106,7 @@ public final class RegistrationOperations {
     /** Updates a registered instance. */
     public CompletableFuture<Updated> update(ApiCaller caller, @Nullable RequestId request, UpdateInstance update) {
         UpdateInstance command = InstanceValidator.update(update);
+        WeightValidator.warmup("metadata", command.metadata());
         return submissions
                 .submit(caller, ApiRequestKind.REGISTER, lane(command.status()), request, command)
                 .thenApply(RegistrationOperations::updated);
@@ -154,6 +153,12 @@ public final class RegistrationOperations {
     /** Returns the number of writes of this node's callers that wait for the log, without renewals. */
     public int pendingWrites() {
         return submissions.pending();
+    }
+
+    private static InstanceSpec validated(InstanceSpec.Builder draft) {
+        InstanceSpec spec = InstanceValidator.spec("instance", draft);
+        WeightValidator.warmup("instance.metadata", spec.metadata());
+        return spec;
     }
 
     /** Returns the write queue for a status change. Taking an instance out of service has priority over registrations. */

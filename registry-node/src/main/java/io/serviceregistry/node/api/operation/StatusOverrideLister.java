@@ -13,6 +13,8 @@ import io.serviceregistry.node.auth.RateLimitExceededException;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightOverride;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
@@ -26,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** Lists the status overrides of instances, services and zones, with pagination. Thread-safe and non-blocking. */
+/** Lists the status and weight overrides, with pagination. Thread-safe and non-blocking. */
 public final class StatusOverrideLister {
 
     /** Maximum time by which counting the affected instances may delay the response to setting a status override. */
@@ -37,6 +39,9 @@ public final class StatusOverrideLister {
 
     /** A page of status overrides, narrowest scope first. {@code nextPageToken} is empty on the last page. */
     public record Page(AuthorizedReadView from, List<StatusOverride> overrides, String nextPageToken) {}
+
+    /** A page of weight overrides. {@code nextPageToken} is empty on the last page. */
+    public record WeightPage(AuthorizedReadView from, List<WeightOverride> overrides, String nextPageToken) {}
 
     private final String clusterId;
     private final AuthorizedCatalogReader reads;
@@ -59,9 +64,35 @@ public final class StatusOverrideLister {
         int size = PageSize.of(pageSize);
         PageTokenCodec tokens = PageTokenCodec.ofOverrides(clusterId, only);
         OverrideScope after = pageToken.isEmpty() ? null : scope(tokens.decode(pageToken));
-        RequiredPermission need = RequiredPermission.of(
-                AccessVerb.OPERATE, only.isEmpty() ? AccessScope.ANY_SERVICE : AccessScope.anyServiceIn(only));
-        return reads.view(caller, need, read).thenApply(from -> page(from, only, size, after, tokens));
+        return reads.view(caller, permissionToList(only), read)
+                .thenApply(from -> page(from, only, size, after, tokens));
+    }
+
+    /** Returns a page of weight overrides, with the parameters of {@link #page}. */
+    public CompletableFuture<WeightPage> weightPage(
+            ApiCaller caller, String namespace, long pageSize, String pageToken, ReadConsistencyParameters read) {
+        String only = FieldValidator.optionalName("namespace", namespace, InstanceValidator.MAX_NAME_BYTES);
+        int size = PageSize.of(pageSize);
+        PageTokenCodec tokens = PageTokenCodec.ofWeightOverrides(clusterId, only);
+        WeightScope after = pageToken.isEmpty()
+                ? new WeightScope(new ServiceKey(only, ""), "", "")
+                : weightScope(tokens.decode(pageToken));
+        return reads.view(caller, permissionToList(only), read).thenApply(from -> {
+            List<WeightOverride> found = from.view().image().weightOverrides().tailMap(after, false).values().stream()
+                    .takeWhile(each ->
+                            only.isEmpty() || each.scope().service().namespace().equals(only))
+                    .filter(each ->
+                            from.permissions().allows(each.scope().enclosing().requiredPermission()))
+                    .limit(size + 1L)
+                    .toList();
+            from.requireKnown(() -> !found.isEmpty());
+            return found.size() <= size
+                    ? new WeightPage(from, found, "")
+                    : new WeightPage(
+                            from,
+                            found.subList(0, size),
+                            tokens.after(text(found.get(size - 1).scope())));
+        });
     }
 
     /**
@@ -105,6 +136,21 @@ public final class StatusOverrideLister {
         return new Page(from, page, "");
     }
 
+    private static RequiredPermission permissionToList(String namespace) {
+        return RequiredPermission.of(
+                AccessVerb.OPERATE,
+                namespace.isEmpty() ? AccessScope.ANY_SERVICE : AccessScope.anyServiceIn(namespace));
+    }
+
+    private static String text(WeightScope scope) {
+        return String.join(
+                SEPARATOR,
+                scope.service().namespace(),
+                scope.service().service(),
+                scope.instanceId(),
+                scope.selector());
+    }
+
     private static String text(OverrideScope scope) {
         return scope.map(
                 key -> String.join(
@@ -122,5 +168,13 @@ public final class StatusOverrideLister {
             case 3 -> OverrideScope.of(new ZoneKey(names[0], names[1]));
             default -> throw new InvalidPageTokenException("namespace");
         };
+    }
+
+    private static WeightScope weightScope(String text) {
+        String[] names = text.split(SEPARATOR, 4); // the selector may contain the separator
+        if (names.length != 4) {
+            throw new InvalidPageTokenException("namespace");
+        }
+        return new WeightScope(new ServiceKey(names[0], names[1]), names[2], names[3]);
     }
 }

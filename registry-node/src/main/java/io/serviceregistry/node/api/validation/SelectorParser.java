@@ -11,16 +11,19 @@ public final class SelectorParser {
 
     /** Parses the selector in a request field. Empty text selects every instance. */
     public static InstanceSelector parse(String field, String text) {
-        List<SelectorSyntax.Term> terms;
-        try {
-            terms = SelectorSyntax.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw new FieldValidationException(field, text, String.valueOf(e.getMessage()));
-        }
+        List<SelectorSyntax.Term> terms = terms(field, text);
         return terms.isEmpty()
                 ? InstanceSelector.ALL
                 : new InstanceSelector(
                         terms.stream().map(SelectorParser::toCore).toList());
+    }
+
+    static List<SelectorSyntax.Term> terms(String field, String text) {
+        try {
+            return SelectorSyntax.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new FieldValidationException(field, text, String.valueOf(e.getMessage()));
+        }
     }
 
     private static InstanceSelector.Term toCore(SelectorSyntax.Term term) {

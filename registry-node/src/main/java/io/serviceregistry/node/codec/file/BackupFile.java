@@ -56,7 +56,7 @@ public final class BackupFile {
                 .setServices(image.services().size())
                 .setInstances(image.instances())
                 .setLeases(image.leases().size())
-                .setOverrides(image.overrides().size())
+                .setOverrides(image.overrides().size() + image.weightOverrides().size())
                 .setFeatureLevel(scalars.featureLevel())
                 .setStateDigest("%016x".formatted(image.digest()))
                 .addAllPeerAddresses(origin.peerAddresses())

@@ -2,10 +2,12 @@ package io.serviceregistry.node.core.catalog;
 
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.RevisionAndTime;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A registered service instance. Immutable.
  *
+ * @param spec the definition as readers see it, with the weight of an override if one applies
  * @param leaseId the lease of this registration
  * @param registeredRevision the revision at which the lease was granted
  * @param modifiedRevision the revision of the last change; an ordinary renewal is not a change
@@ -22,10 +24,39 @@ public record Instance(
         long modifiedAtMillis,
         ChangeReason reason,
         int expiryCount,
-        long expiredAtMillis)
+        long expiredAtMillis,
+        WeightState weighting)
         implements Fingerprint.Part {
     public static final long NOT_EXPIRED = -1;
     public static final long NO_REMOVAL = Long.MAX_VALUE;
+
+    public Instance {
+        weighting = weighting.equals(WeightState.NONE) ? WeightState.NONE : weighting;
+    }
+
+    /** Creates an instance without a weight override or a warm-up. */
+    public Instance(
+            InstanceSpec spec,
+            long leaseId,
+            long registeredRevision,
+            long modifiedRevision,
+            long registeredAtMillis,
+            long modifiedAtMillis,
+            ChangeReason reason,
+            int expiryCount,
+            long expiredAtMillis) {
+        this(
+                spec,
+                leaseId,
+                registeredRevision,
+                modifiedRevision,
+                registeredAtMillis,
+                modifiedAtMillis,
+                reason,
+                expiryCount,
+                expiredAtMillis,
+                WeightState.NONE);
+    }
 
     /** Returns a newly registered instance. */
     public static Instance registered(InstanceSpec spec, long leaseId, RevisionAndTime at, ChangeReason reason) {
@@ -35,6 +66,34 @@ public record Instance(
 
     public InstanceKey key() {
         return spec.key();
+    }
+
+    /** Returns the spec with the registrant's own weight. */
+    public InstanceSpec declaredSpec() {
+        Integer declared = weighting.declaredWeight();
+        return declared == null ? spec : spec.withWeight(declared);
+    }
+
+    /** Returns the weight of the override that applies, or null if there is none. */
+    public @Nullable Integer overriddenWeight() {
+        return weighting.declaredWeight() == null ? null : spec.weight();
+    }
+
+    /** Returns a copy with the given spec, in which {@code overriddenWeight} replaces the weight unless it is null. */
+    public Instance weighted(InstanceSpec declared, @Nullable Integer overriddenWeight) {
+        return with(
+                overriddenWeight == null ? declared : declared.withWeight(overriddenWeight),
+                new WeightState(
+                        overriddenWeight == null ? null : declared.weight(),
+                        weighting.warmupStartedAtMillis(),
+                        weighting.warmupMillis()));
+    }
+
+    /** Returns a copy with the given warm-up, or without one if {@code millis} is not positive. */
+    public Instance withWarmup(long startedAtMillis, long millis) {
+        return with(
+                spec,
+                new WeightState(weighting.declaredWeight(), millis > 0 ? startedAtMillis : 0, Math.max(0, millis)));
     }
 
     /** Returns true if the lease has expired and has not been renewed since. */
@@ -94,7 +153,22 @@ public record Instance(
                 at.timeMillis(),
                 why,
                 newExpiryCount,
-                newExpiredAtMillis);
+                newExpiredAtMillis,
+                weighting);
+    }
+
+    private Instance with(InstanceSpec newSpec, WeightState newWeighting) {
+        return new Instance(
+                newSpec,
+                leaseId,
+                registeredRevision,
+                modifiedRevision,
+                registeredAtMillis,
+                modifiedAtMillis,
+                reason,
+                expiryCount,
+                expiredAtMillis,
+                newWeighting);
     }
 
     @Override
@@ -112,6 +186,7 @@ public record Instance(
                 .add(modifiedAtMillis)
                 .add(reason.number())
                 .add(expiryCount)
-                .add(expiredAtMillis);
+                .add(expiredAtMillis)
+                .add(weighting);
     }
 }

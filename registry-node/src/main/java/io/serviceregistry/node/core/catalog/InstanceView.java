@@ -26,4 +26,9 @@ public record InstanceView(Instance instance, @Nullable StatusOverride override,
     public boolean countsAsHealthy() {
         return (preserved ? EffectiveStatus.ignoringExpiry(instance, override) : status()).healthy();
     }
+
+    /** Returns true if the instance is healthy, or would be with a valid lease. */
+    public boolean isReady() {
+        return EffectiveStatus.ignoringExpiry(instance, override).healthy();
+    }
 }

@@ -60,8 +60,11 @@ public final class FeatureLevel {
     /** The feature level from which a restored cluster suspends locks, and takes its revision from its bootstrap id. */
     public static final int REPEATABLE_RECOVERY = 10;
 
+    /** The feature level that adds weight overrides, and records when the warm-up of an instance starts. */
+    public static final int WEIGHTS = 11;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
-    public static final int NEWEST = 10;
+    public static final int NEWEST = 11;
 
     private FeatureLevel() {}
 }

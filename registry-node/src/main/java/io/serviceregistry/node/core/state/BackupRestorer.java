@@ -7,6 +7,7 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -109,6 +110,7 @@ public final class BackupRestorer {
                 PersistentIdMap.from(mapped(backup.leases(), this::restored)),
                 backup.replacedLeases(),
                 mapped(backup.overrides(), this::restored),
+                mapped(backup.weightOverrides(), this::restored),
                 mapped(backup.expiries(), this::restored),
                 mapped(
                         backup.preserved(),
@@ -181,18 +183,22 @@ public final class BackupRestorer {
 
     private Instance restored(Instance instance) {
         return new Instance(
-                instance.spec()
-                        .withChecks(instance.spec().checks().stream()
-                                .map(this::restored)
-                                .toList()),
-                instance.leaseId(),
-                instance.registeredRevision(),
-                instance.modifiedRevision(),
-                shifted(instance.registeredAtMillis()),
-                shifted(instance.modifiedAtMillis()),
-                instance.reason(),
-                instance.expiryCount(),
-                instance.expired() ? nowMillis : Instance.NOT_EXPIRED);
+                        instance.spec()
+                                .withChecks(instance.spec().checks().stream()
+                                        .map(this::restored)
+                                        .toList()),
+                        instance.leaseId(),
+                        instance.registeredRevision(),
+                        instance.modifiedRevision(),
+                        shifted(instance.registeredAtMillis()),
+                        shifted(instance.modifiedAtMillis()),
+                        instance.reason(),
+                        instance.expiryCount(),
+                        instance.expired() ? nowMillis : Instance.NOT_EXPIRED,
+                        instance.weighting())
+                .withWarmup(
+                        shifted(instance.weighting().warmupStartedAtMillis()),
+                        instance.weighting().warmupMillis());
     }
 
     private HealthCheck restored(HealthCheck check) {
@@ -223,6 +229,17 @@ public final class BackupRestorer {
                 : new StatusOverride(
                         override.scope(),
                         override.status(),
+                        override.reason(),
+                        override.owner(),
+                        shifted(override.expiresAtMillis()));
+    }
+
+    private WeightOverride restored(WeightOverride override) {
+        return override.expiresAtMillis() == StatusOverride.NEVER
+                ? override
+                : new WeightOverride(
+                        override.scope(),
+                        override.weight(),
                         override.reason(),
                         override.owner(),
                         shifted(override.expiresAtMillis()));

@@ -65,6 +65,7 @@ public final class RegistryState implements ReplicatedState {
                 leases,
                 image.services(),
                 image.overrides(),
+                image.weightOverrides(),
                 image.expiries(),
                 image.preserved(),
                 image.history());
@@ -126,6 +127,7 @@ public final class RegistryState implements ReplicatedState {
                 leases.table().leases(),
                 leases.table().replaced(),
                 catalog.overrides(),
+                catalog.weightOverrides(),
                 catalog.expiries(),
                 catalog.preserved(),
                 requests.clients(),

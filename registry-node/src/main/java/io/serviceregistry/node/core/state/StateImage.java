@@ -4,6 +4,8 @@ import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightOverride;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -39,6 +41,7 @@ public record StateImage(
         PersistentIdMap<Lease> leases,
         TreePMap<Long, ReplacedLease> replacedLeases,
         TreePMap<OverrideScope, StatusOverride> overrides,
+        TreePMap<WeightScope, WeightOverride> weightOverrides,
         TreePMap<Long, RecentLeaseExpiry> expiries,
         TreePMap<ServiceKey, SelfPreservationPeriod> preserved,
         TreePMap<String, DeduplicationSession> clients,
@@ -87,6 +90,7 @@ public record StateImage(
                 TreePMap.empty(),
                 TreePMap.empty(),
                 TreePMap.empty(),
+                TreePMap.empty(),
                 DigestComparison.NONE,
                 AccessPolicy.INITIAL,
                 TreePMap.empty(),
@@ -96,10 +100,11 @@ public record StateImage(
                 0);
     }
 
-    /** Returns a test for the namespaces that have instances, status overrides, sessions or keys. Scans the overrides and sessions. */
+    /** Returns a test for the namespaces that have instances, overrides, sessions or keys. Scans the overrides and sessions. */
     Predicate<String> usedNamespaces() {
         Set<String> scanned = new TreeSet<>();
         overrides.keySet().forEach(scope -> scanned.add(scope.namespace()));
+        weightOverrides.keySet().forEach(scope -> scanned.add(scope.service().namespace()));
         locks.sessions()
                 .values()
                 .forEach(session -> scanned.add(session.spec().name().namespace()));
@@ -120,6 +125,7 @@ public record StateImage(
                 leases,
                 replacedLeases,
                 overrides,
+                weightOverrides,
                 expiries,
                 preserved,
                 clients,

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.federation.importer;
 
+import io.serviceregistry.internal.WarmupSyntax;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
@@ -13,6 +14,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightState;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -84,7 +86,8 @@ final class RemoteMessageDecoder {
                             modifiedAtMillis,
                             reason(message.getReason()),
                             (int) FieldValidator.number("lapses", message.getLapses(), 0, Integer.MAX_VALUE),
-                            expired ? modifiedAtMillis : Instance.NOT_EXPIRED),
+                            expired ? modifiedAtMillis : Instance.NOT_EXPIRED,
+                            weighting(message)),
                     message.hasOverride() ? override(spec.key(), message.getOverride()) : null,
                     expired && message.getHeld());
             if (InstanceProtoMapper.status(view.status()) != message.getStatus()) {
@@ -123,6 +126,17 @@ final class RemoteMessageDecoder {
             known.setStatus(EffectiveStatus.EFFECTIVE_STATUS_DOWN);
         }
         return known.build();
+    }
+
+    private static WeightState weighting(io.serviceregistry.proto.v1.Instance message) {
+        return new WeightState(
+                message.hasDeclaredWeight()
+                        ? InstanceValidator.weight("declared_weight", message.getDeclaredWeight())
+                        : null,
+                number("warmup.started_at_millis", message.getWarmup().getStartedAtMillis()),
+                Math.min(
+                        WarmupSyntax.MAX_MILLIS,
+                        number("warmup.duration_millis", message.getWarmup().getDurationMillis())));
     }
 
     private static InstanceSpec spec(io.serviceregistry.proto.v1.InstanceSpec message) {

@@ -288,7 +288,7 @@ public final class ApiErrors {
                         + " see registryctl status";
             case SERVICE_NOT_HELD -> "the service is not in self-preservation";
             case TOO_MANY_OVERRIDES ->
-                "the registry has reached its limit of " + rejected.detail() + " service and zone overrides";
+                "the registry has reached its limit of " + rejected.detail() + " overrides of this kind: clear some";
             case FEATURE_LEVEL_TOO_LOW ->
                 "the request requires feature level " + rejected.detail()
                         + ", which the cluster has not reached: a member runs an older version";

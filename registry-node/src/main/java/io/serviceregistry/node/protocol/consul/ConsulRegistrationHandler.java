@@ -129,8 +129,9 @@ public record ConsulRegistrationHandler(
                 .filter(old ->
                         old.name().equals(given.name()) && !old.document().copied())
                 .findAny()
-                .map(old ->
-                        given.mergeChecks(ConsulCheckDefinition.of(old), retain).with(old.maintenance()))
+                .map(old -> given.mergeChecks(ConsulCheckDefinition.of(old), retain)
+                        .with(old.maintenance())
+                        .ignoringEchoedWeights(old, catalog.weights(old)))
                 .orElseGet(() ->
                         given.with(new ConsulInstanceData.Maintenance("", nodeMaintenanceReason(node, authorized))));
         ConsulInstanceData.Node data = catalog.findStoredNode(node)

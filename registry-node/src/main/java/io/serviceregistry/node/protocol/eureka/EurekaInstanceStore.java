@@ -72,6 +72,9 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
 
     CompletableFuture<HttpStatus> register(@Nullable Instance existing, EurekaInstance next) {
         InstanceSpec.Builder draft = EurekaMapper.draft(existing == null ? key : existing.key(), next);
+        if (existing != null && echoesWeight(existing, next)) {
+            draft.weight(existing.declaredSpec().weight());
+        }
         return ok(
                 operations.registrations().replace(caller, draft, existing == null ? 0 : existing.modifiedRevision()));
     }
@@ -128,7 +131,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
                 || !spec.zone().equals(draft.zone())) {
             return Optional.empty();
         }
-        int weight = current.weight() == next.weight() ? KEEP_WEIGHT : draft.weight();
+        int weight = current.weight() == next.weight() || echoesWeight(existing, next) ? KEEP_WEIGHT : draft.weight();
         return Optional.of(new UpdateInstance(
                 existing.key(),
                 existing.leaseId(),
@@ -138,6 +141,12 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
                 null,
                 weight,
                 draft.origin()));
+    }
+
+    /** Returns true if a client sends back the weight of an override, as a list with unscaled weights shows it. */
+    private static boolean echoesWeight(Instance existing, EurekaInstance next) {
+        return existing.overriddenWeight() != null
+                && next.weight() == existing.spec().weight();
     }
 
     private CompletableFuture<Optional<InstanceView>> find(List<String> vips, ReadConsistencyParameters read) {

@@ -36,6 +36,7 @@ public final class UiRoutes implements HttpRoutes {
             "quorum.js",
             "route.js",
             "sha256.js",
+            "shares.js",
             "sse.js",
             "state.js",
             "theme.js",
@@ -63,6 +64,8 @@ public final class UiRoutes implements HttpRoutes {
             "view/shell.js",
             "view/token-forms.js",
             "view/tokens.js",
+            "view/weight-forms.js",
+            "view/weights.js",
             "lib/preact/preact.module.js",
             "lib/preact/LICENSE");
 

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.QualifiedName;
@@ -62,6 +63,9 @@ record WriteCost(Kind kind, long rows) {
         if (command instanceof ClearOverride clear) {
             return ofScope(clear.scope(), state);
         }
+        if (command instanceof SetWeightOverride set) {
+            return ofScope(set.scope().enclosing(), state);
+        }
         if (command instanceof ReleaseHold release) {
             return ofService(release.service(), state);
         }
@@ -71,7 +75,9 @@ record WriteCost(Kind kind, long rows) {
                             LockDomain.MAX_PER_SESSION, state.locks().claims().size()));
         }
         if (command instanceof SetRemote) {
-            return variable(state.overrides().size() + state.locks().sessions().size());
+            return variable(state.overrides().size()
+                    + state.weightOverrides().size()
+                    + state.locks().sessions().size());
         }
         return FIXED;
     }

@@ -49,6 +49,7 @@ import io.serviceregistry.node.testkit.LockAndKeySamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
+import io.serviceregistry.node.testkit.WeightSamples;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
 import java.util.EnumSet;
 import java.util.List;
@@ -83,6 +84,7 @@ class AllCommandsTest {
             new ClearOverride(OverrideScope.of(service("payments"))),
             new SetOverride(zone("payments"), DeclaredInstanceStatus.DOWN, "why", "who", 1_000),
             new ClearOverride(zone("payments")),
+            WeightSamples.COMMANDS.get(0),
             new ReleaseHold(service("payments")),
             new EndDue(1),
             new Barrier(),

@@ -42,6 +42,7 @@ import io.serviceregistry.node.testkit.LockAndKeySamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
+import io.serviceregistry.node.testkit.WeightSamples;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -126,6 +127,7 @@ class StateDigestTest {
                         new RevisionAndTime(2, 3),
                         ChangeReason.REGISTERED)
                 .expired(new RevisionAndTime(4, 5));
+        instance = instance.weighted(instance.spec(), 5).withWarmup(3, 60_000);
         TreePMap<CompletedRequest.Key, CompletedRequest> requests = TreePMap.empty();
         for (CommandOutcome outcome : OUTCOMES) {
             CompletedRequest.Key request = new CompletedRequest.Key("client", requests.size());
@@ -140,6 +142,7 @@ class StateDigestTest {
                 PersistentIdMap.from(table(1L, new Lease(1, key, 15_000, 20_000, 2))),
                 table(2L, new ReplacedLease(2, key)),
                 overrides(OverrideScope.of(key), OverrideScope.of(service), zone("zone-a")),
+                WeightSamples.OVERRIDES,
                 table(1L, new RecentLeaseExpiry(1, service, 30_000, false, "zone-a")),
                 table(service, new SelfPreservationPeriod(service, 40_000, 3)),
                 table("client", new DeduplicationSession("client", 1, 600_000)),

@@ -12,8 +12,10 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
@@ -43,6 +45,19 @@ class ConsulWritesTest {
     @AfterEach
     void close() throws Exception {
         agent.close();
+    }
+
+    @Test
+    void writingBackTheWeightsOfAnOverrideKeepsTheRegisteredOnes() throws Exception {
+        agent.register("'Name':'web','Weights':{'Passing':2,'Warning':2}");
+        WeightScope scope = new WeightScope(agent.spec("web").key().service(), "", "");
+        agent.node.applyAsOperator(new SetWeightOverride(scope, 11, "", "", 0));
+        assertThat(agent.findValues("Passing", "health/service/web")).containsExactly("11");
+
+        agent.register("'Name':'web','Weights':{'Passing':11,'Warning':11}");
+        agent.node.applyAsOperator(SetWeightOverride.clear(scope));
+
+        assertThat(agent.findValues("Passing", "health/service/web")).containsExactly("2");
     }
 
     @Test

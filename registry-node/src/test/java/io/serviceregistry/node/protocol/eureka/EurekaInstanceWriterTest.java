@@ -12,6 +12,8 @@ import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
+import io.serviceregistry.node.core.catalog.WeightScope;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient.Response;
 import io.serviceregistry.node.protocol.http.UnescapedQueries;
@@ -57,6 +59,23 @@ class EurekaInstanceWriterTest {
         assertThat(api.listedStatus("ORDERS/a")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
         assertThat(client.get("/instances/a").json().at("/instance/metadata"))
                 .isEqualTo(EurekaTestClient.parse("{'a b': 'kept aside', 'k': 'v', 'weight': '3'}"));
+    }
+
+    @Test
+    void writingBackTheWeightOfAnOverrideKeepsTheRegisteredOne() {
+        WeightScope scope = new WeightScope(Fixtures.service("orders"), "a", "");
+        client.register("ORDERS/a", "'metadata': {'weight': 3}");
+        api.apply(new SetWeightOverride(scope, 11, "", "", 0));
+        assertThat(client.get("/instances/a")
+                        .json()
+                        .at("/instance/metadata/weight")
+                        .asInt())
+                .isEqualTo(11);
+
+        client.register("ORDERS/a", "'metadata': {'weight': 11}");
+        api.apply(SetWeightOverride.clear(scope));
+
+        assertThat(api.stored("orders/a").weight()).isEqualTo(300);
     }
 
     @Test

@@ -5,6 +5,8 @@ import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightOverride;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
@@ -12,6 +14,7 @@ import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.RemoveCritical;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.Change;
@@ -24,7 +27,7 @@ import io.serviceregistry.node.core.lease.state.LeaseDomain;
 import java.util.List;
 import org.pcollections.TreePMap;
 
-/** The catalog domain: services and their instances, status overrides, self-preservation, and the history of instance changes. */
+/** The catalog domain: services and their instances, overrides, self-preservation, and the history of instance changes. */
 public final class CatalogDomain implements Domain {
     private final ApplyContext context;
     private final InstanceCatalog catalog;
@@ -35,12 +38,14 @@ public final class CatalogDomain implements Domain {
     private final InstanceLeaseHandler expiry;
     private final InstanceCommandHandler instanceCommands;
     private final OverrideCommandHandler overrideCommands;
+    private final InstanceWeightHandler weights;
 
     public CatalogDomain(
             ApplyContext context,
             LeaseDomain leases,
             TreePMap<ServiceKey, Service> services,
             TreePMap<OverrideScope, StatusOverride> overrides,
+            TreePMap<WeightScope, WeightOverride> weightOverrides,
             TreePMap<Long, RecentLeaseExpiry> expiries,
             TreePMap<ServiceKey, SelfPreservationPeriod> preserved,
             TreePMap<Long, ChangeHistoryRecord> history) {
@@ -51,9 +56,10 @@ public final class CatalogDomain implements Domain {
         this.history = new ChangeHistoryTable(history);
         collector = new ChangeCollector(catalog, this.overrides, preservation);
         expiry = new InstanceLeaseHandler(context, catalog, leases, preservation, collector);
+        weights = new InstanceWeightHandler(context, catalog, new WeightOverrideTable(weightOverrides), collector);
         instanceCommands =
-                new InstanceCommandHandler(context, catalog, leases.table(), preservation, collector, expiry);
-        overrideCommands = new OverrideCommandHandler(context, catalog, this.overrides, collector);
+                new InstanceCommandHandler(context, catalog, leases.table(), preservation, collector, expiry, weights);
+        overrideCommands = new OverrideCommandHandler(context, catalog, this.overrides, collector, weights);
         leases.registerOwner(InstanceKey.class, expiry);
     }
 
@@ -65,6 +71,7 @@ public final class CatalogDomain implements Domain {
         handlers.add(DeregisterInstance.class, instanceCommands::deregister);
         handlers.add(SetOverride.class, overrideCommands::setOverride);
         handlers.add(ClearOverride.class, overrideCommands::clearOverride);
+        handlers.add(SetWeightOverride.class, weights::setOverride);
         handlers.add(ReleaseHold.class, expiry::releaseHold);
         handlers.addAlwaysDone(RemoveCritical.class, expiry::removeCritical);
     }
@@ -77,6 +84,7 @@ public final class CatalogDomain implements Domain {
     @Override
     public void removeExpired() {
         overrideCommands.removeExpired();
+        weights.removeExpired();
         preservation.due(context.timeMillis()).forEach(expiry::release);
     }
 
@@ -101,7 +109,7 @@ public final class CatalogDomain implements Domain {
 
     @Override
     public long digest() {
-        return catalog.sum() + overrides.sum() + preservation.sum() + history.sum();
+        return catalog.sum() + overrides.sum() + weights.overrides().sum() + preservation.sum() + history.sum();
     }
 
     public TreePMap<ServiceKey, Service> services() {
@@ -115,6 +123,10 @@ public final class CatalogDomain implements Domain {
 
     public TreePMap<OverrideScope, StatusOverride> overrides() {
         return overrides.map();
+    }
+
+    public TreePMap<WeightScope, WeightOverride> weightOverrides() {
+        return weights.overrides().map();
     }
 
     public TreePMap<Long, RecentLeaseExpiry> expiries() {

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +48,9 @@ final class ChangeDescriptionBuilder {
             return "";
         }
         return switch (change.reason()) {
-            case UPDATED -> ofUpdate(before.instance().spec(), after.instance().spec(), withOutput);
-            case OVERRIDDEN -> ofOverride(after.override());
+            case UPDATED ->
+                ofUpdate(before.instance().declaredSpec(), after.instance().declaredSpec(), withOutput);
+            case OVERRIDDEN -> ofOverrides(before, after);
             case HELD -> after.preserved() ? "hold began" : "hold ended";
             case REGISTERED, REPLACED, LAPSED, RECOVERED, DEREGISTERED, EXPIRED -> "";
         };
@@ -117,6 +119,17 @@ final class ChangeDescriptionBuilder {
             return text;
         }
         return text.substring(0, Character.isLowSurrogate(text.charAt(maxChars)) ? maxChars - 1 : maxChars) + "...";
+    }
+
+    private static String ofOverrides(InstanceView before, InstanceView after) {
+        Integer weight = after.instance().overriddenWeight();
+        if (Objects.equals(weight, before.instance().overriddenWeight())) {
+            return ofOverride(after.override());
+        }
+        String text = weight == null
+                ? "weight override ended"
+                : "weight " + before.instance().spec().weight() + " to " + weight;
+        return Objects.equals(before.override(), after.override()) ? text : ofOverride(after.override()) + ", " + text;
     }
 
     private static String ofOverride(@Nullable StatusOverride override) {

@@ -99,7 +99,7 @@ final class InstanceCatalog {
         }
     }
 
-    /** Rebuilds a service in one pass. A touched instance keeps its spec and its liveness, so no index changes. */
+    /** Rebuilds a service in one pass. A touched instance keeps its liveness, and its spec apart from the weight, so no index changes. */
     private void touchAll(ServiceKey key, Function<Instance, @Nullable Instance> touch) {
         Service service = find(key);
         if (service == null) {
@@ -112,7 +112,9 @@ final class InstanceCatalog {
                 return instance;
             }
             Fingerprint spec = new Fingerprint(INSTANCE).add(touched.spec());
-            sum -= instance.addStateTo(spec.copy()).value();
+            sum -= instance.spec().weight() == touched.spec().weight()
+                    ? instance.addStateTo(spec.copy()).value()
+                    : fingerprint(instance);
             sum += touched.addStateTo(spec).value();
             changed.add(touched);
             return touched;

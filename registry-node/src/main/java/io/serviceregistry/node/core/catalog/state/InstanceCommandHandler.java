@@ -27,6 +27,7 @@ final class InstanceCommandHandler {
     private final SelfPreservation preservation;
     private final ChangeCollector changes;
     private final InstanceLeaseHandler expiry;
+    private final InstanceWeightHandler weights;
 
     InstanceCommandHandler(
             ApplyContext context,
@@ -34,13 +35,15 @@ final class InstanceCommandHandler {
             LeaseTable leases,
             SelfPreservation preservation,
             ChangeCollector changes,
-            InstanceLeaseHandler expiry) {
+            InstanceLeaseHandler expiry,
+            InstanceWeightHandler weights) {
         this.context = context;
         this.catalog = catalog;
         this.leases = leases;
         this.preservation = preservation;
         this.changes = changes;
         this.expiry = expiry;
+        this.weights = weights;
     }
 
     CommandOutcome register(RegisterInstance command) {
@@ -63,13 +66,21 @@ final class InstanceCommandHandler {
             leases.replace(previous.leaseId(), key);
             preservation.recovered(previous.leaseId());
         }
-        InstanceSpec spec = requested.toBuilder()
+        InstanceSpec spec = InstanceWeightHandler.ignoringEchoedWeight(previous, requested).toBuilder()
                 .key(previous == null ? catalog.internKey(key) : previous.key())
                 .build();
         Lease lease = leases.grant(spec.key(), spec.ttlMillis(), context.timeMillis());
-        catalog.put(Instance.registered(spec, lease.id(), context.stamp(), reason));
+        catalog.put(weights.afterWrite(
+                previous != null && isSameProcess(previous, command) ? previous : null,
+                Instance.registered(spec, lease.id(), context.stamp(), reason)));
         expiry.releaseIfRecovered(key.service());
         return new CommandOutcome.Registered(lease.id());
+    }
+
+    /** Consul and Eureka clients, agents and bridges change a running instance by registering it again, with a condition. */
+    private static boolean isSameProcess(Instance previous, RegisterInstance command) {
+        return !previous.expired()
+                && (command.expectedRevision() != 0 || command.condition() == Condition.PREVIOUS_LEASE);
     }
 
     private @Nullable CommandOutcome checkExisting(Instance previous, RegisterInstance command) {
@@ -111,7 +122,10 @@ final class InstanceCommandHandler {
                 && command.expectedRevision() != instance.modifiedRevision()) {
             return new CommandOutcome.Rejected(RejectionReason.REVISION_MISMATCH, instance.modifiedRevision());
         }
-        InstanceSpec updated = command.appliedTo(instance.spec());
+        InstanceSpec updated = command.appliedTo(instance.declaredSpec());
+        if (!command.setsOnlyWeight()) {
+            updated = InstanceWeightHandler.ignoringEchoedWeight(instance, updated);
+        }
         if (supportsProbes() && command.checks() != null) {
             updated = CheckResultMerger.afterUpdate(instance.spec(), updated, context.timeMillis());
         }
@@ -133,15 +147,15 @@ final class InstanceCommandHandler {
         if (check == null || (command.probe() != null && !check.hasProbe(command.probe()))) {
             return CommandOutcome.rejected(RejectionReason.CHECK_NOT_FOUND);
         }
-        return change(instance, CheckResultMerger.afterReport(instance.spec(), command, context.timeMillis()));
+        return change(instance, CheckResultMerger.afterReport(instance.declaredSpec(), command, context.timeMillis()));
     }
 
     private CommandOutcome change(Instance instance, InstanceSpec updated) {
-        if (updated.equals(instance.spec())) {
+        if (updated.equals(instance.declaredSpec())) {
             return new CommandOutcome.Updated(instance.modifiedRevision());
         }
         changes.touch(instance.key(), ChangeReason.UPDATED);
-        catalog.put(instance.updated(updated, context.stamp()));
+        catalog.put(weights.afterWrite(instance, instance.updated(updated, context.stamp())));
         return new CommandOutcome.Updated(context.stamp().revision());
     }
 

@@ -22,13 +22,19 @@ final class OverrideCommandHandler {
     private final InstanceCatalog catalog;
     private final OverrideTable overrides;
     private final ChangeCollector changes;
+    private final InstanceWeightHandler weights;
 
     OverrideCommandHandler(
-            ApplyContext context, InstanceCatalog catalog, OverrideTable overrides, ChangeCollector changes) {
+            ApplyContext context,
+            InstanceCatalog catalog,
+            OverrideTable overrides,
+            ChangeCollector changes,
+            InstanceWeightHandler weights) {
         this.context = context;
         this.catalog = catalog;
         this.overrides = overrides;
         this.changes = changes;
+        this.weights = weights;
     }
 
     CommandOutcome setOverride(SetOverride command) {
@@ -85,10 +91,11 @@ final class OverrideCommandHandler {
             if (Objects.equals(previous, now.override())) {
                 return null;
             }
-            Instance touched = instance.touched(context.stamp(), ChangeReason.OVERRIDDEN);
+            InstanceView old = new InstanceView(instance, previous, now.preserved());
+            Instance touched = weights.withWarmup(old, instance.touched(context.stamp(), ChangeReason.OVERRIDDEN));
             changes.add(new InstanceChange(
                     instance.key(),
-                    new InstanceView(instance, previous, now.preserved()),
+                    old,
                     new InstanceView(touched, now.override(), now.preserved()),
                     ChangeReason.OVERRIDDEN));
             return touched;

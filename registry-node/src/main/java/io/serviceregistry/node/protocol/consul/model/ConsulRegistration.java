@@ -156,6 +156,28 @@ public record ConsulRegistration(
         return new ConsulRegistration(node, name, service, meta, others, maintenance);
     }
 
+    /**
+     * Keeps the registered weights if this registration repeats those that reads of {@code old} return. Reads reflect a weight override, and
+     * may be scaled because of one on another instance.
+     */
+    public ConsulRegistration ignoringEchoedWeights(ConsulInstance old, ConsulWeights shown) {
+        ConsulInstanceData.Service stored = old.document().service();
+        if (!shown.equals(new ConsulWeights(service.passing(), service.warning()))
+                || old.view().instance().declaredSpec().weight() != ConsulWeights.toRegistry(stored.passing())) {
+            return this;
+        }
+        ConsulInstanceData.Service kept = new ConsulInstanceData.Service(
+                service.id(),
+                service.address(),
+                service.port(),
+                service.tags(),
+                stored.passing(),
+                stored.warning(),
+                service.tagOverride(),
+                service.taggedAddresses());
+        return new ConsulRegistration(node, name, kept, meta, checks, maintenance);
+    }
+
     public ConsulRegistration withNode(ConsulInstanceData.Node other) {
         return new ConsulRegistration(other, name, service, meta, checks, maintenance);
     }

@@ -27,6 +27,8 @@ import io.serviceregistry.proto.v1.BackupRequest;
 import io.serviceregistry.proto.v1.BackupResponse;
 import io.serviceregistry.proto.v1.ClearOverrideRequest;
 import io.serviceregistry.proto.v1.ClearOverrideResponse;
+import io.serviceregistry.proto.v1.ClearWeightOverrideRequest;
+import io.serviceregistry.proto.v1.ClearWeightOverrideResponse;
 import io.serviceregistry.proto.v1.ClusterEventKind;
 import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
 import io.serviceregistry.proto.v1.FinalizeUpgradeResponse;
@@ -36,6 +38,8 @@ import io.serviceregistry.proto.v1.ListMembersRequest;
 import io.serviceregistry.proto.v1.ListMembersResponse;
 import io.serviceregistry.proto.v1.ListOverridesRequest;
 import io.serviceregistry.proto.v1.ListOverridesResponse;
+import io.serviceregistry.proto.v1.ListWeightOverridesRequest;
+import io.serviceregistry.proto.v1.ListWeightOverridesResponse;
 import io.serviceregistry.proto.v1.Member;
 import io.serviceregistry.proto.v1.ReleaseHoldRequest;
 import io.serviceregistry.proto.v1.ReleaseHoldResponse;
@@ -45,6 +49,8 @@ import io.serviceregistry.proto.v1.ReplaceMemberRequest;
 import io.serviceregistry.proto.v1.ReplaceMemberResponse;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
 import io.serviceregistry.proto.v1.SetOverrideResponse;
+import io.serviceregistry.proto.v1.SetWeightOverrideRequest;
+import io.serviceregistry.proto.v1.SetWeightOverrideResponse;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
@@ -241,6 +247,54 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
                         .setHeader(headers.of(page.from()))
                         .addAllOverrides(page.overrides().stream()
                                 .map(InstanceProtoMapper::override)
+                                .toList())
+                        .setNextPageToken(page.nextPageToken())
+                        .build());
+    }
+
+    @Override
+    public void setWeightOverride(
+            SetWeightOverrideRequest request, StreamObserver<SetWeightOverrideResponse> observer) {
+        UnaryResponder.write(
+                observer,
+                caller -> administration.setWeightOverride(
+                        caller,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        GrpcRequestMapper.weightOverride(request)),
+                position -> SetWeightOverrideResponse.newBuilder()
+                        .setHeader(headers.of(position))
+                        .build());
+    }
+
+    @Override
+    public void clearWeightOverride(
+            ClearWeightOverrideRequest request, StreamObserver<ClearWeightOverrideResponse> observer) {
+        UnaryResponder.write(
+                observer,
+                caller -> administration.clearWeightOverride(
+                        caller,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        GrpcRequestMapper.scope(request)),
+                position -> ClearWeightOverrideResponse.newBuilder()
+                        .setHeader(headers.of(position))
+                        .build());
+    }
+
+    @Override
+    public void listWeightOverrides(
+            ListWeightOverridesRequest request, StreamObserver<ListWeightOverridesResponse> observer) {
+        UnaryResponder.read(
+                observer,
+                caller -> overrides.weightPage(
+                        caller,
+                        request.getNamespace(),
+                        Integer.toUnsignedLong(request.getPageSize()),
+                        request.getPageToken(),
+                        GrpcRequestMapper.read(request.getRead())),
+                page -> ListWeightOverridesResponse.newBuilder()
+                        .setHeader(headers.of(page.from()))
+                        .addAllOverrides(page.overrides().stream()
+                                .map(InstanceProtoMapper::weightOverride)
                                 .toList())
                         .setNextPageToken(page.nextPageToken())
                         .build());

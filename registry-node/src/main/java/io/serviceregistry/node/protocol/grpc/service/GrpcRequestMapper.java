@@ -23,15 +23,18 @@ import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.mapper.ProtoEnumMapper;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.ClearOverrideRequest;
+import io.serviceregistry.proto.v1.ClearWeightOverrideRequest;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.EffectiveStatus;
@@ -40,6 +43,7 @@ import io.serviceregistry.proto.v1.ListChangesRequest;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.ReportCheckRequest;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
+import io.serviceregistry.proto.v1.SetWeightOverrideRequest;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
 import java.time.Duration;
@@ -99,6 +103,25 @@ final class GrpcRequestMapper {
             case ZONE -> OverrideScope.of(zone(request.getZone()));
             case SCOPE_NOT_SET -> throw FieldValidationException.describing("scope", "absent", SCOPE_RULE);
         };
+    }
+
+    static WeightScope scope(ClearWeightOverrideRequest request) {
+        return new WeightScope(
+                new ServiceKey(request.getNamespace(), request.getService()),
+                request.getInstanceId(),
+                request.getSelector());
+    }
+
+    static SetWeightOverride weightOverride(SetWeightOverrideRequest request) {
+        return new SetWeightOverride(
+                new WeightScope(
+                        new ServiceKey(request.getNamespace(), request.getService()),
+                        request.getInstanceId(),
+                        request.getSelector()),
+                request.getWeight(),
+                request.getReason(),
+                request.getOwner(),
+                request.getExpiresAfterMillis());
     }
 
     private static ServiceKey service(io.serviceregistry.proto.v1.ServiceKey key) {

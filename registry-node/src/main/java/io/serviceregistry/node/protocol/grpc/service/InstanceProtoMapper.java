@@ -7,6 +7,9 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightOverride;
+import io.serviceregistry.node.core.catalog.WeightScope;
+import io.serviceregistry.node.core.catalog.WeightState;
 import io.serviceregistry.node.feed.ChangeLogView.HistoryItem;
 import io.serviceregistry.node.mapper.ProtoEnumMapper;
 import io.serviceregistry.proto.v1.Override;
@@ -47,6 +50,15 @@ public final class InstanceProtoMapper {
                 .setModifiedAtMillis(instance.modifiedAtMillis())
                 .setReason(ProtoEnumMapper.of(REASONS, instance.reason()))
                 .setLapses(instance.expiryCount());
+        WeightState weighting = instance.weighting();
+        if (weighting.declaredWeight() != null) {
+            mapped.setDeclaredWeight(weighting.declaredWeight());
+        }
+        if (weighting.warmupMillis() != 0) {
+            mapped.getWarmupBuilder()
+                    .setStartedAtMillis(weighting.warmupStartedAtMillis())
+                    .setDurationMillis(weighting.warmupMillis());
+        }
         StatusOverride override = view.override();
         if (override != null) {
             mapped.setOverride(override(override));
@@ -115,6 +127,20 @@ public final class InstanceProtoMapper {
                         zone -> mapped.setZone(ZoneKey.newBuilder()
                                 .setNamespace(zone.namespace())
                                 .setZone(zone.zone())))
+                .build();
+    }
+
+    static io.serviceregistry.proto.v1.WeightOverride weightOverride(WeightOverride override) {
+        WeightScope scope = override.scope();
+        return io.serviceregistry.proto.v1.WeightOverride.newBuilder()
+                .setNamespace(scope.service().namespace())
+                .setService(scope.service().service())
+                .setInstanceId(scope.instanceId())
+                .setSelector(scope.selector())
+                .setWeight(override.weight())
+                .setReason(override.reason())
+                .setOwner(override.owner())
+                .setExpiresAtMillis(override.expiresAtMillis())
                 .build();
     }
 }

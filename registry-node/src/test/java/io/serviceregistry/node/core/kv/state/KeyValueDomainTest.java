@@ -338,6 +338,7 @@ class KeyValueDomainTest {
                 old.leases(),
                 old.replacedLeases(),
                 old.overrides(),
+                old.weightOverrides(),
                 old.expiries(),
                 old.preserved(),
                 old.clients(),

@@ -1,0 +1,37 @@
+package io.serviceregistry.node.core.catalog.command;
+
+import io.serviceregistry.node.core.catalog.WeightScope;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.permission.RequiredPermission;
+
+/**
+ * Sets, replaces or clears a weight override, even if no instance is registered in its scope.
+ *
+ * @param weight the weight, or {@link #CLEAR}
+ * @param expiresAfterMillis the time until the override expires, or 0 for no expiry
+ */
+public record SetWeightOverride(WeightScope scope, int weight, String reason, String owner, long expiresAfterMillis)
+        implements Command {
+    public static final int CLEAR = 0;
+
+    public static SetWeightOverride clear(WeightScope scope) {
+        return new SetWeightOverride(scope, CLEAR, "", "", 0);
+    }
+
+    @Override
+    public int requiredLevel() {
+        return FeatureLevel.WEIGHTS;
+    }
+
+    @Override
+    public RequiredPermission requiredPermission() {
+        return scope.enclosing().requiredPermission();
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint.add(40).add(scope).add(weight).add(reason).add(owner).add(expiresAfterMillis);
+    }
+}
