@@ -10,6 +10,7 @@ import io.serviceregistry.client.internal.model.ClientAccessMapper;
 import io.serviceregistry.client.internal.model.ClientFederationMapper;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
+import io.serviceregistry.client.internal.model.ClientWeightMapper;
 import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
@@ -180,6 +181,29 @@ public final class AsyncRegistryClient {
                 ? calls().listOverrides(request)
                 : router().call(query.namespace(), calls -> calls.listOverrides(request));
         return response.thenApply(ClientResponseMapper::overrides);
+    }
+
+    /** Sets or replaces a weight override. */
+    public CompletableFuture<AnswerHeader> setWeightOverride(WeightOverrideRequest override) {
+        return router().call(
+                        override.scope().namespace(),
+                        calls -> calls.setWeightOverride(ClientWeightMapper.set(override)))
+                .thenApply(response -> header(response.getHeader()));
+    }
+
+    /** Removes the weight override with exactly this scope. */
+    public CompletableFuture<AnswerHeader> clearWeightOverride(WeightScope scope) {
+        return router().call(scope.namespace(), calls -> calls.clearWeightOverride(ClientWeightMapper.clear(scope)))
+                .thenApply(response -> header(response.getHeader()));
+    }
+
+    /** Returns one page of the active weight overrides. */
+    public CompletableFuture<WeightOverridePage> listWeightOverrides(OverridesQuery query) {
+        var request = ClientWeightMapper.list(query);
+        var response = query.namespace().isEmpty()
+                ? calls().listWeightOverrides(request)
+                : router().call(query.namespace(), calls -> calls.listWeightOverrides(request));
+        return response.thenApply(ClientWeightMapper::page);
     }
 
     /** Ends self-preservation for a service, so that its expired instances no longer count as healthy. */

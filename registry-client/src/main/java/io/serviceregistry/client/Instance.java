@@ -6,9 +6,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registered service instance, as stored in the replicated state.
+ * A registered service instance, as stored in the replicated state. The {@link #declaredWeight} and the {@link #warmup} are not components:
+ * equality ignores them, and an instance from the constructor has neither.
  *
- * @param spec the registered values, with defaults filled in and later updates applied
+ * @param spec the registered values, with defaults filled in and later updates applied. Its weight is the effective one
  * @param leaseId the id of this registration's lease; lease ids are never reused
  * @param status the effective status, as callers see it
  * @param held true if the lease has expired but self-preservation retains the instance after a mass expiry
@@ -54,5 +55,57 @@ public record Instance(
     /** Returns the primary (first) endpoint of this instance, or empty if it has no endpoints. */
     public Optional<Endpoint> primaryEndpoint() {
         return spec.endpoints().stream().findFirst();
+    }
+
+    /** Returns the weight that the instance itself declared, if a weight override replaces it in {@link #spec}, and otherwise 0. */
+    public int declaredWeight() {
+        return InstanceAttachment.of(this).declaredWeight();
+    }
+
+    /** Returns the spec with the weight that the instance itself declared. Use it to copy or compare a registration. */
+    public InstanceSpec declaredSpec() {
+        int declared = declaredWeight();
+        return declared == 0 ? spec : spec.withWeight(declared);
+    }
+
+    /** Returns the latest warm-up, which may have ended, or null if there is none. */
+    public @Nullable Warmup warmup() {
+        return InstanceAttachment.of(this).warmup();
+    }
+
+    /** Returns the percentage of its weight that this instance has now, which is 100 unless it is warming up. */
+    public int warmupPercent() {
+        Warmup warmup = warmup();
+        return warmup == null ? Warmup.FULL_PERCENT : warmup.percent();
+    }
+
+    /** Returns a copy of this instance with the given {@link #declaredWeight}. */
+    public Instance withDeclaredWeight(int declaredWeight) {
+        return copyWith(new InstanceAttachment(declaredWeight, warmup()));
+    }
+
+    /** Returns a copy of this instance with the given warm-up. */
+    public Instance withWarmup(@Nullable Warmup warmup) {
+        return copyWith(new InstanceAttachment(declaredWeight(), warmup));
+    }
+
+    private Instance copyWith(InstanceAttachment attachment) {
+        Instance copy = new Instance(
+                spec,
+                leaseId,
+                status,
+                held,
+                healthy,
+                override,
+                registeredRevision,
+                modifiedRevision,
+                registeredAtMillis,
+                modifiedAtMillis,
+                reason,
+                lapses,
+                renewals,
+                leaseRemaining);
+        attachment.attachTo(copy);
+        return copy;
     }
 }

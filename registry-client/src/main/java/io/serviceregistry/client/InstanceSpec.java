@@ -1,5 +1,7 @@
 package io.serviceregistry.client;
 
+import io.serviceregistry.internal.WarmupSyntax;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -38,6 +40,9 @@ public record InstanceSpec(
 
     /** The load balancing weight of an instance that specifies none. */
     public static final int DEFAULT_WEIGHT = 100;
+
+    /** The metadata entry that declares a {@linkplain #withWarmup warm-up}, in milliseconds. */
+    public static final String WARMUP_METADATA_KEY = WarmupSyntax.KEY;
 
     public InstanceSpec {
         Objects.requireNonNull(key, "key");
@@ -108,6 +113,24 @@ public record InstanceSpec(
      */
     public InstanceSpec withWeight(int weight) {
         return new InstanceSpec(key, endpoints, metadata, tags, zone, weight, status, checks, lease);
+    }
+
+    /**
+     * Returns a copy of this spec whose share of the calls rises over the given period whenever it becomes healthy. Zero means no warm-up. The
+     * period is the metadata entry {@link #WARMUP_METADATA_KEY}, so replacing all metadata afterwards removes it.
+     *
+     * @throws IllegalArgumentException if {@code warmup} is negative or longer than an hour
+     */
+    public InstanceSpec withWarmup(Duration warmup) {
+        if (warmup.isNegative() || warmup.compareTo(Duration.ofMillis(WarmupSyntax.MAX_MILLIS)) > 0) {
+            throw new IllegalArgumentException("warmup: " + warmup + " (expected: 0 to 1 h)");
+        }
+        Map<String, String> changed = new LinkedHashMap<>(metadata);
+        changed.remove(WARMUP_METADATA_KEY);
+        if (warmup.toMillis() > 0) {
+            changed.put(WARMUP_METADATA_KEY, Long.toString(warmup.toMillis()));
+        }
+        return withMetadata(changed);
     }
 
     /** Returns a copy of this spec with the given reported status. */

@@ -3,7 +3,7 @@ package io.serviceregistry.client;
 import java.util.Objects;
 
 /**
- * A query for one page of the active status overrides.
+ * A query for one page of the active status or weight overrides.
  *
  * @param namespace the namespace to restrict the result to, or empty for all namespaces
  * @param pageSize the maximum number of overrides to return, 1 to 1,000

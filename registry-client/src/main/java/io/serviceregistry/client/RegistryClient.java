@@ -345,6 +345,30 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
+     * Sets or replaces a weight override. Status overrides are not affected.
+     *
+     * @throws FeatureLevelTooLowException if the cluster is below feature level 11
+     * @throws LimitExceededException if the maximum number of overrides has been reached
+     */
+    public AnswerHeader setWeightOverride(WeightOverrideRequest override) {
+        return join(async.setWeightOverride(override), true);
+    }
+
+    /**
+     * Removes the weight override with exactly this scope.
+     *
+     * @throws OverrideNotFoundException if no override has this scope
+     */
+    public AnswerHeader clearWeightOverride(WeightScope scope) {
+        return join(async.clearWeightOverride(scope), true);
+    }
+
+    /** Returns one page of the active weight overrides. */
+    public WeightOverridePage listWeightOverrides(OverridesQuery query) {
+        return join(async.listWeightOverrides(query), false);
+    }
+
+    /**
      * Ends self-preservation for a service, so that its expired instances no longer count as healthy. The registry starts self-preservation
      * after a mass expiry, which is more likely a network failure than a failure of the instances.
      *

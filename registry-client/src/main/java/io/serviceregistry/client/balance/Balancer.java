@@ -5,9 +5,12 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ServiceSnapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,37 +19,45 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@link PanicRule} keeps the healthy instances or, in panic mode, all that might still respond.
- *   <li>{@link OutlierEjection}, if configured, removes instances whose calls fail.
+ *   <li>{@link OutlierEjection} removes instances whose calls fail.
  *   <li>{@link ZonePreference}, if configured, keeps the caller's zone. It follows ejection, so that calls leave a failing zone.
  *   <li>The application's own stages run last.
  * </ol>
  *
- * <p>The balancer makes no calls and no retries. To retry on a different instance, use {@link Choice#another}.
+ * <p>{@link #call} reports the result of a call, and repeats it elsewhere if it could not connect. For asynchronous calls and other retries,
+ * use {@link #choose()} and {@link Choice#another}.
  *
  * <p>This class is thread-safe. The stages run on the choosing thread, and only if the snapshot or a stage's {@linkplain Stage#epoch epoch}
- * has changed. Otherwise a choice takes no lock and allocates only the {@link Choice}.
+ * has changed, or a warm-up has advanced. Otherwise a choice takes no lock and allocates only the {@link Choice}.
  */
 public final class Balancer {
+    /** The maximum number of instances to which {@link #call} tries to connect. Each attempt may take a whole connect timeout. */
+    public static final int MAX_ATTEMPTS = 3;
+
+    /** Bounds the pickers that {@link #chooseAmong} retains. A further list gets a new picker for each call. */
+    private static final int MAX_SUBSETS = 64;
 
     private final String name;
     private final Supplier<ServiceSnapshot> current;
     private final PickPolicy policy;
     private final List<Stage> stages;
     private final List<CallListener> listeners;
+    private final @Nullable OutlierEjection outliers;
     private final InFlightCounters counts = new InFlightCounters();
     private volatile CachedCandidates cached =
-            new CachedCandidates(ServiceSnapshot.NONE, -1, List.of(), List.of(), null);
+            new CachedCandidates(ServiceSnapshot.NONE, -1, List.of(), List.of(), null, null, Map.of());
 
     private Balancer(Builder builder) {
         this.name = builder.name;
         this.current = builder.current;
         this.policy = builder.policy;
+        this.outliers = builder.outliers == null && builder.ejects ? OutlierEjection.defaults() : builder.outliers;
         List<CallListener> allListeners = new ArrayList<>(builder.listeners);
         List<Stage> inOrder = new ArrayList<>();
         inOrder.add(builder.health);
-        if (builder.outliers != null) {
-            inOrder.add(builder.outliers);
-            allListeners.add(0, builder.outliers);
+        if (outliers != null) {
+            inOrder.add(outliers);
+            allListeners.add(0, outliers);
         }
         if (builder.zone != null) {
             inOrder.add(builder.zone);
@@ -65,6 +76,40 @@ public final class Balancer {
     }
 
     /**
+     * Sends a blocking request to a chosen instance, and reports the result. An I/O error or a timeout counts as a failure of the instance.
+     * If the request {@linkplain ConnectFailures could not connect}, it goes to another instance, so {@code request} must make only one call.
+     *
+     * @throws NoInstanceException if no instance is available
+     * @throws E the failure of the last attempt
+     */
+    public <T, E extends Exception> T call(BalancedCall<T, E> request) throws E {
+        Choice next = choose();
+        for (int attempt = 1; ; attempt++) {
+            Choice choice = next;
+            try {
+                T response = request.send(choice);
+                choice.succeeded();
+                return response;
+            } catch (Exception failure) {
+                if (ConnectFailures.isTransportFailure(failure)) {
+                    choice.failed();
+                }
+                if (attempt == MAX_ATTEMPTS || !ConnectFailures.isConnectFailure(failure)) {
+                    throw failure;
+                }
+                try {
+                    next = choice.another();
+                } catch (NoInstanceException none) {
+                    failure.addSuppressed(none);
+                    throw failure;
+                }
+            } finally {
+                choice.close();
+            }
+        }
+    }
+
+    /**
      * Chooses the instance for a new call, which counts as in flight until the returned choice is completed or closed.
      *
      * @throws NoInstanceException if no instance is available
@@ -75,7 +120,7 @@ public final class Balancer {
         if (picker == null) {
             throw new NoInstanceException(name, list.snapshot(), list.selections(), 0);
         }
-        return new Choice(this, picker.pick(), Set.of());
+        return start(picker, Set.of());
     }
 
     /**
@@ -90,25 +135,44 @@ public final class Balancer {
             return choose();
         }
         CachedCandidates list = currentCandidates();
-        List<Candidate> left = list.candidates().stream()
-                .filter(candidate -> !tried.contains(candidate.instance().key()))
-                .toList();
-        if (left.isEmpty()) {
-            left = untried(list.selections().get(0).instances(), tried);
-        }
-        if (left.isEmpty()) {
-            left = untried(list.snapshot().healthy(), tried);
-        }
-        if (left.isEmpty()) {
-            throw new NoInstanceException(name, list.snapshot(), list.selections(), tried.size());
-        }
-        return new Choice(this, policy.over(left).pick(), Set.copyOf(tried));
+        return start(pickerOver(list.bestMatching(key -> !tried.contains(key)), list, tried), tried);
     }
 
-    private List<Candidate> untried(List<Instance> instances, Set<InstanceKey> tried) {
-        return counts.candidates(instances.stream()
-                .filter(instance -> !tried.contains(instance.key()))
-                .toList());
+    /**
+     * Chooses one of the instances that a framework has already filtered, other than those in {@code tried}. They are matched to the snapshot
+     * by key. An instance that a stage has removed, or that the snapshot lacks, is chosen only if no other is offered. To retry, call this
+     * method again: {@link Choice#another} considers all instances.
+     *
+     * @throws NoInstanceException if all offered instances have been tried
+     */
+    public Choice chooseAmong(List<Instance> offered, Set<InstanceKey> tried) {
+        CachedCandidates list = currentCandidates();
+        List<Instance> untried = CachedCandidates.matching(offered, key -> !tried.contains(key));
+        Set<InstanceKey> keys = untried.stream().map(Instance::key).collect(Collectors.toSet());
+        Picker picker = list.subsetPickers().get(keys);
+        if (picker == null) {
+            List<Instance> known = list.bestMatching(keys::contains);
+            picker = pickerOver(known.isEmpty() ? untried : known, list, tried);
+            if (!known.isEmpty() && list.subsetPickers().size() < MAX_SUBSETS) {
+                list.subsetPickers().put(keys, picker);
+            }
+        }
+        return start(picker, tried);
+    }
+
+    private Picker pickerOver(List<Instance> instances, CachedCandidates list, Set<InstanceKey> tried) {
+        if (instances.isEmpty()) {
+            throw new NoInstanceException(name, list.snapshot(), list.selections(), tried.size());
+        }
+        return policy.over(counts.candidates(instances));
+    }
+
+    private Choice start(Picker picker, Set<InstanceKey> tried) {
+        Candidate candidate = picker.pick();
+        if (outliers != null) {
+            outliers.onChosen(candidate.instance());
+        }
+        return new Choice(this, candidate, Set.copyOf(tried));
     }
 
     /** Returns the instances that may currently be chosen, with their numbers of in-flight calls. */
@@ -150,9 +214,11 @@ public final class Balancer {
             instances = selection.instances();
         }
         counts.prune(snapshot.all());
+        WarmupStep step = WarmupStep.firstToEnd(snapshot.all()); // before the candidates read their weights
         List<Candidate> candidates = counts.candidates(instances);
         Picker picker = candidates.isEmpty() ? null : policy.over(candidates);
-        cached = new CachedCandidates(snapshot, epoch, List.copyOf(selections), candidates, picker);
+        cached = new CachedCandidates(
+                snapshot, epoch, List.copyOf(selections), candidates, picker, step, new ConcurrentHashMap<>());
         return cached;
     }
 
@@ -165,8 +231,8 @@ public final class Balancer {
     }
 
     /**
-     * A builder of {@link Balancer} instances. The default is round robin over the healthy instances, with panic mode if none is healthy.
-     * Not thread-safe.
+     * A builder of {@link Balancer} instances. The default is weighted round robin over the healthy instances, with outlier ejection, and
+     * with panic mode if none is healthy. Not thread-safe.
      */
     public static final class Builder {
 
@@ -174,7 +240,8 @@ public final class Balancer {
         private final List<Stage> stages = new ArrayList<>();
         private final List<CallListener> listeners = new ArrayList<>();
         private String name = "the service";
-        private PickPolicy policy = Policies.roundRobin();
+        private PickPolicy policy = Policies.weighted();
+        private boolean ejects = true;
         private Stage health = PanicRule.DEFAULT;
         private @Nullable OutlierEjection outliers;
         private @Nullable ZonePreference zone;
@@ -189,7 +256,7 @@ public final class Balancer {
             return this;
         }
 
-        /** Sets the policy that picks one of the candidates. The default is round robin. */
+        /** Sets the policy that picks one of the candidates. The default is {@link Policies#weighted()}. */
         public Builder policy(PickPolicy policy) {
             this.policy = policy;
             return this;
@@ -206,6 +273,12 @@ public final class Balancer {
             return this;
         }
 
+        /** Replaces the first stage, which selects instances by their health. The default is {@link PanicRule#DEFAULT}. */
+        public Builder health(Stage health) {
+            this.health = health;
+            return this;
+        }
+
         /** Disables panic mode, so that an unhealthy instance is never chosen. */
         public Builder withoutPanic() {
             this.health = PanicRule.never();
@@ -213,11 +286,18 @@ public final class Balancer {
         }
 
         /**
-         * Enables the ejection of failing instances, which is off by default. The application must then report every call with
+         * Replaces {@link OutlierEjection#defaults()}. Ejection needs the result of every call, from {@link Balancer#call},
          * {@link Choice#succeeded} or {@link Choice#failed}.
          */
         public Builder outliers(OutlierEjection outliers) {
             this.outliers = outliers;
+            return this;
+        }
+
+        /** Disables the ejection of failing instances. */
+        public Builder withoutOutliers() {
+            this.outliers = null;
+            this.ejects = false;
             return this;
         }
 

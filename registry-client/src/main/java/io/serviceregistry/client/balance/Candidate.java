@@ -1,6 +1,7 @@
 package io.serviceregistry.client.balance;
 
 import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.Warmup;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -16,10 +17,12 @@ public final class Candidate {
 
     private final Instance instance;
     private final AtomicInteger inFlight;
+    private final int warmupPercent;
 
     Candidate(Instance instance, AtomicInteger inFlight) {
         this.instance = Objects.requireNonNull(instance, "instance");
         this.inFlight = inFlight;
+        this.warmupPercent = instance.warmupPercent();
     }
 
     /**
@@ -39,9 +42,14 @@ public final class Candidate {
         return instance;
     }
 
-    /** Returns the load balancing weight of the instance, which is always positive. */
+    /** Returns the load balancing weight of the instance, reduced during its warm-up. It is always positive. */
     public int weight() {
-        return instance.spec().weight();
+        return (int) Math.max(1, exactWeight() / Warmup.FULL_PERCENT);
+    }
+
+    /** Returns the weight in hundredths, so that a warm-up also reduces a weight of 1. */
+    long exactWeight() {
+        return (long) instance.spec().weight() * warmupPercent;
     }
 
     /** Returns the number of in-flight calls to the instance. */

@@ -26,7 +26,7 @@ final class LeastOutstandingPicker implements Picker {
         this.ends = new long[candidates.size()];
         long sum = 0;
         for (int i = 0; i < ends.length; i++) {
-            sum += candidates.get(i).weight();
+            sum += candidates.get(i).exactWeight();
             ends[i] = sum;
         }
         this.total = sum;
@@ -45,14 +45,14 @@ final class LeastOutstandingPicker implements Picker {
 
     /** Returns {@code second} if its weighted load with one more call is at most that of {@code first}, and {@code first} otherwise. */
     static Candidate lessBusy(Candidate first, Candidate second) {
-        long secondWithIt = (second.outstanding() + 1L) * first.weight();
-        long firstWithout = (long) first.outstanding() * second.weight();
+        long secondWithIt = (second.outstanding() + 1L) * first.exactWeight();
+        long firstWithout = first.outstanding() * second.exactWeight();
         return secondWithIt <= firstWithout ? second : first;
     }
 
     /** Draws a candidate index other than {@code first} by weight, by skipping the weight interval of {@code first}. */
     private int other(int first) {
-        long weight = candidates.get(first).weight();
+        long weight = candidates.get(first).exactWeight();
         long point = random.nextLong(total - weight);
         long start = ends[first] - weight;
         return at(point < start ? point : point + weight);

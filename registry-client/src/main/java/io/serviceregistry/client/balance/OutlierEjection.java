@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
  * A load balancer stage that temporarily ejects instances whose calls fail. The registry sees only an instance's heartbeats, whereas the
  * caller sees whether it responds. This is passive outlier detection by consecutive failures, as in Envoy and gRPC (proposal A50).
  *
- * <p>After the configured number of consecutive failures, an instance is ejected for a time and then returns on probation. The first call
- * to complete decides: a failure ejects it for twice as long, and a success clears its history. Calls are not limited during probation. A
+ * <p>After the configured number of consecutive failures, an instance is ejected for a time and then returns on probation. A balancer
+ * then sends it one trial call: a failure ejects it for twice as long, and a success clears its history. A
  * success also counts if its call started before the ejection. A new registration of the instance starts without history.
  *
  * <p>At most {@link OutlierLimits#maxShare} of the instances are ejected, and never all, because the caller itself is probably at fault if
@@ -85,7 +85,7 @@ public final class OutlierEjection implements Stage, CallListener {
         EjectionState before = states.getOrDefault(id, EjectionState.CLEAN);
         EjectionState after = before.afterFailure(now, limits);
         states.put(id, after);
-        if (after.isEjected(now) && !before.isEjected(now)) {
+        if (after.ejections() > before.ejections()) {
             advanceEpoch(now);
         }
     }
@@ -124,6 +124,21 @@ public final class OutlierEjection implements Stage, CallListener {
             }
         }
         return epoch.get();
+    }
+
+    /** Keeps further calls away from an instance on probation, so that one that still hangs costs a single timeout. */
+    void onChosen(Instance instance) {
+        if (states.isEmpty() || stateOf(instance).ejections() == 0) {
+            return;
+        }
+        synchronized (this) {
+            long now = nanoTime.getAsLong();
+            EjectionState state = stateOf(instance);
+            if (state.ejections() > 0 && !state.isEjected(now)) {
+                states.put(RegistrationId.of(instance), state.afterTrialStart(now, limits));
+                advanceEpoch(now);
+            }
+        }
     }
 
     /** Returns the number of registrations that have a failure history. */

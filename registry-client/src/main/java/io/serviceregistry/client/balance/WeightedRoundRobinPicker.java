@@ -1,5 +1,6 @@
 package io.serviceregistry.client.balance;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
@@ -24,12 +25,18 @@ final class WeightedRoundRobinPicker implements Picker {
 
     private final List<Candidate> candidates;
     private final long heaviest;
+    private final long[] weights;
     private final long[] offsets;
     private final AtomicLong next;
 
     WeightedRoundRobinPicker(List<Candidate> candidates, RandomGenerator random) {
         this.candidates = candidates;
-        this.heaviest = candidates.stream().mapToInt(Candidate::weight).max().orElseThrow();
+        // The product of two weights must fit into a long.
+        boolean exact = candidates.stream().allMatch(each -> each.exactWeight() <= Integer.MAX_VALUE);
+        this.weights = candidates.stream()
+                .mapToLong(exact ? Candidate::exactWeight : Candidate::weight)
+                .toArray();
+        this.heaviest = Arrays.stream(weights).max().orElseThrow();
         this.offsets = new long[candidates.size()];
         for (int i = 0; i < offsets.length; i++) {
             offsets[i] = (long) (i * OFFSET_STEP % 1 * heaviest);
@@ -43,7 +50,7 @@ final class WeightedRoundRobinPicker implements Picker {
             long turn = next.getAndIncrement();
             int index = (int) (turn % candidates.size());
             Candidate candidate = candidates.get(index);
-            if (takesPart(candidate.weight(), turn / candidates.size() % heaviest, offsets[index])) {
+            if (takesPart(weights[index], turn / candidates.size() % heaviest, offsets[index])) {
                 return candidate;
             }
         }

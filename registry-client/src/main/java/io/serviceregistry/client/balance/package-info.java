@@ -3,7 +3,7 @@
  *
  * <p>{@link io.serviceregistry.client.balance.Balancer} filters the instances of a service through stages, and a policy picks one of the
  * remaining candidates. Each part also works on its own and can be replaced by the application. The package is independent of the
- * transport, and neither makes nor retries calls.
+ * transport.
  */
 @NullMarked
 package io.serviceregistry.client.balance;

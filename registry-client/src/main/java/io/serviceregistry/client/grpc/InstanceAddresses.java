@@ -7,7 +7,6 @@ import io.serviceregistry.client.Instance;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * @param groups one address group per resolved instance, in the order of the instances
  * @param lookupPending whether the first DNS lookup of any host is still in progress
  */
-record InstanceAddresses(List<EquivalentAddressGroup> groups, boolean lookupPending) {
+record InstanceAddresses(Map<Instance, EquivalentAddressGroup> groups, boolean lookupPending) {
 
     private static final Logger log = LoggerFactory.getLogger(InstanceAddresses.class);
 
@@ -34,14 +33,21 @@ record InstanceAddresses(List<EquivalentAddressGroup> groups, boolean lookupPend
                 instance -> endpoint(instance, endpointName).ifPresent(found -> endpoints.put(instance, found)));
         AsyncHostCache.Result known =
                 hosts.resolve(endpoints.values().stream().map(EndpointUri::host).collect(Collectors.toSet()));
-        List<EquivalentAddressGroup> groups = new ArrayList<>();
+        Map<Instance, EquivalentAddressGroup> groups = new LinkedHashMap<>();
         endpoints.forEach((instance, endpoint) -> {
             List<InetAddress> addresses = known.addresses().getOrDefault(endpoint.host(), List.of());
             if (!addresses.isEmpty()) {
-                groups.add(new EquivalentAddressGroup(at(addresses, endpoint.port()), attributes(instance)));
+                groups.put(instance, new EquivalentAddressGroup(at(addresses, endpoint.port()), attributes(instance)));
             }
         });
         return new InstanceAddresses(groups, known.lookupPending());
+    }
+
+    /** Returns the address groups of those given instances that have one. */
+    List<EquivalentAddressGroup> groupsOf(List<Instance> instances) {
+        return instances.stream()
+                .flatMap(instance -> Stream.ofNullable(groups.get(instance)))
+                .toList();
     }
 
     private static Optional<EndpointUri> endpoint(Instance instance, String name) {

@@ -1,10 +1,9 @@
 package io.serviceregistry.client.grpc;
 
+import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
-import io.grpc.StatusOr;
-import io.grpc.SynchronizationContext;
 import io.serviceregistry.client.ChangeReason;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.Instance;
@@ -15,7 +14,6 @@ import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewChange;
 import io.serviceregistry.client.ViewListener;
 import io.serviceregistry.client.WatchState;
-import io.serviceregistry.client.balance.Selection;
 import io.serviceregistry.client.internal.watch.WatchStateHolder;
 import io.serviceregistry.internal.LastKnownHostResolver.HostLookup;
 import java.net.InetSocketAddress;
@@ -48,7 +46,6 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
     private final RegistryClient client;
     private final RegistryTarget target;
     private final ResolverOptions options;
-    private final SynchronizationContext channelContext;
     private final Executor offload;
     private final @Nullable ConfigOrError serviceConfig;
     private final ConfigOrError pickFirst;
@@ -64,7 +61,6 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         this.client = client;
         this.target = target;
         this.options = options;
-        this.channelContext = args.getSynchronizationContext();
         Executor given = args.getOffloadExecutor();
         this.offload = given == null ? ForkJoinPool.commonPool() : given;
         this.serviceConfig = options.policy().isEmpty() ? null : balancing(options.policy(), args);
@@ -111,7 +107,7 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
             view = opened;
             opened.addListener(this, Runnable::run); // the listener only schedules an update
         } catch (RuntimeException | Error e) { // the client is closed, or the query customizer threw
-            channel.onResult(result(failure(e), null));
+            channel.onError(failure(e));
         }
     }
 
@@ -168,16 +164,22 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         try {
             publish(channel, open.current(), open.state());
         } catch (RuntimeException | Error e) { // the health stage may be application code
-            channel.onResult(result(failure(e), null));
+            channel.onError(failure(e));
         }
     }
 
     private void publish(Listener2 channel, ServiceSnapshot known, WatchState state) {
-        List<Instance> callable = callable(known);
+        List<Instance> callable = options.health().select(known.all()).instances();
         InstanceAddresses addresses = InstanceAddresses.of(callable, options.endpoint(), hosts);
-        if (!addresses.groups().isEmpty()) {
+        List<EquivalentAddressGroup> preferred =
+                addresses.groupsOf(options.zone().select(callable).instances());
+        if (!preferred.isEmpty()) {
             hasPublished = true;
-            channel.onResult(result(StatusOr.fromValue(addresses.groups()), serviceConfig));
+            Attributes targets = Attributes.newBuilder()
+                    .set(BalancedTargets.KEY, new BalancedTargets(addresses.groups(), options.zone()))
+                    .build();
+            channel.onResult(
+                    result(preferred, serviceConfig).setAttributes(targets).build());
             return;
         }
         boolean isUndecided =
@@ -188,12 +190,12 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         if (hasPublished && known.all().isEmpty() && lastRemovalWasExpiry) {
             return; // keep the expired instances: they may be partitioned only from the registry
         }
+        Status none = Status.UNAVAILABLE.withDescription(describeFailure(known, state, addresses.lookupPending()));
         if (hasPublished) {
             hasPublished = false;
-            channelContext.execute(() -> dropConnections(channel));
+            dropConnections(channel);
         }
-        Status none = Status.UNAVAILABLE.withDescription(describeFailure(known, state, addresses.lookupPending()));
-        channel.onResult(result(StatusOr.fromStatus(none), serviceConfig));
+        channel.onError(none);
     }
 
     /**
@@ -205,29 +207,22 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
      * of a connection.
      */
     private void dropConnections(Listener2 channel) {
-        channel.onResult2(result(StatusOr.fromValue(List.of(DUMMY_ADDRESS)), serviceConfig));
-        channel.onResult2(result(StatusOr.fromValue(List.of()), pickFirst));
-        channel.onResult2(result(StatusOr.fromValue(List.of()), serviceConfig));
+        channel.onResult(result(List.of(DUMMY_ADDRESS), serviceConfig).build());
+        channel.onResult(result(List.of(), pickFirst).build());
+        channel.onResult(result(List.of(), serviceConfig).build());
     }
 
-    private static ResolutionResult result(
-            StatusOr<List<EquivalentAddressGroup>> addresses, @Nullable ConfigOrError serviceConfig) {
-        ResolutionResult.Builder result = ResolutionResult.newBuilder().setAddressesOrError(addresses);
-        if (serviceConfig != null) {
-            result.setServiceConfig(serviceConfig);
-        }
-        return result.build();
+    @SuppressWarnings("deprecation") // older supported versions of gRPC lack the replacement of setAddresses
+    private static ResolutionResult.Builder result(
+            List<EquivalentAddressGroup> addresses, @Nullable ConfigOrError serviceConfig) {
+        ResolutionResult.Builder result = ResolutionResult.newBuilder().setAddresses(addresses);
+        return serviceConfig == null ? result : result.setServiceConfig(serviceConfig);
     }
 
-    private StatusOr<List<EquivalentAddressGroup>> failure(Throwable e) {
-        return StatusOr.fromStatus(Status.UNAVAILABLE
+    private Status failure(Throwable e) {
+        return Status.UNAVAILABLE
                 .withDescription("failed to resolve " + name() + ": " + e.getMessage())
-                .withCause(e));
-    }
-
-    private List<Instance> callable(ServiceSnapshot known) {
-        Selection callable = options.health().select(known.all());
-        return options.zone().select(callable.instances()).instances();
+                .withCause(e);
     }
 
     private static boolean isFirstAttempt(WatchState state) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.grpc;
 
+import io.grpc.LoadBalancerRegistry;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.serviceregistry.client.RegistryClient;
@@ -34,6 +35,11 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryNameResolverProvider extends NameResolverProvider {
 
     private static final int PRIORITY = 5; // gRPC's default; no other provider handles this scheme
+
+    static {
+        // A service file would be lost in an application that merges its jars.
+        LoadBalancerRegistry.getDefaultRegistry().register(new RegistryLoadBalancer.Provider());
+    }
 
     private final RegistryClient client;
     private final ResolverOptions options;

@@ -22,9 +22,12 @@ import java.util.function.UnaryOperator;
 public record ResolverOptions(
         String endpoint, Stage health, ZonePreference zone, UnaryOperator<ViewQuery> view, String policy) {
 
-    /** The default options: round robin over the healthy instances of all zones. */
+    /** The name of the default gRPC load balancing policy: weighted round robin with warm-up and outlier ejection. */
+    public static final String WEIGHTED_POLICY = "registry_weighted";
+
+    /** The default options: {@link #WEIGHTED_POLICY} over the healthy instances of all zones. */
     public static final ResolverOptions DEFAULT = new ResolverOptions(
-            "grpc", PanicRule.DEFAULT, ZonePreference.of(""), UnaryOperator.identity(), "round_robin");
+            "grpc", PanicRule.DEFAULT, ZonePreference.of(""), UnaryOperator.identity(), WEIGHTED_POLICY);
 
     public ResolverOptions {
         Objects.requireNonNull(endpoint, "endpoint");

@@ -60,7 +60,9 @@ class BalancerTest {
         void panicsIfNoInstanceIsHealthy() {
             snapshot = snapshot(with(LAPSED, up("a")), with(DRAINING, up("b")));
             assertThat(call(balancer)).isEqualTo("a");
-            assertThat(balancer.selections()).extracting(Selection::verdict).containsExactly(PanicRule.PANIC);
+            assertThat(balancer.selections())
+                    .extracting(Selection::verdict)
+                    .containsExactly(PanicRule.PANIC, OutlierEjection.NONE_EJECTED);
         }
     }
 
@@ -77,9 +79,10 @@ class BalancerTest {
             assertThat(none.whyNoneHealthy()).contains(EmptyReason.ALL_DRAINING);
             assertThat(none.source()).isEqualTo(ServiceSnapshot.Source.REGISTRY);
             assertThat(none)
-                    .hasMessage("No instance of payments to call: ALL_DRAINING; ServiceSnapshot[source=REGISTRY,"
-                            + " revision=7, healthy=0, all=1, whyNoneHealthy=ALL_DRAINING];"
-                            + " stages: [healthy, leaving 0: 0 healthy, 0 eligible, 1 known]");
+                    .hasMessage(
+                            "No instance of payments to call: ALL_DRAINING; ServiceSnapshot[source=REGISTRY,"
+                                    + " revision=7, healthy=0, all=1, whyNoneHealthy=ALL_DRAINING];"
+                                    + " stages: [healthy, leaving 0: 0 healthy, 0 eligible, 1 known, none ejected, leaving 0: 0 of 0 failing]");
         }
 
         @Test
@@ -141,7 +144,7 @@ class BalancerTest {
             assertThat(List.of(call(balancer), call(balancer), call(balancer))).doesNotContain(failing);
             assertThat(inputSizes).containsExactly(3, 2);
             nowNanos.addAndGet(Duration.ofSeconds(10).toNanos());
-            assertThat(List.of(call(balancer), call(balancer), call(balancer))).contains(failing);
+            assertThat(balancer.candidates()).hasSize(3);
             assertThat(inputSizes).containsExactly(3, 2, 3);
         }
 

@@ -4,15 +4,13 @@ import static io.serviceregistry.client.testkit.TestInstances.snapshot;
 import static io.serviceregistry.client.testkit.TestInstances.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ServiceSnapshot;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that the load balancing example in docs/guides/client.md, copied here between the markers, compiles and works as documented. */
@@ -25,34 +23,15 @@ class DocumentedExampleTest {
     private final List<String> called = new ArrayList<>();
 
     // example
-    private final Balancer balancer = Balancer.over(view::current)
-            .policy(Policies.leastOutstanding())
-            .zone("eu-1")
-            .outliers(OutlierEjection.defaults())
-            .build();
+    private final Balancer balancer = Balancer.over(view::current).zone("eu-1").build();
 
     String fetch(String path) throws IOException {
-        Set<InstanceKey> tried = new HashSet<>();
-        while (true) {
-            try (Choice choice = balancer.choose(tried)) { // NoInstanceException says why there is none
-                try {
-                    String answer = get(choice.endpoint().uri() + path);
-                    choice.succeeded();
-                    return answer;
-                } catch (IOException e) {
-                    choice.failed();
-                    tried.add(choice.instance().key());
-                    if (tried.size() == 2) { // one retry, elsewhere, for calls that may be made twice
-                        throw e;
-                    }
-                }
-            }
-        }
+        return balancer.call(choice -> get(choice.endpoint().uri() + path));
     }
     // end of example
 
     @Test
-    void retriesAFailedCallOnAnotherInstance() throws IOException {
+    void retriesARefusedCallOnAnotherInstance() throws IOException {
         assertThat(fetch("/orders")).isEqualTo("answer 2");
         assertThat(called).hasSize(2).doesNotHaveDuplicates().allMatch(uri -> uri.endsWith(":80/orders"));
         assertThat(balancer.candidates()).allMatch(candidate -> candidate.outstanding() == 0);
@@ -71,7 +50,7 @@ class DocumentedExampleTest {
     private String get(String uri) throws IOException {
         called.add(uri);
         if (called.size() == 1) {
-            throw new IOException("connection refused");
+            throw new ConnectException("connection refused");
         }
         return "answer " + called.size();
     }

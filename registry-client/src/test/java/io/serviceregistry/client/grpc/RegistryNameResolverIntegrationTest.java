@@ -261,6 +261,7 @@ class RegistryNameResolverIntegrationTest {
         ResolverOptions byTheChannel = ResolverOptions.DEFAULT.withPolicy("");
         return Stream.of(
                 new PolicyCase("out-by-resolver", ResolverOptions.DEFAULT, channel -> {}),
+                new PolicyCase("out-round-robin", ResolverOptions.DEFAULT.withPolicy("round_robin"), channel -> {}),
                 new PolicyCase("out-pick-first", ResolverOptions.DEFAULT.withPolicy("pick_first"), channel -> {}),
                 new PolicyCase("out-by-channel", byTheChannel, channel -> channel.defaultServiceConfig(roundRobin)),
                 new PolicyCase(

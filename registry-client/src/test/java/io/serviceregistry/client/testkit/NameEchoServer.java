@@ -30,6 +30,7 @@ public final class NameEchoServer implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30); // default deadline of a call
 
     private final Server server;
+    private volatile boolean hung;
 
     /** Starts the server on a free port. */
     public NameEchoServer(String name) {
@@ -37,8 +38,10 @@ public final class NameEchoServer implements AutoCloseable {
             server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                     .addService(ServerServiceDefinition.builder("test.Named")
                             .addMethod(WHO, ServerCalls.asyncUnaryCall((request, response) -> {
-                                response.onNext(name);
-                                response.onCompleted();
+                                if (!hung) {
+                                    response.onNext(name);
+                                    response.onCompleted();
+                                }
                             }))
                             .build())
                     .build()
@@ -46,6 +49,11 @@ public final class NameEchoServer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Keeps the connections open, but responds to no further call. */
+    public void hang() {
+        hung = true;
     }
 
     public String uri() {

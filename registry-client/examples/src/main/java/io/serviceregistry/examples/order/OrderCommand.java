@@ -108,7 +108,7 @@ public final class OrderCommand implements Callable<Integer> {
 
     /**
      * Creates a channel that resolves the payment service through the registry. Without {@code withPolicy("")} the resolver would supply a
-     * round_robin service config, which replaces the channel's whole default config, including its retry policy.
+     * service config, which replaces the channel's whole default config, including its retry policy.
      */
     private ManagedChannel channel(RegistryClient client) {
         ResolverOptions options = ResolverOptions.DEFAULT.withPolicy("").withView(this::configure);

@@ -292,6 +292,9 @@ public final class GrpcExceptionMapper {
         if (text.contains(RegistrationServiceGrpc.SERVICE_NAME + "/ReportCheck")) {
             return Optional.of("accepts check results only in updates");
         }
+        if (text.contains(AdminServiceGrpc.SERVICE_NAME) && text.contains("WeightOverride")) {
+            return Optional.of("does not support weight overrides");
+        }
         if (text.contains(AdminServiceGrpc.SERVICE_NAME + "/FinalizeUpgrade")) {
             return Optional.of("cannot finalize an upgrade: upgrade every node first");
         }

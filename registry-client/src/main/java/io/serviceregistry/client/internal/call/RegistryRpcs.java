@@ -9,13 +9,16 @@ import static io.serviceregistry.proto.v1.AccessServiceGrpc.getSetGrantMethod;
 import static io.serviceregistry.proto.v1.AccessServiceGrpc.getWhoAmIMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getAddMemberMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getClearOverrideMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getClearWeightOverrideMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getFinalizeUpgradeMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getListMembersMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getListOverridesMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getListWeightOverridesMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getReleaseHoldMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getRemoveMemberMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getReplaceMemberMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getSetOverrideMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getSetWeightOverrideMethod;
 import static io.serviceregistry.proto.v1.AdminServiceGrpc.getTransferLeadershipMethod;
 import static io.serviceregistry.proto.v1.DiscoveryServiceGrpc.getDiscoverMethod;
 import static io.serviceregistry.proto.v1.DiscoveryServiceGrpc.getGetInstanceMethod;
@@ -40,6 +43,8 @@ import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.AddMemberResponse;
 import io.serviceregistry.proto.v1.ClearOverrideRequest;
 import io.serviceregistry.proto.v1.ClearOverrideResponse;
+import io.serviceregistry.proto.v1.ClearWeightOverrideRequest;
+import io.serviceregistry.proto.v1.ClearWeightOverrideResponse;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DeregisterResponse;
@@ -68,6 +73,8 @@ import io.serviceregistry.proto.v1.ListRemotesRequest;
 import io.serviceregistry.proto.v1.ListRemotesResponse;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.ListServicesResponse;
+import io.serviceregistry.proto.v1.ListWeightOverridesRequest;
+import io.serviceregistry.proto.v1.ListWeightOverridesResponse;
 import io.serviceregistry.proto.v1.ReadOptions;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
@@ -97,6 +104,8 @@ import io.serviceregistry.proto.v1.SetOverrideRequest;
 import io.serviceregistry.proto.v1.SetOverrideResponse;
 import io.serviceregistry.proto.v1.SetRemoteRequest;
 import io.serviceregistry.proto.v1.SetRemoteResponse;
+import io.serviceregistry.proto.v1.SetWeightOverrideRequest;
+import io.serviceregistry.proto.v1.SetWeightOverrideResponse;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
@@ -294,6 +303,25 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     public CompletableFuture<ListOverridesResponse> listOverrides(ListOverridesRequest request) {
         return read(getListOverridesMethod(), request, request.getRead(), ListOverridesResponse::getHeader);
+    }
+
+    public CompletableFuture<SetWeightOverrideResponse> setWeightOverride(SetWeightOverrideRequest.Builder request) {
+        return writeWithId(
+                getSetWeightOverrideMethod(),
+                id -> request.setRequestId(id).build(),
+                SetWeightOverrideResponse::getHeader);
+    }
+
+    public CompletableFuture<ClearWeightOverrideResponse> clearWeightOverride(
+            ClearWeightOverrideRequest.Builder request) {
+        return writeWithId(
+                getClearWeightOverrideMethod(),
+                id -> request.setRequestId(id).build(),
+                ClearWeightOverrideResponse::getHeader);
+    }
+
+    public CompletableFuture<ListWeightOverridesResponse> listWeightOverrides(ListWeightOverridesRequest request) {
+        return read(getListWeightOverridesMethod(), request, request.getRead(), ListWeightOverridesResponse::getHeader);
     }
 
     public CompletableFuture<ReleaseHoldResponse> releaseHold(ReleaseHoldRequest.Builder request) {

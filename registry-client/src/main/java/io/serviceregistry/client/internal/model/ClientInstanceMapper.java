@@ -7,9 +7,13 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.StatusOverride;
+import io.serviceregistry.client.Warmup;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Converts protobuf instances to the public client types, and instance specs in both directions. */
 public final class ClientInstanceMapper {
@@ -17,7 +21,7 @@ public final class ClientInstanceMapper {
     private ClientInstanceMapper() {}
 
     public static Instance instance(io.serviceregistry.proto.v1.Instance wire) {
-        return new Instance(
+        Instance instance = new Instance(
                 spec(wire.getSpec()),
                 wire.getLeaseId(),
                 EnumMappings.EFFECTIVE_STATUS.toPublic(wire.getStatus()),
@@ -32,6 +36,31 @@ public final class ClientInstanceMapper {
                 wire.getLapses(),
                 wire.getRenewals(),
                 wire.hasLeaseRemainingMillis() ? Duration.ofMillis(wire.getLeaseRemainingMillis()) : null);
+        if (wire.hasDeclaredWeight()) {
+            instance = instance.withDeclaredWeight(wire.getDeclaredWeight());
+        }
+        var warmup = wire.getWarmup();
+        return warmup.getDurationMillis() <= 0
+                ? instance
+                : instance.withWarmup(new Warmup(
+                        warmup.getStartedAtMillis(),
+                        Duration.ofMillis(warmup.getDurationMillis()),
+                        clockFrom(wire.getModifiedAtMillis())));
+    }
+
+    /** Advances the warm-up of an instance to the time of the response that contained it. A change event needs no such correction. */
+    public static Instance asOf(ResponseHeader header, Instance instance) {
+        Warmup warmup = instance.warmup();
+        if (warmup == null) {
+            return instance;
+        }
+        long nowMillis = Math.max(header.getRegistryTimeMillis(), instance.modifiedAtMillis());
+        return instance.withWarmup(new Warmup(warmup.startedAtMillis(), warmup.duration(), clockFrom(nowMillis)));
+    }
+
+    private static LongSupplier clockFrom(long registryTimeMillis) {
+        long receivedNanos = System.nanoTime();
+        return () -> registryTimeMillis + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - receivedNanos);
     }
 
     static InstanceKey key(io.serviceregistry.proto.v1.InstanceKey wire) {

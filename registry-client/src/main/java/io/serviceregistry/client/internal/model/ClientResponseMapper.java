@@ -103,6 +103,7 @@ public final class ClientResponseMapper {
                 response.getService(),
                 response.getInstancesList().stream()
                         .map(ClientInstanceMapper::instance)
+                        .map(instance -> ClientInstanceMapper.asOf(response.getHeader(), instance))
                         .toList(),
                 noneMatches ? EnumMappings.EMPTY_REASON.toPublic(response.getEmptyReason()) : null,
                 response.getHeld(),
@@ -113,7 +114,9 @@ public final class ClientResponseMapper {
     }
 
     public static InstanceAnswer instance(GetInstanceResponse response) {
-        return new InstanceAnswer(header(response.getHeader()), ClientInstanceMapper.instance(response.getInstance()));
+        return new InstanceAnswer(
+                header(response.getHeader()),
+                ClientInstanceMapper.asOf(response.getHeader(), ClientInstanceMapper.instance(response.getInstance())));
     }
 
     /** Converts a page of status overrides, and omits those with a scope that this library does not recognize. */

@@ -17,7 +17,7 @@ public final class InstanceProtoEncoder {
 
     private InstanceProtoEncoder() {}
 
-    /** Converts an instance to protobuf, without the fields that change on each renewal. */
+    /** Converts an instance to protobuf, without the fields that change on each renewal, and without the warm-up, whose clock cannot be saved. */
     public static io.serviceregistry.proto.v1.Instance of(Instance instance) {
         var wire = io.serviceregistry.proto.v1.Instance.newBuilder()
                 .setSpec(ClientInstanceMapper.toWire(sendable(instance.spec())))
@@ -31,6 +31,9 @@ public final class InstanceProtoEncoder {
                 .setModifiedAtMillis(instance.modifiedAtMillis())
                 .setReason(EnumMappings.CHANGE_REASON.toWire(instance.reason(), ChangeReason.CHANGE_REASON_UNSPECIFIED))
                 .setLapses(instance.lapses());
+        if (instance.declaredWeight() != 0) {
+            wire.setDeclaredWeight(instance.declaredWeight());
+        }
         StatusOverride override = instance.override();
         if (override != null) {
             wire.setOverride(scope(override.scope())

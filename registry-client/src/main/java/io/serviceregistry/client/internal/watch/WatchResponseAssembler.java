@@ -118,6 +118,7 @@ final class WatchResponseAssembler {
         WatchedInstances previous = current;
         String previousName = clusterName;
         clusterName = ClientResponseMapper.clusterName(synced.getHeader());
+        partialSnapshot.replaceAll((key, instance) -> ClientInstanceMapper.asOf(synced.getHeader(), instance));
         instances = new FrozenSortedMap<>(partialSnapshot);
         current = new WatchedInstances(synced.getHeader().getRevision(), instances);
         cluster = ClusterIdentity.of(synced.getHeader());

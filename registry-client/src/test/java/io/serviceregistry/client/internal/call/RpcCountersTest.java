@@ -66,6 +66,7 @@ class RpcCountersTest {
                 .containsOnlyKeys(
                         "AddMember",
                         "ClearOverride",
+                        "ClearWeightOverride",
                         "Deregister",
                         "Discover",
                         "FinalizeUpgrade",
@@ -76,6 +77,7 @@ class RpcCountersTest {
                         "ListNamespaces",
                         "ListOverrides",
                         "ListServices",
+                        "ListWeightOverrides",
                         "Register",
                         "ReleaseHold",
                         "RemoveMember",
@@ -83,6 +85,7 @@ class RpcCountersTest {
                         "ReplaceMember",
                         "ReportCheck",
                         "SetOverride",
+                        "SetWeightOverride",
                         "Status",
                         "TransferLeadership",
                         "Update")

@@ -1,0 +1,154 @@
+package io.serviceregistry.client.balance;
+
+import static io.serviceregistry.client.testkit.TestInstances.snapshot;
+import static io.serviceregistry.client.testkit.TestInstances.up;
+import static io.serviceregistry.client.testkit.TestInstances.weighted;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.client.Warmup;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BalancerDefaultsTest {
+    private final AtomicLong now = new AtomicLong();
+    private final List<String> called = new ArrayList<>();
+    private ServiceSnapshot snapshot = snapshot(up(3));
+    private final Balancer balancer = Balancer.over(() -> snapshot).build();
+
+    @Test
+    void followsWeightsUnlessThePolicyIsReplaced() {
+        snapshot = snapshot(weighted("a", 95), weighted("b", 5));
+        Balancer own =
+                Balancer.over(() -> snapshot).policy(Policies.roundRobin()).build();
+
+        assertThat(count("b", 200, balancer::choose)).isEqualTo(10);
+        assertThat(count("b", 200, own::choose)).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100, 1_000_000})
+    void aWarmupRaisesTheShareWithoutANewSnapshot(int weight) {
+        snapshot = snapshot(
+                weighted("a", weight),
+                weighted("b", weight).withWarmup(new Warmup(0, Duration.ofSeconds(9), now::get)));
+
+        for (int step = 1; step <= 10; step++) {
+            assertThat(count("b", 10 + step, balancer::choose)).isEqualTo(step);
+            now.addAndGet(1_000);
+        }
+        assertThat(count("b", 20, balancer::choose)).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aHungInstanceCostsFiveTimeoutsAndNoRequestIsRepeated(int instances) {
+        snapshot = snapshot(up(instances));
+
+        assertThat(failuresOf100(balancer, new SocketTimeoutException("Read timed out")))
+                .isEqualTo(5);
+        assertThat(called).hasSize(100);
+    }
+
+    @Test
+    void ejectionCanBeDisabled() {
+        snapshot = snapshot(up(2));
+
+        assertThat(failuresOf100(Balancer.over(() -> snapshot).withoutOutliers().build(), new IOException()))
+                .isEqualTo(50);
+    }
+
+    @Test
+    void aRefusedConnectionGoesToAnotherInstance() {
+        assertThat(failuresOf100(balancer, new IOException(new ConnectException())))
+                .isZero();
+        assertThat(called).hasSize(105);
+        assertThat(balancer.candidates()).allMatch(candidate -> candidate.outstanding() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void throwsTheLastConnectFailureAfterAtMostThreeInstances(int instances) {
+        snapshot = snapshot(up(instances));
+
+        assertThatThrownBy(() -> balancer.call(choice -> {
+                    called.add(id(choice));
+                    throw new ConnectException();
+                }))
+                .isInstanceOf(ConnectException.class);
+        assertThat(called).hasSize(Math.min(3, instances)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anInstanceOnProbationGetsOneCallAtATime() {
+        OutlierEjection outliers = new OutlierEjection(OutlierLimits.DEFAULT, now::get);
+        Balancer timed = Balancer.over(() -> snapshot).outliers(outliers).build();
+        failuresOf100(timed, new IOException());
+
+        now.set(Duration.ofSeconds(10).toNanos());
+        assertThat(count("i-0", 30, timed::choose)).isEqualTo(1);
+        outliers.failed(up("i-0"));
+        now.set(Duration.ofSeconds(29).toNanos());
+        assertThat(count("i-0", 30, timed::choose)).isZero();
+        now.set(Duration.ofSeconds(30).toNanos());
+        assertThat(count("i-0", 30, timed::choose)).isEqualTo(1);
+        outliers.succeeded(up("i-0"));
+        assertThat(count("i-0", 30, timed::choose)).isEqualTo(10);
+    }
+
+    @Test
+    void rotatesOverAFilteredListAndUsesEjectedOrUnknownInstancesLast() {
+        assertThat(count("i-0", 100, () -> balancer.chooseAmong(up(2), Set.of())))
+                .isEqualTo(50);
+        failuresOf100(balancer, new IOException());
+
+        assertThat(count("i-1", 10, () -> balancer.chooseAmong(up("i-0", "i-1", "x"), Set.of())))
+                .isEqualTo(10);
+        assertThat(id(balancer.chooseAmong(up(2), Set.of(up("i-1").key())))).isEqualTo("i-0");
+        assertThat(id(balancer.chooseAmong(List.of(up("x")), Set.of()))).isEqualTo("x");
+        assertThatThrownBy(() -> balancer.chooseAmong(up(1), Set.of(up("i-0").key())))
+                .isInstanceOf(NoInstanceException.class);
+    }
+
+    /** Makes 100 calls, in which instance i-0 throws the given exception, and returns how many of them failed. */
+    private int failuresOf100(Balancer through, IOException failure) {
+        int failures = 0;
+        for (int i = 0; i < 100; i++) {
+            try {
+                through.call(choice -> {
+                    called.add(id(choice));
+                    if (id(choice).equals("i-0")) {
+                        throw failure;
+                    }
+                    return "ok";
+                });
+            } catch (IOException e) {
+                failures++;
+            }
+        }
+        return failures;
+    }
+
+    private static long count(String id, int calls, Supplier<Choice> choices) {
+        return Stream.generate(choices)
+                .limit(calls)
+                .filter(choice -> id(choice).equals(id))
+                .count();
+    }
+
+    private static String id(Choice choice) {
+        return choice.instance().key().instanceId();
+    }
+}

@@ -1,0 +1,177 @@
+package io.serviceregistry.client.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.ManagedChannel;
+import io.grpc.NameResolverRegistry;
+import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.OverridesQuery;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.WeightOverride;
+import io.serviceregistry.client.WeightOverridePage;
+import io.serviceregistry.client.WeightOverrideRequest;
+import io.serviceregistry.client.WeightScope;
+import io.serviceregistry.client.testkit.NameEchoServer;
+import io.serviceregistry.node.boot.EmbeddedRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Tests the default balancing of {@code registry:} channels, with a real registry and real servers. */
+class WeightedChannelIntegrationTest {
+    private static EmbeddedRegistry registry;
+    private static RegistryClient client;
+
+    private final Map<String, NameEchoServer> servers = new HashMap<>();
+    private final List<ManagedChannel> channels = new ArrayList<>();
+
+    @BeforeAll
+    static void startRegistry() {
+        registry = EmbeddedRegistry.start();
+        client = RegistryClient.builder().addresses(registry.address()).build();
+    }
+
+    @AfterAll
+    static void stopRegistry() {
+        client.close();
+        registry.close();
+    }
+
+    @AfterEach
+    void stopServers() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        servers.values().forEach(NameEchoServer::close);
+    }
+
+    @Test
+    void aCanaryKeepsItsShareAfterARestartUnlessThePolicyIsReplaced() {
+        client.register(start("canary", "old").withWeight(95));
+        client.register(start("canary", "new").withTags(Set.of("canary")));
+        client.setWeightOverride(WeightOverrideRequest.of(
+                WeightScope.service("default", "canary").withSelector("canary"), 5));
+        ManagedChannel channel = channel("canary", ResolverOptions.DEFAULT);
+        awaitShare(channel, "new", 5, 100);
+
+        client.deregister(InstanceKey.of("canary", "new"));
+        client.register(start("canary", "newer").withTags(Set.of("canary")));
+        awaitShare(channel, "newer", 5, 100);
+        awaitShare(channel("canary", ResolverOptions.DEFAULT.withPolicy("round_robin")), "newer", 10, 20);
+    }
+
+    @Test
+    void aWarmupEndsWithoutAWriteAlsoForALaterCaller() {
+        client.register(start("warm", "slow").withWarmup(Duration.ofHours(1)));
+        client.register(start("warm", "fast").withWarmup(Duration.ofSeconds(1)));
+        InstanceKey fast = InstanceKey.of("warm", "fast");
+        long revision = client.getInstance(fast).header().revision();
+
+        awaitShare(channel("warm", ResolverOptions.DEFAULT), "fast", 100, 110);
+
+        await().until(() -> client.getInstance(fast).instance().warmupPercent() == 100);
+        try (ServiceView later = client.view(ViewQuery.of("warm"))) {
+            assertThat(later.awaitSynced(Duration.ofSeconds(30)).all())
+                    .extracting(Instance::warmupPercent)
+                    .containsExactly(100, 10);
+            assertThat(later.current().revision()).isEqualTo(revision);
+        }
+    }
+
+    @Test
+    void callsLeaveAZoneThatRefusesConnections() {
+        client.register(start("refusing", "near").withZone("a"));
+        client.register(start("refusing", "far").withZone("b"));
+        assertThat(count(channel("refusing", ResolverOptions.DEFAULT.withZone("a")), "near", 20))
+                .isEqualTo(20);
+
+        servers.get("near").close();
+
+        assertThat(count(channel("refusing", ResolverOptions.DEFAULT.withZone("a")), "far", 20))
+                .isEqualTo(20);
+    }
+
+    @Test
+    void aHungInstanceIsAvoidedAfterFiveTimeouts() {
+        client.register(start("hung", "good"));
+        client.register(start("hung", "bad"));
+        ManagedChannel channel = channel("hung", ResolverOptions.DEFAULT);
+        awaitShare(channel, "bad", 10, 20);
+        await().until(() -> NameEchoServer.fetchName(channel).equals("good"));
+        servers.get("bad").hang();
+
+        for (int i = 0; i < 5; i++) {
+            assertThatThrownBy(() -> NameEchoServer.fetchName(channel, Duration.ofMillis(300)))
+                    .hasMessageStartingWith("DEADLINE_EXCEEDED");
+            assertThat(NameEchoServer.fetchName(channel)).isEqualTo("good");
+        }
+
+        assertThat(count(channel, "good", 20)).isEqualTo(20);
+    }
+
+    @Test
+    void listsTheOverridesOfANamespaceInPages() {
+        WeightScope service = WeightScope.service("paged", "a");
+        List<WeightScope> scopes = List.of(
+                service,
+                service.withSelector("v=2"),
+                new WeightScope("paged", "a", "p1", ""),
+                WeightScope.service("pages", "a"));
+        scopes.forEach(scope -> client.setWeightOverride(WeightOverrideRequest.of(scope, 5)));
+        OverridesQuery query = OverridesQuery.all().withNamespace("paged").withPageSize(2);
+
+        WeightOverridePage first = client.listWeightOverrides(query);
+        WeightOverridePage last = client.listWeightOverrides(query.withPageToken(first.nextPageToken()));
+
+        assertThat(first.overrides()).extracting(WeightOverride::scope).isEqualTo(scopes.subList(0, 2));
+        assertThat(last.overrides()).extracting(WeightOverride::scope).isEqualTo(scopes.subList(2, 3));
+        assertThat(last.hasNext()).isFalse();
+    }
+
+    private InstanceSpec start(String service, String id) {
+        return InstanceSpec.of(
+                        service,
+                        id,
+                        servers.computeIfAbsent(id, NameEchoServer::new).uri())
+                .withLease(LeasePolicy.withoutTtl());
+    }
+
+    private ManagedChannel channel(String service, ResolverOptions options) {
+        RegistryNameResolverProvider provider = RegistryNameResolverProvider.of(client, options);
+        NameResolverRegistry.getDefaultRegistry().register(provider);
+        try {
+            ManagedChannel channel = NettyChannelBuilder.forTarget("registry:///" + service)
+                    .usePlaintext()
+                    .build();
+            channels.add(channel);
+            return channel;
+        } finally {
+            NameResolverRegistry.getDefaultRegistry().deregister(provider);
+        }
+    }
+
+    private static void awaitShare(ManagedChannel channel, String id, int expected, int calls) {
+        await().untilAsserted(() -> assertThat(count(channel, id, calls)).isEqualTo(expected));
+    }
+
+    private static long count(ManagedChannel channel, String id, int calls) {
+        return Stream.generate(() -> NameEchoServer.fetchName(channel))
+                .limit(calls)
+                .filter(id::equals)
+                .count();
+    }
+}
