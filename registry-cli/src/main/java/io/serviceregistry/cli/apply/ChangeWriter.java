@@ -108,6 +108,7 @@ public final class ChangeWriter {
         return switch (first.id().kind()) {
             case KEY -> writeKeys(first.id().namespace(), changes);
             case OVERRIDE -> List.of(writeOverride(first, (OverrideResource) first.resource()));
+            case WEIGHT -> List.of(writeWeight(first, (WeightResource) first.resource()));
             case INSTANCE -> List.of(writeInstance(first, (InstanceResource) first.resource()));
             case GRANT -> List.of(writeGrant(first, (GrantResource) first.resource()));
         };
@@ -178,6 +179,14 @@ public final class ChangeWriter {
                     ? new PlannedChange(Action.UNCHANGED, desired, stored, "")
                     : new PlannedChange(Action.UPDATE, desired, stored, "header values");
         }
+        if (spec.weight() == latest.spec().weight()
+                && spec.weight() != stored.spec().weight()) {
+            // Beside other fields, the registry ignores a weight that equals that of an override.
+            InstanceUpdate weight = InstanceUpdate.of(latest.key(), latest.leaseId())
+                    .ifRevision(latest.modifiedRevision())
+                    .withWeight(spec.weight());
+            update = update.ifRevision(client.update(weight).modifiedRevision());
+        }
         if (desired.canUpdate(stored)) {
             client.update(update.withMetadata(spec.metadata()).withWeight(spec.weight()));
         } else {
@@ -189,6 +198,12 @@ public final class ChangeWriter {
     private PlannedChange writeOverride(PlannedChange change, OverrideResource desired) {
         requireUnchanged(change, live.findOverride(change.id()).orElse(null));
         client.setOverride(desired.toRequest());
+        return change;
+    }
+
+    private PlannedChange writeWeight(PlannedChange change, WeightResource desired) {
+        requireUnchanged(change, live.findOverride(change.id()).orElse(null));
+        client.setWeightOverride(desired.toRequest());
         return change;
     }
 

@@ -30,7 +30,7 @@ public record InstanceResource(InstanceSpec spec, long leaseId) implements Manag
     public static final String MARK_KEY = "registry-apply-set";
 
     static InstanceResource of(Instance stored) {
-        return new InstanceResource(stored.spec(), stored.leaseId());
+        return new InstanceResource(stored.declaredSpec(), stored.leaseId());
     }
 
     public InstanceResource markedBy(ApplySet set) {

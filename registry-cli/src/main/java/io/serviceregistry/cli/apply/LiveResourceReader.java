@@ -14,6 +14,7 @@ import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServicesQuery;
 import io.serviceregistry.client.Verb;
+import io.serviceregistry.client.WeightOverridePage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -63,6 +64,7 @@ public final class LiveResourceReader {
             List<ManagedResource> listed = switch (listing.kind()) {
                 case KEY -> keys(listing.namespace(), prefix);
                 case OVERRIDE -> overrides(listing.namespace());
+                case WEIGHT -> weights(listing.namespace());
                 case INSTANCE -> instances(listing.namespace(), listing.name());
                 case GRANT -> grants();
             };
@@ -124,7 +126,7 @@ public final class LiveResourceReader {
     }
 
     Optional<ManagedResource> findOverride(ResourceId id) {
-        return find(id, overrides(id.namespace()));
+        return find(id, id.kind() == ResourceKind.WEIGHT ? weights(id.namespace()) : overrides(id.namespace()));
     }
 
     private static Optional<ManagedResource> find(ResourceId id, List<ManagedResource> resources) {
@@ -166,6 +168,17 @@ public final class LiveResourceReader {
             query = query.withPageToken(page.nextPageToken());
         } while (!query.pageToken().isEmpty());
         return overrides;
+    }
+
+    private List<ManagedResource> weights(String namespace) {
+        List<ManagedResource> weights = new ArrayList<>();
+        OverridesQuery query = OverridesQuery.all().withNamespace(namespace).withPageSize(PAGE_SIZE);
+        do {
+            WeightOverridePage page = client.listWeightOverrides(query);
+            page.overrides().forEach(override -> weights.add(new WeightResource(override, 0)));
+            query = query.withPageToken(page.nextPageToken());
+        } while (!query.pageToken().isEmpty());
+        return weights;
     }
 
     private List<String> catalogNamespaces() {

@@ -6,7 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable key, override, instance or grant, as a source describes it or as the cluster stores it. */
-public sealed interface ManagedResource permits KeyResource, OverrideResource, InstanceResource, GrantResource {
+public sealed interface ManagedResource
+        permits KeyResource, OverrideResource, WeightResource, InstanceResource, GrantResource {
 
     ResourceId id();
 

@@ -6,6 +6,7 @@ import java.util.Locale;
 public enum ResourceKind {
     KEY,
     OVERRIDE,
+    WEIGHT,
     INSTANCE,
     GRANT;
 

@@ -10,7 +10,7 @@ import io.serviceregistry.internal.AccessSyntax;
 public record ResourceSelector(ResourceKind kind, String namespace, String pattern) {
 
     public boolean matches(ResourceId id) {
-        return id.kind() == kind
+        return (id.kind() == kind || (id.kind() == ResourceKind.WEIGHT && kind == ResourceKind.OVERRIDE))
                 && id.namespace().equals(namespace)
                 && (kind == ResourceKind.KEY
                         ? id.name().startsWith(pattern)

@@ -25,6 +25,7 @@ import io.serviceregistry.cli.command.catalog.ShowInstanceCliCommand;
 import io.serviceregistry.cli.command.catalog.StatusOverrideCliCommand;
 import io.serviceregistry.cli.command.catalog.UpdateCliCommand;
 import io.serviceregistry.cli.command.catalog.WatchCliCommand;
+import io.serviceregistry.cli.command.catalog.WeightCliCommand;
 import io.serviceregistry.cli.command.cluster.ChangeClusterPortsCommand;
 import io.serviceregistry.cli.command.cluster.ChaosCommand;
 import io.serviceregistry.cli.command.cluster.ClusterCommand;
@@ -162,6 +163,12 @@ public final class RegistryCtl extends CommandGroup {
                         new StatusOverrideCliCommand.ListAll()),
                 new LazySubcommand(new DrainCliCommand()),
                 new LazySubcommand(new DrainCliCommand.Undrain()),
+                new LazySubcommand(
+                        new WeightCliCommand(),
+                        new WeightCliCommand.SetWeight(),
+                        new WeightCliCommand.Clear(),
+                        new WeightCliCommand.Show(),
+                        new WeightCliCommand.ListAll()),
                 new LazySubcommand(new SelfPreservationCliCommand(), new SelfPreservationCliCommand.Release()),
                 new LazySubcommand(
                         new MembersCliCommand(),

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.apply.backup;
 import io.serviceregistry.cli.apply.GrantResource;
 import io.serviceregistry.cli.apply.KeyResource;
 import io.serviceregistry.cli.apply.OverrideResource;
+import io.serviceregistry.cli.apply.WeightResource;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.client.BackupSummary;
@@ -10,10 +11,14 @@ import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Grant;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.StatusOverride;
+import io.serviceregistry.client.WeightOverride;
+import io.serviceregistry.client.WeightScope;
 import io.serviceregistry.client.kv.StoredKey;
 import io.serviceregistry.proto.log.v1.KeyValueRecord;
 import io.serviceregistry.proto.log.v1.OverrideRecord;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
+import io.serviceregistry.proto.log.v1.WeightOverrideRecord;
+import io.serviceregistry.proto.log.v1.WeightScopeRecord;
 import io.serviceregistry.proto.log.v1.WideOverrideRecord;
 import io.serviceregistry.proto.log.v1.WideScope;
 import java.io.BufferedInputStream;
@@ -66,6 +71,9 @@ public final class BackupResourceReader {
                     case WIDE_OVERRIDE ->
                         entries.accept(
                                 BackupEntry.of(new OverrideResource(override(record.getWideOverride()), nowMillis)));
+                    case WEIGHT_OVERRIDE ->
+                        entries.accept(
+                                BackupEntry.of(new WeightResource(override(record.getWeightOverride()), nowMillis)));
                     case GRANT -> entries.accept(grant(record.getGrant().getWho()));
                     default -> {}
                 }
@@ -117,6 +125,16 @@ public final class BackupResourceReader {
                         : OverrideScope.zone(
                                 scope.getZone().getNamespace(), scope.getZone().getZone()),
                 EffectiveStatus.valueOf(BackupInstanceMapper.name(record.getStatus())),
+                record.getReason(),
+                record.getOwner(),
+                record.getExpiresAtMillis());
+    }
+
+    private static WeightOverride override(WeightOverrideRecord record) {
+        WeightScopeRecord scope = record.getScope();
+        return new WeightOverride(
+                new WeightScope(scope.getNamespace(), scope.getService(), scope.getInstanceId(), scope.getSelector()),
+                record.getWeight(),
                 record.getReason(),
                 record.getOwner(),
                 record.getExpiresAtMillis());

@@ -57,7 +57,8 @@ final class BackupInventory {
         counts.forEach((namespace, kinds) -> {
             if (!namespace.isEmpty()) {
                 int instances = kinds.getOrDefault(ResourceKind.INSTANCE, 0);
-                int overrides = kinds.getOrDefault(ResourceKind.OVERRIDE, 0);
+                int overrides =
+                        kinds.getOrDefault(ResourceKind.OVERRIDE, 0) + kinds.getOrDefault(ResourceKind.WEIGHT, 0);
                 int keys = kinds.getOrDefault(ResourceKind.KEY, 0);
                 json.addObject()
                         .put("namespace", namespace)

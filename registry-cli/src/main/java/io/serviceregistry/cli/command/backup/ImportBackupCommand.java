@@ -43,7 +43,7 @@ public final class ImportBackupCommand extends CliCommand {
             names = "--overrides",
             paramLabel = "NAME",
             description =
-                    "Select the status overrides of SERVICE, SERVICE/ID or zone:ZONE. The name may end in the wildcard *. Repeatable.")
+                    "Select the status and weight overrides of SERVICE, SERVICE/ID or zone:ZONE. The name may end in the wildcard *. Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
     @Option(names = "--overwrite", description = "Also replace the selected resources that differ from the backup.")

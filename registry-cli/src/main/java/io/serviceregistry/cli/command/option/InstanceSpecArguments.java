@@ -68,6 +68,13 @@ public final class InstanceSpecArguments {
     private int weight = InstanceSpec.DEFAULT_WEIGHT;
 
     @Option(
+            names = "--warmup",
+            paramLabel = "DURATION",
+            description =
+                    "Time over which balancers raise the instance's share after it becomes healthy. Default: none.")
+    private @Nullable Duration warmup;
+
+    @Option(
             names = "--status",
             paramLabel = "STATUS",
             defaultValue = "UP",
@@ -85,7 +92,7 @@ public final class InstanceSpecArguments {
     /** Builds the instance spec. An instance that has probes and is not kept alive has no TTL unless {@code --ttl} is given. */
     public InstanceSpec spec(ProbeOptions probes, boolean renewed) {
         Duration defaultTtl = probes.isGiven() && !renewed ? null : LeasePolicy.DEFAULT.ttl();
-        return new InstanceSpec(
+        InstanceSpec spec = new InstanceSpec(
                 new InstanceKey(namespace.value(), service, id),
                 endpoints,
                 metadata,
@@ -97,5 +104,6 @@ public final class InstanceSpecArguments {
                 new LeasePolicy(
                         ttl == null ? defaultTtl : ttl.duration(),
                         removeAfter == null ? LeasePolicy.DEFAULT.removeAfter() : removeAfter.duration()));
+        return warmup == null ? spec : spec.withWarmup(warmup);
     }
 }

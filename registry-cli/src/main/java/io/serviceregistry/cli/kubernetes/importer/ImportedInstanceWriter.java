@@ -38,7 +38,7 @@ public final class ImportedInstanceWriter
     /** An imported instance in the registry. */
     public record Copy(InstanceSpec spec, long leaseId) {
         static Copy of(Instance instance) {
-            return new Copy(instance.spec(), instance.leaseId());
+            return new Copy(instance.declaredSpec(), instance.leaseId());
         }
     }
 
@@ -125,10 +125,12 @@ public final class ImportedInstanceWriter
                         .withMetadata(spec.metadata())
                         .withWeight(spec.weight())
                         .equals(spec)) {
-            InstanceUpdate update = InstanceUpdate.of(spec.key(), copy.leaseId())
-                    .withStatus(spec.status())
-                    .withMetadata(spec.metadata())
-                    .withWeight(spec.weight());
+            InstanceUpdate update =
+                    InstanceUpdate.of(spec.key(), copy.leaseId()).withWeight(spec.weight());
+            // Beside other fields, the registry ignores a weight that equals that of an override.
+            if (!copy.spec().withWeight(spec.weight()).equals(spec)) {
+                update = update.withStatus(spec.status()).withMetadata(spec.metadata());
+            }
             return registry.update(update)
                     .thenApply(response -> new Written(new Copy(spec, copy.leaseId()), response.modifiedRevision()));
         }

@@ -55,7 +55,12 @@ public final class InstanceFormatter {
         instance.spec().checks().forEach(check -> lines.addAll(check(check, nowMillis)));
         instance.spec().endpoints().forEach(endpoint -> lines.add(labelled("endpoint", endpoint(endpoint))));
         lines.add(labelled("zone", orDash(instance.spec().zone())));
-        lines.add(labelled("weight", Integer.toString(instance.spec().weight())));
+        lines.add(labelled(
+                "weight",
+                instance.spec().weight()
+                        + (instance.declaredWeight() == 0
+                                ? ""
+                                : ", by override; declared " + instance.declaredWeight())));
         lines.add(labelled("tags", orDash(String.join(", ", instance.spec().tags()))));
         for (Map.Entry<String, String> pair : instance.spec().metadata().entrySet()) {
             lines.add(labelled("metadata", pair.getKey() + "=" + pair.getValue()));

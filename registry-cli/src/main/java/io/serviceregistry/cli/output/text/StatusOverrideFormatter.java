@@ -7,10 +7,11 @@ import io.serviceregistry.client.OverrideAnswer;
 import io.serviceregistry.client.OverrideRequest;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.StatusOverride;
+import io.serviceregistry.client.WeightOverride;
 import java.time.Duration;
 import java.util.List;
 
-/** Formats status overrides as human-readable text. */
+/** Formats status and weight overrides as human-readable text. */
 public final class StatusOverrideFormatter {
     private StatusOverrideFormatter() {}
 
@@ -20,6 +21,19 @@ public final class StatusOverrideFormatter {
             table.row(
                     override.scope().toString(),
                     new Cell(override.status().name(), InstanceFormatter.tone(override.status())),
+                    InstanceFormatter.orDash(override.owner()),
+                    expiresIn(override.expiresAtMillis(), registryTimeMillis),
+                    InstanceFormatter.orDash(override.reason()));
+        }
+        return table;
+    }
+
+    public static TextTable weightTable(List<WeightOverride> overrides, long registryTimeMillis) {
+        TextTable table = new TextTable("SCOPE", "WEIGHT", "OWNER", "ENDS", "REASON");
+        for (WeightOverride override : overrides) {
+            table.row(
+                    override.scope().toString(),
+                    override.weight(),
                     InstanceFormatter.orDash(override.owner()),
                     expiresIn(override.expiresAtMillis(), registryTimeMillis),
                     InstanceFormatter.orDash(override.reason()));
