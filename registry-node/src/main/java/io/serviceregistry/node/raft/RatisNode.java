@@ -75,7 +75,7 @@ public final class RatisNode implements ConsensusControl {
     private final RaftServer server;
     private final RaftServer.Division division;
     private final BackgroundSnapshots snapshots;
-    private final DurableLogIndexUpdater markUpdater;
+    private final Runnable markUpdater;
     private final CommittedRangeReporter commitReporter;
     private final VoteBlockAfterLogLoss fence;
     private final StorageRepairRecorder repairs;
@@ -158,7 +158,11 @@ public final class RatisNode implements ConsensusControl {
                 .build();
         this.division = server.getDivision(groupId);
         this.requests = new RatisAdminRequests(server, groupId, deps.requests());
-        this.markUpdater = new DurableLogIndexUpdater(lowWater, division, deps.faults());
+        var durableIndex = new DurableLogIndexUpdater(lowWater, division, deps.faults());
+        this.markUpdater = () -> {
+            durableIndex.run();
+            recovered.configuration().flushCopy(deps.faults());
+        };
         this.commitReporter = new CommittedRangeReporter(division, deps.identity());
         this.retained = new StartupLogReader(division, lowWater.mark().index());
         this.replicator = new RatisReplicator(division);

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.serviceregistry.internal.file.DurableFiles;
+import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.storage.file.ChecksummedProperties;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder.Kind;
@@ -41,6 +42,7 @@ public final class RaftConfigurationFile {
     private final Path received;
     private final Path snapshots;
     private @Nullable LogEntryProto newest;
+    private boolean isCopyBehind;
 
     /**
      * @param group the directory of the Raft group, which need not exist yet
@@ -61,9 +63,13 @@ public final class RaftConfigurationFile {
     synchronized void recover(boolean isCopyOutdated, StorageRepairRecorder repairs) throws IOException {
         Optional<LogEntryProto> copied = isCopyOutdated ? Optional.empty() : readCopy();
         if (copied.isPresent() && !copied.equals(read(file))) {
+            boolean isDamaged =
+                    read(file).filter(stored -> repeats(stored, copied.get())).isEmpty();
             write(file, copied.get());
-            repairs.record(
-                    Kind.METADATA, "Restored the damaged or missing file " + file + " from " + copy.getFileName());
+            if (isDamaged) {
+                repairs.record(
+                        Kind.METADATA, "Restored the damaged or missing file " + file + " from " + copy.getFileName());
+            }
         }
         completeInstall();
         Optional<LogEntryProto> stored = read(file);
@@ -104,18 +110,45 @@ public final class RaftConfigurationFile {
         write(received, configuration);
     }
 
-    /** Repairs the file after Ratis has tried to write it. On return, it durably holds {@code configuration} or a later one. */
+    /**
+     * Repairs the file after Ratis has tried to write it. On return, the members of {@code configuration} or of a later one are durable.
+     *
+     * <p>Each new leader repeats the members. That entry is left to {@link #flushCopy}, because two more fsyncs would delay the failover.
+     */
     public synchronized void afterWrite(LogEntryProto configuration) throws IOException {
         LogEntryProto expected =
                 newest == null || configuration.getIndex() >= newest.getIndex() ? configuration : newest;
         boolean isNew = !expected.equals(newest);
+        boolean changesMembers = isNew && (newest == null || !repeats(expected, newest));
+        isCopyBehind |= isNew;
         newest = expected;
         if (!read(file).filter(expected::equals).isPresent()) {
             write(file, expected);
         }
-        if (isNew) {
-            writeCopy(expected); // also makes the name of Ratis' file durable
+        if (changesMembers) {
+            flushCopy();
         }
+    }
+
+    /** Brings the copy up to date. Must be called periodically. */
+    public void flushCopy(FaultHandler faults) {
+        try {
+            flushCopy();
+        } catch (IOException e) {
+            faults.onDiskFailure("the membership cannot be written", e);
+        }
+    }
+
+    synchronized void flushCopy() throws IOException {
+        if (isCopyBehind && newest != null) {
+            writeCopy(newest); // also makes the name of Ratis' file durable
+            isCopyBehind = false;
+        }
+    }
+
+    private static boolean repeats(LogEntryProto later, LogEntryProto earlier) {
+        return later.getIndex() > earlier.getIndex()
+                && later.getConfigurationEntry().equals(earlier.getConfigurationEntry());
     }
 
     private void writeCopy(LogEntryProto configuration) throws IOException {

@@ -80,6 +80,21 @@ class RaftConfigurationFileTest {
         assertThat(afterRestart()).isEqualTo(configuration(60));
     }
 
+    @Test
+    void onlyAChangeOfMembersIsCopiedAtOnce() throws IOException {
+        writeAsRatis(5);
+        writeAsRatis(6);
+        assertThat(afterRestart()).isEqualTo(configuration(5));
+        file.flushCopy();
+        assertThat(afterRestart()).isEqualTo(configuration(6));
+
+        LogEntryProto.Builder grown = configuration(7).toBuilder();
+        grown.getConfigurationEntryBuilder().addPeersBuilder().setAddress("n2:1");
+        file.afterWrite(grown.build());
+
+        assertThat(afterRestart()).isEqualTo(grown.build());
+    }
+
     private void writeAsRatis(long index) throws IOException {
         Files.write(stored, configuration(index).toByteArray());
         file.afterWrite(configuration(index));
