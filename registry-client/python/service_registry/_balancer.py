@@ -1,0 +1,167 @@
+"""Chooses instances by the traffic rule, outlier ejection, zone, weight and warm-up."""
+
+from __future__ import annotations
+
+import errno
+import math
+import socket
+import threading
+import time
+from bisect import bisect
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from itertools import accumulate
+
+from ._model import Instance
+from ._transport import jitter
+
+MAX_LOAD_FACTOR = 4  # the multiple of its normal load that an instance with a valid lease is expected to carry
+MAX_FAILURES = 5
+EJECTION_TIME = 10
+MAX_EJECTION_TIME = 300
+WARMUP_STEPS = 10
+GOLDEN_RATIO = 0.618033988749895  # its multiples modulo 1 are evenly spread, so shares are accurate after few calls
+
+
+def traffic_rule(instances: Iterable[Instance]) -> list[Instance]:
+    """Returns the healthy instances, without the expired ones if the others can carry the load."""
+    healthy = [each for each in instances if each.healthy]
+    live = [each for each in healthy if not each.held]
+    return live if len(live) * MAX_LOAD_FACTOR >= len(healthy) else healthy
+
+
+def is_connect_failure(error: BaseException | None, outer: BaseException | None) -> bool:
+    """Returns true if no connection was made. `outer` was already being handled before the call, so it is no cause."""
+    seen = {id(outer)}
+    while error is not None and id(error) not in seen:
+        seen.add(id(error))
+        # The names are those of requests, urllib3, HTTPX and aiohttp.
+        names = "ConnectTimeout ConnectTimeoutError NewConnectionError ConnectError ClientConnectorError".split()
+        if isinstance(error, (ConnectionRefusedError, socket.gaierror)) or type(error).__name__ in names:
+            return True
+        # urllib sets `reason` only if the request could not be sent.
+        if getattr(getattr(error, "reason", None), "errno", None) in (errno.EHOSTUNREACH, errno.ENETUNREACH):
+            return True
+        error = error.__cause__ or error.__context__
+    return False
+
+
+class Choice:
+    """The instance for one call. Report the result, so that failing instances are ejected."""
+
+    def __init__(self, balancer: Balancer, instance: Instance) -> None:
+        self.instance = instance
+        self._balancer = balancer
+
+    def succeeded(self) -> None:
+        self._balancer.succeeded(self.instance)
+
+    def failed(self) -> None:
+        self._balancer.failed(self.instance)
+
+    def _report(self, outcome: object) -> None:
+        """Reports a response or an exception, by its HTTP status if it has one."""
+        response = getattr(outcome, "response", outcome)
+        status = getattr(response, "status_code", None) or getattr(response, "status", None)
+        if status in (502, 503, 504) or (isinstance(outcome, Exception) and not isinstance(status, int)):
+            self.failed()
+        else:
+            self.succeeded()
+
+
+@dataclass
+class FailureHistory:
+    failures: int = 0
+    ejected_until: float = 0
+    excluded_until: float = 0  # later than ejected_until during a trial call
+
+
+class Picker:
+    """A weighted rotation, which is valid until the next warm-up step of one of its instances."""
+
+    def __init__(self, instances: list[Instance], now: float) -> None:
+        self.instances = instances
+        self.valid_until = math.inf
+        weights = [each.weight * self._warmup_step(each, now) for each in instances]
+        self._bounds = list(accumulate(weights)) if len(set(weights)) > 1 else []
+        self._turn = jitter.randrange(1 << 20)
+
+    def pick(self) -> Instance:
+        self._turn = (self._turn + 1) % (1 << 30)
+        if self._bounds:
+            return self.instances[bisect(self._bounds, int(self._turn * GOLDEN_RATIO % 1 * self._bounds[-1]))]
+        return self.instances[self._turn % len(self.instances)]
+
+    def _warmup_step(self, instance: Instance, now: float) -> int:
+        if now >= instance._warmup_start + instance._warmup:
+            return WARMUP_STEPS
+        length = instance._warmup / (WARMUP_STEPS - 1)
+        step = 1 + int((now - instance._warmup_start) / length)
+        self.valid_until = min(self.valid_until, instance._warmup_start + step * length)
+        return step
+
+
+class Balancer:
+    """Thread-safe. The candidates are computed only after a change of the instances, ejections or warm-up steps."""
+
+    def __init__(self, zone: str, instances: list[Instance]) -> None:
+        self.instances = instances
+        self._zone = zone
+        self._lock = threading.Lock()
+        self._histories: dict[str, FailureHistory] = {}  # by lease id
+        self._stages: list[list[Instance]] = []  # the candidates, and then the fallbacks for retries
+        self._picker: Picker | None = None
+
+    def replace(self, instances: list[Instance]) -> None:
+        with self._lock:
+            self.instances, self._picker = instances, None
+
+    def choose(self, exclude: Collection[str]) -> Choice | None:
+        with self._lock:
+            now = time.monotonic()
+            if not self._picker or now >= self._picker.valid_until:
+                self._picker = self._select(now)
+            picker = self._picker
+            if exclude:
+                untried = ([each for each in stage if each.id not in exclude] for stage in self._stages)
+                picker = Picker(next((stage for stage in untried if stage), []), now)
+            if not picker.instances:
+                return None
+            instance = picker.pick()
+            history = self._histories.get(instance.lease_id)
+            if history and history.failures >= MAX_FAILURES and now >= history.excluded_until:
+                history.excluded_until, self._picker = now + EJECTION_TIME, None  # allows only this trial call
+            return Choice(self, instance)
+
+    def succeeded(self, instance: Instance) -> None:
+        with self._lock:
+            history = self._histories.pop(instance.lease_id, None)
+            if history and history.failures >= MAX_FAILURES:
+                self._picker = None
+
+    def failed(self, instance: Instance) -> None:
+        with self._lock:
+            history = self._histories.setdefault(instance.lease_id, FailureHistory())
+            if (now := time.monotonic()) < history.ejected_until:
+                return  # the call started before the ejection
+            history.failures += 1
+            if history.failures >= MAX_FAILURES:
+                duration = min(EJECTION_TIME << (history.failures - MAX_FAILURES), MAX_EJECTION_TIME)
+                history.ejected_until = history.excluded_until = now + duration
+                self._picker = None
+
+    def _select(self, now: float) -> Picker:
+        known = [each for each in self.instances if each.endpoints]
+        leases = {each.lease_id for each in known}
+        self._histories = {lease: history for lease, history in self._histories.items() if lease in leases}
+        # Panic mode: if no instance is healthy, a call that may fail is better than none.
+        eligible = traffic_rule(known) or [each for each in known if not each._withdrawn]
+        until = {lease: each.excluded_until for lease, each in self._histories.items() if each.excluded_until > now}
+        failing = sorted((each.lease_id for each in eligible if each.lease_id in until), key=lambda key: -until[key])
+        ejected = set(failing[: len(eligible) // 2])
+        working = [each for each in eligible if each.lease_id not in ejected]
+        nearby = [each for each in working if self._zone and each.zone == self._zone and each.healthy] or working
+        self._stages = [nearby, working, eligible, [each for each in known if each.healthy]]
+        picker = Picker(nearby, now)
+        picker.valid_until = min([picker.valid_until, *until.values()])
+        return picker

@@ -1,0 +1,157 @@
+"""The entry point of the library."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import re
+import threading
+import time
+import weakref
+from collections.abc import Callable, Sequence
+from urllib.parse import SplitResult, urlencode
+
+from . import _fork
+from ._balancer import traffic_rule
+from ._credentials import Reloaded, extract_token, read_text, tls_context
+from ._model import Instance, InstanceSpec, RegistryError, decode_instance, parse_url, require, require_name
+from ._registration import Registration
+from ._resource import Resource
+from ._transport import Retry, Transport, segment
+from ._view import View
+
+LOCAL_CLUSTER = "http://127.0.0.1:7501,http://127.0.0.1:7502,http://127.0.0.1:7503"
+
+
+class Client(Resource):
+    """A client of one namespace. Thread-safe, and usable after a fork. Share one in the whole process.
+
+    The arguments default to the variables REGISTRY_URLS, REGISTRY_NAMESPACE, REGISTRY_TOKEN, REGISTRY_TOKEN_FILE,
+    REGISTRY_CA, REGISTRY_CERT and REGISTRY_KEY. Files are reloaded if they change. Invalid arguments raise ValueError.
+    """
+
+    def __init__(
+        self,
+        urls: str | Sequence[str] | None = None,
+        *,
+        namespace: str | None = None,
+        token: str | None = None,
+        token_file: str | os.PathLike[str] | None = None,
+        ca_file: str | os.PathLike[str] | None = None,
+        cert_file: str | os.PathLike[str] | None = None,
+        key_file: str | os.PathLike[str] | None = None,
+    ) -> None:
+        self.namespace = namespace or _variable("NAMESPACE") or "default"
+        require_name("namespace", self.namespace)
+        token_path = _absolute(token_file or ("" if token else _variable("TOKEN_FILE")))
+        text = token or _variable("TOKEN")
+        ca_file = ca_file or _variable("CA")
+        ca = "" if ca_file == "system" else _absolute(ca_file)
+        cert = _absolute(cert_file or _variable("CERT"))
+        key = _absolute(key_file or _variable("KEY")) or cert
+        require(cert or not key, "cert_file", cert_file, "the certificate of key_file")
+        nodes = _parse_nodes((_variable("URLS") or LOCAL_CLUSTER) if urls is None else urls)
+        for node in nodes:
+            loopback = re.fullmatch(r"localhost|127(\.\d+){3}|::1", node.hostname or "")
+            needs_tls = ca_file or cert or ((token_path or text) and not loopback)
+            require(node.scheme == "https" or not needs_tls, "urls", node.geturl(), "https with a token, CA or key")
+
+        def load_token() -> str:
+            if token_path:
+                return extract_token(f"token_file: {token_path}", read_text("token_file", token_path))
+            return text and extract_token("token", text)
+
+        secure = any(node.scheme == "https" for node in nodes)
+        tls = Reloaded(lambda: tls_context(ca, cert, key) if secure else None, ca, cert, key)
+        self._transport = Transport(nodes, Reloaded(load_token, token_path).get, tls.get)
+        self._lock = threading.RLock()
+        self._open: weakref.WeakSet[Resource] = weakref.WeakSet()  # their threads refer to them until they are closed
+        self._closed = False
+        _fork.tracked.add(self)
+
+    def register(
+        self, spec: InstanceSpec, *, on_change: Callable[[Registration], object] | None = None
+    ) -> Registration:
+        """Starts to keep an instance registered, and returns at once.
+
+        `on_change` is called after each change of state. It must not block, because that would delay renewals.
+        """
+        require(isinstance(spec, InstanceSpec), "spec", spec, "an InstanceSpec")
+        with self._lock:
+            self._check(spec.service, "")
+            self._open.add(registration := Registration(self._transport, self._path(spec.service), spec, on_change))
+        return registration
+
+    def view(
+        self, service: str, *, selector: str = "", zone: str = "", on_change: Callable[[View], object] | None = None
+    ) -> View:
+        """Starts to watch a service, and returns at once. Choices prefer `zone`. `on_change` must not block."""
+        require_name("zone", zone, 0, 64)
+        query = urlencode({"namespace": self.namespace, "services": service, "filter": "all", "selector": selector})
+        with self._lock:
+            self._check(service, selector)
+            self._open.add(view := View(self._transport, service, f"/v1/watch?{query}", zone, on_change))
+        return view
+
+    def lookup(self, service: str, *, selector: str = "", timeout: float = 10) -> list[Instance]:
+        """Returns the instances that should get traffic, or raises RegistryError. Needs a quorum, unlike a view."""
+        self._check(service, selector)
+        require(isinstance(timeout, (int, float)) and timeout > 0, "timeout", timeout, "a positive number of seconds")
+        retry, deadline = Retry(self._transport, f"The lookup of {service}"), time.monotonic() + timeout
+        while True:
+            retry.max_timeout = max(0.01, deadline - time.monotonic())
+            try:
+                with retry.request("GET", f"{self._path(service)}?{urlencode({'selector': selector})}") as response:
+                    instances = [decode_instance(each, response["header"]) for each in response["instances"]]
+                retry.succeeded()
+                return traffic_rule(instances)
+            except RegistryError as error:
+                if not error.transient or time.monotonic() + (delay := retry.failed(error)) >= deadline:
+                    raise
+                time.sleep(delay)
+
+    async def alookup(self, service: str, *, selector: str = "", timeout: float = 10) -> list[Instance]:
+        """Like `lookup`, without blocking the event loop."""
+        return await asyncio.to_thread(self.lookup, service, selector=selector, timeout=timeout)
+
+    def close(self) -> None:
+        """Drains and deregisters all instances, and then closes all views."""
+        with self._lock:
+            self._closed, resources = True, list(self._open)
+        # Each step starts for all registrations before the next one, so that their waiting times overlap.
+        registrations = [each for each in resources if isinstance(each, Registration)]
+        for registration in registrations:
+            registration.update(status="DRAINING")
+        for registration in registrations:
+            registration._start_closing()
+        for resource in resources:
+            resource.close()
+        self._transport.close_idle()
+
+    def _check(self, service: str, selector: str) -> None:
+        require_name("service", service)
+        require(isinstance(selector, str), "selector", selector, "a string such as 'version=2'")
+        if self._closed:
+            raise RuntimeError("the client is closed")
+
+    def _path(self, service: str) -> str:
+        return f"/v1/namespaces/{segment(self.namespace)}/services/{segment(service)}/instances"
+
+    def _after_fork(self) -> None:
+        self._lock = threading.RLock()
+
+
+def _variable(name: str) -> str:
+    return os.environ.get(f"REGISTRY_{name}", "").strip()
+
+
+def _absolute(path: str | os.PathLike[str]) -> str:
+    return os.path.abspath(path) if path else ""  # servers may change their working directory
+
+
+def _parse_nodes(urls: str | Sequence[str]) -> list[SplitResult]:
+    texts = (urls if isinstance(urls, str) else ",".join(urls)).replace(",", " ").split()
+    nodes = [parse_url("urls", text.rstrip("/")) for text in texts]
+    valid = all(node.scheme in ("http", "https") and "@" not in node.netloc and not node.query for node in nodes)
+    require(nodes and valid, "urls", urls, "the HTTP URLs of the nodes, such as https://registry-1:7501")
+    return nodes

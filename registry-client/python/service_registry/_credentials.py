@@ -1,0 +1,86 @@
+"""Reads tokens and certificates. Error messages never quote their content."""
+
+from __future__ import annotations
+
+import os
+import re
+import ssl
+from collections.abc import Callable
+from typing import Generic, TypeVar
+
+from ._model import is_word, log
+
+T = TypeVar("T")
+
+MAX_FILE_BYTES = 4 << 20  # all public root CAs together take about 250 KB
+IN_JSON = r'"(?:access_)?token"\s*:\s*"([^"\\]*)"'
+ASSIGNED = r"(?im)^(?:export |set |\$env:)?(?:\w+[_.])?token[ \t]*(?:=|: )(.*?)(?:[ \t]#.*)?$"
+
+
+class Reloaded(Generic[T]):
+    """A value that is loaded again if its files change. If that fails, the previous value stays in use."""
+
+    def __init__(self, load: Callable[[], T], *paths: str) -> None:
+        self._load = load
+        self._paths = [path for path in paths if os.path.isfile(path)]  # a pipe can be read only once
+        self._version = self._read_version()
+        self._value = load()
+
+    def get(self) -> T:
+        if (version := self._read_version()) != self._version:
+            self._version = version
+            try:
+                self._value = self._load()
+            except ValueError as error:
+                log.warning("%s; keeping the previous credentials", error)
+        return self._value
+
+    def _read_version(self) -> object:
+        try:
+            return [(stat.st_ino, stat.st_size, stat.st_mtime, stat.st_ctime) for stat in map(os.stat, self._paths)]
+        except OSError:
+            return None
+
+
+def read_text(name: str, path: str) -> str:
+    """Reads ASCII text without indentation and blank lines. Dropping the other bytes also decodes UTF-16."""
+    try:
+        with open(path, "rb") as file:
+            content = file.read(MAX_FILE_BYTES)
+    except OSError as error:
+        if re.search(r"reg_.+_[0-9a-f]{64}|eyJ[\w-]+\.eyJ|-----BEGIN", path):
+            raise ValueError(f"{name}: a token or PEM text (expected: the path of a file)") from None
+        raise ValueError(f"{name}: cannot read {path}: {error.strerror}") from None
+    return re.sub(r"\s*[\r\n]\s*", "\n", re.sub(rb"[^\t\r\n -~]", b"", content).decode()).strip()
+
+
+def extract_token(name: str, text: str) -> str:
+    """Accepts a token that is bare, quoted, after `Bearer`, in an assignment, or in the JSON of registryctl."""
+    text = text.strip()
+    found = set(re.findall(IN_JSON if text.startswith("{") else ASSIGNED, text)) or {text}
+    token = re.sub(r"(?i)^(?:Authorization: *)?Bearer +", "", found.pop().strip().strip("\"'"))
+    if found or token.startswith("{") or not is_word(token, MAX_FILE_BYTES):
+        raise ValueError(f"{name} is empty or has several words (expected: a token, and nothing else)")
+    return token
+
+
+def tls_context(ca_file: str, cert_file: str, key_file: str) -> ssl.SSLContext:
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    if ca_file:
+        roots = read_text("ca_file", ca_file)
+        try:
+            context.load_verify_locations(cadata=roots)
+        except (ssl.SSLError, ValueError):
+            raise ValueError(f"ca_file: {ca_file} has no valid certificate (expected: PEM)") from None
+    else:
+        context.load_default_certs()
+    if cert_file:
+        # OpenSSL reads these files itself, but does not report which one is missing.
+        read_text("cert_file", cert_file)
+        read_text("key_file", key_file)
+        try:
+            context.load_cert_chain(cert_file, key_file, password="")  # with None, OpenSSL would prompt for one
+        except OSError as error:
+            expected = "a certificate and its unencrypted key, as plain PEM in UTF-8"
+            raise ValueError(f"cert_file, key_file: {cert_file}, {key_file}: {error} (expected: {expected})") from None
+    return context

@@ -1,0 +1,230 @@
+"""Keeps one instance registered."""
+
+from __future__ import annotations
+
+import dataclasses
+import math
+import threading
+import time
+import uuid
+from collections.abc import Callable, Mapping
+from typing import Literal
+
+from . import _fork
+from ._model import InstanceSpec, Json, RegistryError, Status, encode_spec, log
+from ._resource import Resource, notify
+from ._transport import MAX_BACKOFF, MAX_TIMEOUT, Retry, Transport, jitter, segment
+
+RegistrationState = Literal["registering", "registered", "replaced", "rejected", "closed"]
+
+DRAIN_TIME = 2  # for callers to learn of the drain
+MAX_DRAIN_TIME = 5  # if the registry does not confirm it
+MAX_CLOSE_TIME = 5
+RECLAIM_INTERVAL = 5
+
+
+class Registration(Resource):
+    """An instance whose lease a daemon thread renews. Thread-safe. Created by `Client.register`.
+
+    `error` is the cause of the current failure, if any. In the child of a fork, the registration is closed, and the
+    parent keeps the instance registered.
+    """
+
+    def __init__(
+        self, transport: Transport, path: str, spec: InstanceSpec, on_change: Callable[[Registration], object] | None
+    ) -> None:
+        self.spec = spec
+        self.state: RegistrationState = "registering"
+        self.lease_id = ""
+        self.error: RegistryError | None = None
+        self._service_path, self._path = path, f"{path}/{segment(spec.id)}"
+        self._name = f"The registration of {spec.service}/{spec.id}"
+        self._on_change = on_change
+        self._changed = threading.Condition()
+        self._unconfirmed: Json = {}  # the updated fields; replaced, never modified
+        self._drained_at = self._close_by = math.inf
+        # Only the thread uses the remaining fields.
+        self._retry = Retry(transport, self._name)
+        self._retry.max_backoff = min(MAX_BACKOFF, spec.ttl / 6)
+        self._client_id, self._sequence = str(uuid.uuid4()), 0
+        self._pending: Json | None = None  # the Register request, which must not change between attempts
+        self._due = 0.0
+        self._thread = threading.Thread(target=self._run, name="registry-registration", daemon=True)
+        _fork.tracked.add(self)
+        self._thread.start()
+
+    def wait(self, timeout: float | None = 30) -> None:
+        """Blocks until the instance is registered with all updates.
+
+        Raises RegistryError after the timeout, or at once if the registry denies or rejects the request.
+        """
+
+        def done() -> bool:
+            return self.state == "registered" and not self._unconfirmed
+
+        with self._changed:
+            self._changed.wait_for(
+                lambda: done() or self.state == "closed" or (self.error and not self.error.transient), timeout
+            )
+            if not done():
+                reason = {"closed": "CANCELLED", "replaced": "LEASE_REPLACED"}.get(self.state, "UNREACHABLE")
+                raise self.error or RegistryError(reason, f"{self._name} is not confirmed (state: {self.state})")
+
+    def update(
+        self, *, status: Status | None = None, weight: int | None = None, metadata: Mapping[str, str] | None = None
+    ) -> None:
+        """Changes the given fields in the background. `metadata` replaces all entries."""
+        given = {"status": status, "weight": weight, "metadata": metadata}
+        changes: Json = {name: value for name, value in given.items() if value is not None}
+        with self._changed:
+            self.spec = dataclasses.replace(self.spec, **changes)
+            encoded = encode_spec(self.spec)
+            encoded["metadata"] = {"entries": encoded["metadata"]}
+            self._unconfirmed = {**self._unconfirmed, **{name: encoded[name] for name in changes}}
+            draining = self.spec.status == "DRAINING"
+            self._drained_at = min(self._drained_at, time.monotonic() + MAX_DRAIN_TIME) if draining else math.inf
+            self._changed.notify_all()
+
+    def drain(self) -> None:
+        """Sets the status DRAINING, and blocks until callers have had time to notice: two to five seconds."""
+        with self._changed:
+            self.update(status="DRAINING")
+            while self.state == "registered" and 0 < (left := self._drained_at - time.monotonic()) < math.inf:
+                self._changed.wait(left)
+
+    def close(self) -> None:
+        """Drains the instance, and deregisters it. If that fails for five seconds, the lease is left to expire."""
+        self._start_closing()
+        if self.state != "closed" and threading.current_thread() is not self._thread:
+            self._thread.join(self._close_by - time.monotonic())
+            if self.state == "registered":
+                log.warning("%s was not removed, and will expire: %s", self._name, self.error or "no response")
+        self._transition("closed")
+
+    def _start_closing(self) -> None:
+        self.drain()
+        with self._changed:
+            self._close_by = min(self._close_by, time.monotonic() + MAX_CLOSE_TIME)
+            self._changed.notify_all()
+
+    def _run(self) -> None:
+        while step := self._next_step():
+            try:
+                step()
+                self._succeeded()
+            except RegistryError as error:
+                self._failed(error)
+
+    def _next_step(self) -> Callable[[], None] | None:
+        with self._changed:
+            while self.state not in ("rejected", "closed"):
+                registered = self.state == "registered"
+                if self._close_by < math.inf:
+                    return self._deregister if registered else None
+                if (left := self._due - time.monotonic()) <= 0:
+                    return self._renew if registered else self._register
+                if registered and self._unconfirmed:
+                    return self._send_update
+                self._changed.wait(left)
+        return None
+
+    def _succeeded(self) -> None:
+        self.error = None
+        self._retry.succeeded()
+
+    def _failed(self, error: RegistryError) -> None:
+        if not error.transient:
+            self._pending = None  # the registry would return the same result for the same request id
+        if error.reason in ("LEASE_REPLACED", "INSTANCE_EXISTS"):
+            self._succeeded()
+            if self.state != "replaced":
+                log.warning("%s was replaced by another process; waiting until its id is vacant", self._name)
+            self._due = time.monotonic() + RECLAIM_INTERVAL * jitter.uniform(0.8, 1.2)
+            self._transition("replaced")
+        elif error.reason in ("LEASE_UNKNOWN", "INSTANCE_NOT_FOUND"):
+            self._succeeded()
+            self._due = 0
+            self._transition("registering")
+        elif error.reason == "INVALID_FIELD" and self.state != "registered":
+            log.error("%s was rejected: %s", self._name, error)
+            self.error = error
+            self._transition("rejected")
+        else:
+            delay = self._retry.failed(error)
+            with self._changed:
+                self.error, close_by = error, self._close_by
+                self._changed.notify_all()
+                self._changed.wait_for(lambda: self._close_by != close_by, delay)
+
+    def _register(self) -> None:
+        if not self._pending:
+            condition: Json = {"previous_lease_id": self.lease_id} if self.lease_id else {}
+            if self.state == "replaced":
+                condition = self._reclaim_condition()
+            self._pending = {"request_id": self._request_id(), "instance": encode_spec(self.spec), **condition}
+        sent = time.monotonic()
+        with self._retry.request("POST", self._service_path, self._pending) as response:
+            self.lease_id = response["lease_id"]
+        self._pending = None
+        self._retry.max_timeout = min(MAX_TIMEOUT, max(5, self.spec.ttl / 2))
+        self._schedule_renewal(sent)
+        log.info("%s has lease %s", self._name, self.lease_id)
+        self._transition("registered")
+
+    def _reclaim_condition(self) -> Json:
+        """Returns a precondition with which a registration cannot replace a live holder of the id."""
+        try:
+            with self._retry.request("GET", self._path) as response:
+                holder = response["instance"]
+                if holder["status"] == "EFFECTIVE_STATUS_LAPSED" and not holder["healthy"]:
+                    return {"previous_lease_id": holder["lease_id"]}
+        except RegistryError as error:
+            if error.reason in ("INSTANCE_NOT_FOUND", "PERMISSION_DENIED"):
+                return {"if_absent": True}
+            raise
+        raise RegistryError("INSTANCE_EXISTS", "the id is in use", 409)
+
+    def _renew(self) -> None:
+        sent = time.monotonic()
+        with self._retry.request("POST", "/v1/leases:renew", {"lease_ids": [self.lease_id]}) as response:
+            status = response["renewals"][0]["status"].removeprefix("RENEWAL_STATUS_")
+        if status in ("UNKNOWN", "REPLACED"):
+            raise RegistryError(f"LEASE_{status}", "the lease was not renewed", 400)
+        if status == "DENIED":
+            raise RegistryError("PERMISSION_DENIED", "the caller lacks the register permission", 403)
+        self._schedule_renewal(sent)
+
+    def _schedule_renewal(self, sent: float) -> None:
+        # The minimum leaves a turn for an update, even if renewals take longer than their interval.
+        self._due = max(sent + self.spec.ttl / 3 * jitter.uniform(0.8, 1), time.monotonic() + 0.05)
+
+    def _send_update(self) -> None:
+        changes = self._unconfirmed
+        request = {"request_id": self._request_id(), "lease_id": self.lease_id, **changes}
+        with self._retry.request("PATCH", self._path, request), self._changed:
+            if self._unconfirmed is changes:
+                self._unconfirmed = {}
+                if self.spec.status == "DRAINING":
+                    self._drained_at = min(self._drained_at, time.monotonic() + DRAIN_TIME)
+                self._changed.notify_all()
+
+    def _deregister(self) -> None:
+        with self._retry.request("DELETE", f"{self._path}?lease_id={self.lease_id}"):
+            self._transition("closed")
+
+    def _request_id(self) -> Json:
+        # lowest_unanswered makes the registry reject earlier requests that arrive late.
+        self._sequence += 1
+        return {"client_id": self._client_id, "sequence": self._sequence, "lowest_unanswered": self._sequence}
+
+    def _transition(self, state: RegistrationState) -> None:
+        with self._changed:
+            if self.state in (state, "closed"):
+                return
+            self.state = state
+            self._changed.notify_all()
+        notify(self._on_change, self)
+
+    def _after_fork(self) -> None:
+        self._changed = threading.Condition()
+        self.state = "closed"

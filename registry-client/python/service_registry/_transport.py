@@ -1,0 +1,169 @@
+"""HTTP requests to the nodes, and the policy for retrying them."""
+
+from __future__ import annotations
+
+import json
+import math
+import os
+import random
+import socket
+import ssl
+import time
+import weakref
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
+from urllib.parse import SplitResult, quote
+
+from . import _fork
+from ._model import Json, RegistryError, log
+
+MIN_TIMEOUT = 2.0  # short enough to try several nodes within a TTL
+MAX_TIMEOUT = 30.0
+MAX_BACKOFF = 4.0
+WARN_AFTER = 5  # longer than a leader election
+WARN_INTERVAL = 60
+MAX_IDLE_CONNECTIONS = 4
+MAX_MESSAGE_BYTES = 256 << 20  # enough for a lookup of 100,000 instances
+
+jitter = random.SystemRandom()  # differs between processes, even if the application sets a seed
+
+
+def segment(name: str) -> str:
+    # "." and ".." would be relative paths. Nodes ignore the appended space.
+    return quote(name + " " if name in (".", "..") else name, safe="")
+
+
+def decode_error(node: SplitResult, status: int, body: bytes) -> RegistryError:
+    try:
+        problem = json.loads(body)
+        retry_after = int(problem.get("retry_after_millis", 0)) / 1000
+        return RegistryError(problem["reason"], problem["detail"], problem["status"], retry_after)
+    except (ValueError, LookupError, TypeError, AttributeError):
+        return RegistryError("UNREACHABLE", f"{node.geturl()}: HTTP {status}, not a response of the registry")
+
+
+class Transport:
+    """The nodes, credentials and idle connections of one client. Thread-safe."""
+
+    def __init__(self, nodes: list[SplitResult], token: Callable[[], str], tls: Callable[[], ssl.SSLContext | None]):
+        self.nodes = jitter.sample(nodes, len(nodes))
+        self.preferred = 0
+        self._token = token
+        self._tls = tls
+        self._idle: dict[SplitResult, list[HTTPConnection]] = {node: [] for node in nodes}
+        self._sockets: weakref.WeakSet[socket.socket] = weakref.WeakSet()
+        _fork.tracked.add(self)
+
+    def request(self, node: SplitResult, timeout: float, method: str, path: str, body: Json | None) -> Json:
+        try:
+            connection = self._idle[node].pop()
+        except IndexError:
+            connection = self.connect(node, timeout)
+        try:
+            connection.sock.settimeout(timeout)
+            with self.send(connection, node, method, path, body, {}) as response:
+                result: Json = json.loads(response.read(MAX_MESSAGE_BYTES))
+        except BaseException:
+            connection.close()
+            self.close_idle()
+            raise
+        if connection.sock and len(self._idle[node]) < MAX_IDLE_CONNECTIONS:
+            self._idle[node].append(connection)
+        else:
+            connection.close()
+        return result
+
+    def connect(self, node: SplitResult, timeout: float) -> HTTPConnection:
+        connection = HTTPConnection(node.netloc, timeout=timeout)
+        with _fork.delay_forks():
+            if node.scheme == "https":
+                connection = HTTPSConnection(node.netloc, timeout=timeout, context=self._tls())
+            connection.connect()
+            self._sockets.add(connection.sock)
+        return connection
+
+    def send(
+        self, connection: HTTPConnection, node: SplitResult, method: str, path: str, body: Json | None, headers: Json
+    ) -> HTTPResponse:
+        if token := self._token():
+            headers["Authorization"] = f"Bearer {token}"
+        if body:
+            headers["Content-Type"] = "application/json"
+        connection.request(method, node.path + path, json.dumps(body).encode() if body else None, headers)
+        response = connection.getresponse()
+        if response.status != 200:
+            with response:
+                raise decode_error(node, response.status, response.read(MAX_MESSAGE_BYTES))
+        return response
+
+    def close_idle(self) -> None:
+        for connections in self._idle.values():
+            with suppress(IndexError):
+                while True:
+                    connections.pop().close()
+
+    def _after_fork(self) -> None:
+        for inherited in list(self._sockets):
+            with suppress(OSError):
+                os.close(inherited.detach())  # sends nothing, so the parent's connection is unaffected
+        self._idle = {node: [] for node in self.nodes}
+
+
+class Retry:
+    """Chooses the node, timeout and delay for the attempts of one task, and logs lasting failures. Not thread-safe."""
+
+    def __init__(self, transport: Transport, task: str) -> None:
+        self.failures = 0
+        self.timeout = MIN_TIMEOUT
+        self.max_timeout = MAX_TIMEOUT
+        self.max_backoff = MAX_BACKOFF
+        self._transport = transport
+        self._task = task
+        self._index = 0
+        self._failing_since = 0.0
+        self._warned_at = -math.inf
+
+    @contextmanager
+    def attempt(self) -> Iterator[SplitResult]:
+        """Yields the next node, and converts network errors and malformed responses to RegistryError."""
+        nodes = self._transport.nodes
+        self._index = (self._index + 1) % len(nodes) if self.failures else self._transport.preferred
+        self.timeout = min(self.timeout, self.max_timeout)
+        try:
+            yield nodes[self._index]
+        except (OSError, HTTPException, ValueError, LookupError, TypeError, AttributeError) as error:
+            if isinstance(error, socket.timeout):
+                self.timeout *= 2
+            raise RegistryError("UNREACHABLE", f"{nodes[self._index].geturl()}: {error!r}") from error
+
+    @contextmanager
+    def request(self, method: str, path: str, body: Json | None = None) -> Iterator[Json]:
+        """Makes one attempt, which also fails if the block cannot decode the response."""
+        start = time.monotonic()
+        with self.attempt() as node:
+            yield self._transport.request(node, self.timeout, method, path, body)
+        self.timeout = max(MIN_TIMEOUT, 2 * (time.monotonic() - start))
+
+    def succeeded(self) -> None:
+        if self.failures:
+            self._transport.preferred = self._index
+        if self._warned_at > -math.inf:
+            log.info("%s has recovered", self._task)
+        self.failures, self._warned_at = 0, -math.inf
+
+    def failed(self, error: RegistryError) -> float:
+        """Returns the delay before the next attempt, which is short until every node has been tried."""
+        now = time.monotonic()
+        if not self.failures:
+            self._failing_since = now
+        self.failures += 1
+        lasting = not error.transient or now - self._failing_since >= WARN_AFTER
+        if lasting and now - self._warned_at >= WARN_INTERVAL:
+            log.warning("%s is failing, and is being retried: %s", self._task, error)
+            self._warned_at = now
+        rounds, rest = divmod(self.failures, len(self._transport.nodes))
+        if rest and error.transient and error.status != 429:
+            return jitter.uniform(0, 0.1)
+        backoff = max(0.125 * 2.0 ** min(rounds, 10), error.retry_after)
+        return min(backoff, self.max_backoff) * jitter.uniform(1, 1.5)

@@ -1,0 +1,40 @@
+"""Registers a uvicorn server.
+
+ASGI lifespan events are unsuitable: uvicorn sends them before it listens, and after it has stopped listening.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import socket
+
+import uvicorn
+
+from . import Client, InstanceSpec, Registration
+from ._model import require
+
+
+class Server(uvicorn.Server):
+    """A server that registers once it listens, and drains before it stops."""
+
+    def __init__(self, config: uvicorn.Config, client: Client, spec: InstanceSpec) -> None:
+        require(config.workers == 1, "workers", config.workers, "1; for more, use gunicorn with uvicorn workers")
+        super().__init__(config)
+        self.registration: Registration | None = None
+        self._client, self._spec = client, spec
+
+    async def main_loop(self) -> None:
+        self.registration = self._client.register(self._spec)
+        try:
+            await super().main_loop()
+            await asyncio.to_thread(self.registration.drain)
+        except BaseException:  # such as a cancellation, after which uvicorn does not call shutdown()
+            await self.registration.aclose()
+            raise
+
+    async def shutdown(self, sockets: list[socket.socket] | None = None) -> None:
+        try:
+            await super().shutdown(sockets)
+        finally:
+            if self.registration:
+                await self.registration.aclose()
