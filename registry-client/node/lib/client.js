@@ -1,0 +1,142 @@
+'use strict';
+
+const {once} = require('node:events');
+const {trafficRule} = require('./balancer');
+const {Condition} = require('./condition');
+const {check, checkKeys, checkName, decodeInstance, parseUrl} = require('./model');
+const {Registration} = require('./registration');
+const {Retry, Transport, segment} = require('./transport');
+const {View} = require('./view');
+
+const LOCAL_CLUSTER = 'http://127.0.0.1:7501,http://127.0.0.1:7502,http://127.0.0.1:7503';
+const MAX_LOOKUP_MS = 10_000;
+const MAX_SHUTDOWN_MS = 30_000;
+
+const variable = (name) => process.env[`REGISTRY_${name}`]?.trim();
+
+function parseNodes(urls, hasTls, hasToken) {
+  const nodes = String(urls).split(/[\s,]+/).filter(Boolean).map((text) => parseUrl('urls', text));
+  const valid = nodes.length && nodes.every((node) => /^https?:$/.test(node.protocol) && !node.username && !node.search);
+  check(valid, 'urls', urls, 'the HTTP URLs of the nodes, such as https://registry-1:7501');
+  return nodes.map((node) => {
+    const needsTls = hasTls || (hasToken && !/^(localhost|127(\.\d+){3}|\[::1\])$/.test(node.hostname));
+    check(node.protocol === 'https:' || !needsTls, 'urls', node.href, 'https with a token, CA or key');
+    return node.origin + node.pathname.replace(/\/+$/, '');
+  });
+}
+
+async function closeServer(server) {
+  const timer = setTimeout(() => server.closeAllConnections(), MAX_SHUTDOWN_MS);
+  await new Promise((resolve) => server.close(resolve));
+  clearTimeout(timer);
+}
+
+/** @typedef {import('..').Client} DeclaredClient */
+
+/** @implements {DeclaredClient} */
+class Client {
+  #namespace;
+  #transport;
+  #registrations = new Set();
+  #views = new Set();
+  #closed = false;
+
+  /** @param {import('..').ClientOptions} options */
+  constructor(options = {}) {
+    checkKeys('options', options, ['urls', 'namespace', 'token', 'tokenFile', 'caFile', 'certFile', 'keyFile', 'logger']);
+    const {urls = variable('URLS') || LOCAL_CLUSTER, logger = console, ...texts} = options;
+    for (const [name, text] of Object.entries(texts)) check(typeof (text ?? '') === 'string', name, typeof text, 'a string');
+    check(typeof logger?.info === 'function' && typeof logger.warn === 'function', 'logger', logger, 'an object with the methods info and warn');
+    this.#namespace = options.namespace || variable('NAMESPACE') || 'default';
+    checkName('namespace', this.#namespace);
+    const token = options.token || variable('TOKEN');
+    const tokenFile = options.tokenFile || (options.token ? '' : variable('TOKEN_FILE'));
+    const ca = options.caFile || variable('CA');
+    const certFile = options.certFile || variable('CERT');
+    const keyFile = options.keyFile || variable('KEY') || certFile;
+    check(certFile || !keyFile, 'certFile', certFile, 'the certificate of keyFile');
+    const nodes = parseNodes(urls, ca || certFile, token || tokenFile);
+    this.#transport = new Transport(nodes, {token, tokenFile, caFile: ca === 'system' ? '' : ca, certFile, keyFile, logger});
+  }
+
+  register(spec) {
+    this.#check(spec?.service, '');
+    const registration = new Registration(this.#transport, this.#path(spec.service), spec, () => this.#registrations.delete(registration));
+    this.#registrations.add(registration);
+    return registration;
+  }
+
+  async serve(server, spec, options = {}) {
+    check(typeof server?.listening === 'boolean', 'server', typeof server, 'an http.Server, such as the result of app.listen()');
+    checkKeys('options', options, ['signal']);
+    const {signal} = options;
+    let registration;
+    try {
+      if (!server.listening) await once(server, 'listening', {signal});
+      const changed = new Condition();
+      server.once('close', () => changed.notify());
+      registration = this.register(spec).on('change', () => changed.notify());
+      await changed.until(() => !server.listening || ['rejected', 'closed'].includes(registration.state), Infinity, signal);
+      if (registration.state === 'rejected') throw registration.error;
+    } catch (error) {
+      if (!signal?.aborted) throw error;
+    } finally {
+      await registration?.drain();
+      await closeServer(server);
+      await registration?.close();
+    }
+  }
+
+  view(service, options = {}) {
+    checkKeys('options', options, ['selector', 'zone']);
+    const {selector = '', zone = ''} = options;
+    this.#check(service, selector);
+    checkName('zone', zone, 0, 64);
+    const query = new URLSearchParams({namespace: this.#namespace, services: service, filter: 'all', selector});
+    const view = new View(this.#transport, service, `/v1/watch?${query}`, zone, () => this.#views.delete(view));
+    this.#views.add(view);
+    return view;
+  }
+
+  async lookup(service, options = {}) {
+    checkKeys('options', options, ['selector', 'signal']);
+    const {selector = '', signal} = options;
+    const retry = new Retry(this.#transport, `The lookup of ${service}`, signal);
+    const deadline = performance.now() + MAX_LOOKUP_MS;
+    const decode = ({instances, header}) => instances.map((each) => decodeInstance(each, header));
+    for (;;) {
+      this.#check(service, selector);
+      signal?.throwIfAborted();
+      retry.maxTimeoutMs = Math.max(1, deadline - performance.now());
+      try {
+        const instances = await retry.request('GET', `${this.#path(service)}?${new URLSearchParams({selector})}`, undefined, decode);
+        retry.succeeded();
+        return trafficRule(instances);
+      } catch (error) {
+        signal?.throwIfAborted();
+        const delay = error.transient ? retry.failed(error) : Infinity;
+        if (performance.now() + delay >= deadline) throw error;
+        await new Condition().until(() => false, delay, signal);
+      }
+    }
+  }
+
+  async close() {
+    this.#closed = true;
+    await Promise.all([...this.#registrations].map((registration) => registration.close()));
+    for (const view of this.#views) view.close();
+    this.#transport.close();
+  }
+
+  #check(service, selector) {
+    checkName('service', service);
+    check(typeof selector === 'string', 'selector', selector, "a string such as 'version=2'");
+    if (this.#closed) throw new Error('the client is closed');
+  }
+
+  #path(service) {
+    return `/v1/namespaces/${segment(this.#namespace)}/services/${segment(service)}/instances`;
+  }
+}
+
+module.exports = {Client};

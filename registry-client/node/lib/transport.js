@@ -1,0 +1,164 @@
+'use strict';
+
+// HTTP requests to the nodes, and the policy for retrying them. Unlike fetch, node:https can trust a CA for one client only.
+const http = require('node:http');
+const https = require('node:https');
+const {tlsSource, tokenSource} = require('./credentials');
+const {RegistryError} = require('./model');
+
+const MIN_TIMEOUT_MS = 2000; // short enough to try several nodes within a TTL
+const MAX_TIMEOUT_MS = 30_000;
+const MAX_BACKOFF_MS = 4000;
+const WARN_AFTER_MS = 5000; // longer than a leader election
+const WARN_INTERVAL_MS = 60_000;
+const MAX_IDLE_CONNECTIONS = 4;
+const MAX_MESSAGE_LENGTH = 256 << 20; // enough for a lookup of 100,000 instances
+
+const between = (min, max) => min + Math.random() * (max - min);
+
+// "." and ".." would be relative paths. Nodes ignore the appended space.
+const segment = (name) => encodeURIComponent(/^\.\.?$/.test(name) ? `${name} ` : name);
+
+function decodeError(status, text) {
+  try {
+    const problem = JSON.parse(text);
+    if (problem.reason) return new RegistryError(problem.reason, problem.detail, problem.status, Number(problem.retry_after_millis ?? 0));
+  } catch {
+    // For example, the error page of a proxy.
+  }
+  return new Error(`HTTP ${status}, not a response of the registry`);
+}
+
+function append(text, chunk) {
+  if (text.length > MAX_MESSAGE_LENGTH) throw new Error('the response is too large');
+  return text + chunk;
+}
+
+async function readText(response) {
+  let text = '';
+  for await (const chunk of response) text = append(text, chunk);
+  return text;
+}
+
+/** The nodes, credentials and connections of one client. */
+class Transport {
+  preferred = 0;
+  #token;
+  #tls;
+  #plainAgent = new http.Agent({keepAlive: true, maxFreeSockets: MAX_IDLE_CONNECTIONS});
+  #tlsAgent = new https.Agent({keepAlive: true, maxFreeSockets: MAX_IDLE_CONNECTIONS});
+
+  constructor(nodes, options) {
+    this.nodes = nodes.map((node) => [Math.random(), node]).sort(([a], [b]) => a - b).map(([, node]) => node);
+    this.logger = options.logger;
+    this.#token = tokenSource(options);
+    this.#tls = tlsSource(options);
+  }
+
+  /** Returns a response with the status 200. */
+  async send(url, {method, headers, signal}, body) {
+    const [token, tls] = await Promise.all([this.#token(), this.#tls()]);
+    if (token) headers.authorization = `Bearer ${token}`;
+    if (body) headers['content-type'] = 'application/json';
+    signal.throwIfAborted();
+    const response = await new Promise((resolve, reject) => {
+      const request = url.startsWith('https:')
+        ? https.request(url, {method, headers, agent: this.#tlsAgent, ...tls}, resolve)
+        : http.request(url, {method, headers, agent: this.#plainAgent}, resolve);
+      signal.addEventListener('abort', () => request.destroy());
+      request.on('error', reject).end(body && JSON.stringify(body));
+    });
+    response.setEncoding('utf8');
+    if (response.statusCode !== 200) throw decodeError(response.statusCode, await readText(response));
+    return response;
+  }
+
+  close() {
+    this.#plainAgent.destroy();
+    this.#tlsAgent.destroy();
+  }
+}
+
+/** Chooses the node, timeout and delay for the attempts of one task, and logs lasting failures. */
+class Retry {
+  failures = 0;
+  timeoutMs = MIN_TIMEOUT_MS;
+  maxTimeoutMs = MAX_TIMEOUT_MS;
+  maxBackoffMs = MAX_BACKOFF_MS;
+  #transport;
+  #task;
+  #signal;
+  #index = 0;
+  #failingSince = 0;
+  #warnedAt = -Infinity;
+
+  constructor(transport, task, signal) {
+    this.#transport = transport;
+    this.#task = task;
+    this.#signal = signal;
+  }
+
+  /** Sends a request to the next node. `read` gets the response, and a function that restarts the timeout. Throws a RegistryError. */
+  async attempt(method, path, headers, body, read) {
+    const {nodes, preferred} = this.#transport;
+    this.#index = this.failures ? (this.#index + 1) % nodes.length : preferred;
+    this.timeoutMs = Math.min(this.timeoutMs, this.maxTimeoutMs);
+    const controller = new AbortController();
+    const abort = () => controller.abort();
+    let timer;
+    const restartTimeout = (ms) => {
+      clearTimeout(timer);
+      timer = setTimeout(abort, ms);
+    };
+    restartTimeout(this.timeoutMs);
+    this.#signal?.addEventListener('abort', abort);
+    try {
+      const response = await this.#transport.send(nodes[this.#index] + path, {method, headers, signal: controller.signal}, body);
+      return await read(response, restartTimeout);
+    } catch (error) {
+      if (error instanceof RegistryError) throw error;
+      if (controller.signal.aborted) this.timeoutMs *= 2;
+      const cause = controller.signal.aborted ? 'timed out' : error.message || error.code;
+      throw new RegistryError('UNREACHABLE', `${nodes[this.#index]}: ${cause}`);
+    } finally {
+      clearTimeout(timer);
+      this.#signal?.removeEventListener('abort', abort);
+    }
+  }
+
+  /** Makes one attempt, which also fails if `decode` throws. */
+  async request(method, path, body, decode = (json) => json) {
+    const start = performance.now();
+    const result = await this.attempt(method, path, {}, body, async (response) => {
+      const json = JSON.parse(await readText(response));
+      if (!json.header) throw new Error('not a response of the registry');
+      return decode(json);
+    });
+    this.timeoutMs = Math.max(MIN_TIMEOUT_MS, 2 * (performance.now() - start));
+    return result;
+  }
+
+  succeeded() {
+    if (this.failures) this.#transport.preferred = this.#index;
+    if (this.#warnedAt > -Infinity) this.#transport.logger.info(`${this.#task} has recovered`);
+    this.failures = 0;
+    this.#warnedAt = -Infinity;
+  }
+
+  /** Returns the delay before the next attempt, which is short until every node has been tried. */
+  failed(error) {
+    const {nodes, logger} = this.#transport;
+    const now = performance.now();
+    if (this.failures++ === 0) this.#failingSince = now;
+    const lasting = !error.transient || now - this.#failingSince >= WARN_AFTER_MS;
+    if (lasting && now - this.#warnedAt >= WARN_INTERVAL_MS) {
+      logger.warn(`${this.#task} is failing, and is being retried: ${error.message}`);
+      this.#warnedAt = now;
+    }
+    if (this.failures % nodes.length && error.transient && error.status !== 429) return between(0, 100);
+    const backoff = Math.max(125 * 2 ** Math.floor(this.failures / nodes.length), error.retryAfterMs);
+    return Math.min(backoff, this.maxBackoffMs) * between(1, 1.5);
+  }
+}
+
+module.exports = {MAX_BACKOFF_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, Transport, append, between, decodeError, segment};

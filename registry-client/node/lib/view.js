@@ -1,0 +1,179 @@
+'use strict';
+
+const {EventEmitter} = require('node:events');
+const {Balancer, trafficRule} = require('./balancer');
+const {Condition, emitChange} = require('./condition');
+const {RegistryError, check} = require('./model');
+const {MIN_TIMEOUT_MS, Retry, between, decodeError} = require('./transport');
+const {Replica, readEvents} = require('./watch');
+
+const MAX_SILENCE_MS = 15_000; // nodes send a message at least every five seconds
+const MAX_AGE_MS = 10_000; // a node whose data is older may be partitioned
+const MAX_FIRST_WAIT_MS = 10_000;
+const MAX_ATTEMPTS = 3;
+
+function isConnectFailure(error, depth = 0) {
+  if (!error || depth > 8) return false;
+  if (['connect', 'getaddrinfo'].includes(error.syscall) || error.code === 'UND_ERR_CONNECT_TIMEOUT') return true;
+  const causes = error instanceof AggregateError && error.errors.length ? error.errors : [error.cause];
+  return causes.every((cause) => isConnectFailure(cause, depth + 1));
+}
+
+/** Reports a response or an error, by its HTTP status if it has one. */
+function report(choice, outcome, thrown) {
+  const response = outcome?.response ?? outcome;
+  const status = response?.status ?? response?.statusCode;
+  if ([502, 503, 504].includes(status) || (thrown && !status)) choice.failed();
+  else choice.succeeded();
+}
+
+/**
+ * A live copy of the instances of one service.
+ * @extends {EventEmitter<{change: [import('..').Instance[]]}>}
+ */
+class View extends EventEmitter {
+  stale = true;
+  error;
+  #service;
+  #logger;
+  #retry;
+  #balancer;
+  #replica = new Replica();
+  #changed = new Condition();
+  #closer = new AbortController();
+  #synced = false;
+  #reconnectSpreadMs = 200;
+
+  constructor(transport, service, path, zone, onFinished) {
+    super();
+    this.#service = service;
+    this.#logger = transport.logger;
+    this.#retry = new Retry(transport, `The view of ${service}`, this.#closer.signal);
+    this.#balancer = new Balancer(zone);
+    this.#run(path).finally(onFinished);
+  }
+
+  get instances() {
+    return trafficRule(this.#balancer.instances);
+  }
+
+  ready(options) {
+    return this.#awaitSnapshot(Infinity, options?.signal);
+  }
+
+  /** @param {readonly string[]} exclude */
+  choose(exclude = []) {
+    check(Array.isArray(exclude), 'exclude', exclude, 'an array of instance ids');
+    const choice = this.#balancer.choose(exclude);
+    if (choice) return choice;
+    const statuses = [...new Set(this.#balancer.instances.map((each) => each.status))];
+    const why = statuses.length ? `known statuses: ${statuses}, ${exclude.length} excluded` : 'none is registered or matches';
+    const cause = this.#synced ? why : (this.error?.message ?? 'the registry has not responded yet');
+    throw new RegistryError('NO_INSTANCE', `no instance of ${this.#service} can be called: ${cause}`);
+  }
+
+  async call(request, options) {
+    check(typeof request === 'function', 'request', request, 'a function');
+    return this.#call(request, MAX_ATTEMPTS, options?.signal);
+  }
+
+  async fetch(path, init) {
+    check(typeof path === 'string' && path.startsWith('/'), 'path', path, 'a string that starts with /');
+    // A stream can be sent only once. After a redirect, a refused connection does not prove that nothing was sent.
+    const repeatable = !init?.body?.[Symbol.asyncIterator] && init?.redirect !== 'follow';
+    const request = ({uri}) => fetch(uri.replace(/^tcp:/, 'http:').replace(/\/$/, '') + path, {...init, redirect: init?.redirect ?? 'manual'});
+    return this.#call(request, repeatable ? MAX_ATTEMPTS : 1, init?.signal);
+  }
+
+  close() {
+    this.stale = true;
+    this.#closer.abort();
+    this.#changed.notify();
+  }
+
+  get #closed() {
+    return this.#closer.signal.aborted;
+  }
+
+  async #call(request, attempts, signal) {
+    if (!this.#synced) await this.#awaitSnapshot(MAX_FIRST_WAIT_MS, signal);
+    /** @type {string[]} */
+    const tried = [];
+    for (let choice = this.choose(); ; ) {
+      signal?.throwIfAborted();
+      try {
+        const result = await request(choice.instance);
+        report(choice, result, false);
+        return result;
+      } catch (error) {
+        const aborted = signal?.aborted || error?.name === 'AbortError';
+        if (!aborted || (signal?.reason ?? error.cause)?.name === 'TimeoutError') report(choice, error, true);
+        tried.push(choice.instance.id);
+        const other = tried.length < attempts && isConnectFailure(error) && this.#balancer.choose(tried);
+        if (!other) throw error;
+        choice = other;
+      }
+    }
+  }
+
+  async #awaitSnapshot(timeoutMs, signal) {
+    await this.#changed.until(() => this.#synced || this.#closed || this.error?.transient === false, timeoutMs, signal);
+    if (this.#synced) return;
+    throw this.error ?? new RegistryError(this.#closed ? 'CANCELLED' : 'UNREACHABLE', `the view of ${this.#service} has no snapshot`);
+  }
+
+  async #run(path) {
+    while (!this.#closed) {
+      const {position} = this.#replica;
+      // A resumed watch cannot go back in time. For a first snapshot, stale data is better than none.
+      const local = position || (!this.#synced && this.#retry.failures >= 2);
+      const headers = position ? {'last-event-id': position} : {};
+      try {
+        await this.#retry.attempt('GET', local ? `${path}&read.consistency=local` : path, headers, undefined, this.#follow.bind(this));
+      } catch (error) {
+        if (this.#closed) return;
+        const spread = this.stale ? 0 : between(0, this.#reconnectSpreadMs);
+        if (error.reason === 'REVISION_IN_FUTURE') this.#replica.position = '';
+        this.stale = true;
+        this.error = error;
+        this.#changed.notify();
+        if (error.reason === 'INVALID_FIELD') return this.#logger.warn(`The view of ${this.#service} was rejected: ${error.message}`);
+        await this.#changed.until(() => this.#closed, spread + this.#retry.failed(error));
+      }
+    }
+  }
+
+  async #follow(response, restartTimeout) {
+    const opened = performance.now();
+    const onData = () => restartTimeout(Math.max(MAX_SILENCE_MS, this.#retry.timeoutMs));
+    onData();
+    this.#replica.parts = [];
+    for await (const {event: kind, id, data} of readEvents(response, onData)) {
+      if (this.#closed) return;
+      if (kind === 'error') throw decodeError(200, data);
+      if (!['snapshot', 'synced', 'changes', 'bookmark', 'resync'].includes(kind)) continue;
+      const message = JSON.parse(data)[kind];
+      this.#reconnectSpreadMs = message.reconnect_spread_millis || this.#reconnectSpreadMs;
+      if (!this.#replica.apply(kind, message, id)) continue;
+      this.#synced = true;
+      this.stale = Number(message.header?.age_millis) > MAX_AGE_MS;
+      if (this.#replica.expire() || kind !== 'bookmark') this.#publish();
+      if (!this.stale) {
+        this.error = undefined;
+        this.#retry.timeoutMs = MIN_TIMEOUT_MS;
+        this.#retry.succeeded();
+      } else if (performance.now() - opened >= MAX_AGE_MS) {
+        throw new RegistryError('NO_QUORUM', `node ${message.header?.node_id} has no quorum, so its data may be stale`);
+      }
+    }
+    throw new Error('the watch was closed');
+  }
+
+  #publish() {
+    this.#balancer.replace([...this.#replica.instances.values()].sort((a, b) => (a.id < b.id ? -1 : 1)));
+    this.#changed.notify();
+    if (this.listenerCount('change')) emitChange(this, this.instances, this.#logger);
+  }
+}
+
+module.exports = {View};

@@ -1,0 +1,85 @@
+'use strict';
+
+// Decodes the server-sent events of a watch, and applies them to a copy of a service.
+const {INTERNAL, decodeInstance} = require('./model');
+const {append} = require('./transport');
+
+const RETENTION_WITHOUT_TTL_MS = 300_000;
+
+async function* readEvents(response, onData) {
+  let event = {event: '', id: '', data: ''};
+  let rest = '';
+  for await (const chunk of response) {
+    onData();
+    const lines = chunk.split('\n');
+    lines[0] = append(rest, lines[0]);
+    rest = lines.pop();
+    for (const line of lines.map((text) => text.trimEnd())) {
+      const [, name, value] = /^(event|id|data): ?(.*)/s.exec(line) ?? [];
+      if (name) event[name] = name === 'data' ? append(event.data, value) : value;
+      if (line) continue;
+      yield event;
+      event = {event: '', id: '', data: ''};
+    }
+  }
+}
+
+/** The instances of a service at one position of a watch. */
+class Replica {
+  position = '';
+  instances = new Map();
+  /** @type {any[][]} The messages of an incomplete snapshot or change. */
+  parts = [];
+  #cluster = '';
+  #revision = 0n;
+  #retained = new Map(); // the deadlines of instances that are missing after a data loss
+
+  /** Returns true if the message completes an update. */
+  apply(kind, message, position) {
+    if (kind === 'resync') this.parts = [];
+    if (kind === 'snapshot' || kind === 'changes') this.parts.push(message.instances ?? message.events);
+    if (kind === 'synced') this.#applySnapshot(message.header);
+    else if (kind === 'changes' && !message.continues) this.#applyChanges(message.to_revision);
+    else if (kind !== 'bookmark' || this.parts.length) return false;
+    this.parts = [];
+    this.position = position || this.position;
+    return true;
+  }
+
+  /** Drops the retained instances that have had time to register again. Returns true if there were any. */
+  expire() {
+    const expired = [...this.#retained].filter(([, deadline]) => deadline <= performance.now());
+    for (const [id] of expired) {
+      this.#retained.delete(id);
+      this.instances.delete(id);
+    }
+    return expired.length > 0;
+  }
+
+  #applySnapshot(header) {
+    const current = new Map(this.parts.flat().map((data) => [data.spec.key.instance_id, decodeInstance(data, header)]));
+    const cluster = `${header.cluster_id}@${header.founding_id}`;
+    const dataLost = cluster !== this.#cluster || BigInt(header.revision) < this.#revision;
+    for (const [id, instance] of this.instances) {
+      if (current.has(id)) this.#retained.delete(id);
+      else if (dataLost && !this.#retained.has(id)) {
+        this.#retained.set(id, performance.now() + (instance[INTERNAL].ttlMs || RETENTION_WITHOUT_TTL_MS));
+      }
+      if (this.#retained.has(id)) current.set(id, instance);
+    }
+    this.instances = current;
+    this.#cluster = cluster;
+    this.#revision = BigInt(header.revision);
+  }
+
+  #applyChanges(revision) {
+    for (const {kind, key, instance} of this.parts.flat()) {
+      this.#retained.delete(key.instance_id);
+      if (kind === 'WATCH_EVENT_KIND_LEFT') this.instances.delete(key.instance_id);
+      else if (instance) this.instances.set(key.instance_id, decodeInstance(instance));
+    }
+    this.#revision = BigInt(revision);
+  }
+}
+
+module.exports = {Replica, readEvents};
