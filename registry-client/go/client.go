@@ -1,0 +1,174 @@
+// Package registry provides registration, discovery and client-side load balancing for the service registry.
+//
+// Create one [Client] with [New]. [Client.Serve] keeps an HTTP server registered, and [View.Transport] balances requests
+// over the instances of a service. All types are safe for concurrent use.
+package registry
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"log/slog"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	localCluster  = "http://127.0.0.1:7501,http://127.0.0.1:7502,http://127.0.0.1:7503"
+	maxLookupTime = 10 * time.Second
+)
+
+// Config configures a client. Empty fields default to the named environment variables. Files are reloaded if they change.
+type Config struct {
+	URLs      []string     // the HTTP URLs of the nodes; REGISTRY_URLS, then the local cluster
+	Namespace string       // REGISTRY_NAMESPACE, then "default"
+	Token     string       // REGISTRY_TOKEN
+	TokenFile string       // REGISTRY_TOKEN_FILE
+	CAFile    string       // REGISTRY_CA, then the system's CAs
+	CertFile  string       // the client certificate for mTLS; REGISTRY_CERT
+	KeyFile   string       // REGISTRY_KEY, then CertFile
+	Logger    *slog.Logger // default: slog.Default()
+}
+
+// Query selects the instances of a service.
+type Query struct {
+	Service  string
+	Selector string // such as "version=2"
+	Zone     string // the zone that the choices of a view prefer
+}
+
+// Client is a client of one namespace.
+type Client struct {
+	namespace string
+	nodes     []string
+	preferred atomic.Int32
+	token     func() string
+	transport *http.Transport
+	logger    *slog.Logger
+	ctx       context.Context // ends after Close
+	cancel    context.CancelFunc
+
+	mu            sync.Mutex
+	registrations map[*Registration]bool // nil after Close
+}
+
+// New validates the configuration and reads its files. It does not contact a node.
+func New(config Config) (*Client, error) {
+	env := func(name string) string { return strings.TrimSpace(os.Getenv("REGISTRY_" + name)) }
+	if config.Token == "" {
+		config.Token, config.TokenFile = env("TOKEN"), cmp.Or(config.TokenFile, env("TOKEN_FILE"))
+	}
+	config.CAFile, config.CertFile = cmp.Or(config.CAFile, env("CA")), cmp.Or(config.CertFile, env("CERT"))
+	config.KeyFile = cmp.Or(config.KeyFile, env("KEY"), config.CertFile)
+	namespace, logger := cmp.Or(config.Namespace, env("NAMESPACE"), "default"), cmp.Or(config.Logger, slog.Default())
+	nodes, nodesErr := config.parseNodes(cmp.Or(strings.Join(config.URLs, ","), env("URLS"), localCluster))
+	token, tokenErr := reloading(logger, config.loadToken, config.TokenFile)
+	tlsConfig, tlsErr := reloading(logger, config.loadTLS, config.CAFile, config.CertFile, config.KeyFile)
+	if err := errors.Join(checkName("Namespace", namespace, 1, 255), nodesErr, tokenErr, tlsErr); err != nil {
+		return nil, err
+	}
+	c := &Client{namespace: namespace, nodes: nodes, token: token, logger: logger, registrations: map[*Registration]bool{}}
+	dialer := &net.Dialer{Timeout: maxTimeout}
+	c.transport = &http.Transport{
+		DialContext: dialer.DialContext,
+		DialTLSContext: func(ctx context.Context, network, address string) (net.Conn, error) {
+			return (&tls.Dialer{NetDialer: dialer, Config: tlsConfig()}).DialContext(ctx, network, address)
+		},
+		DisableCompression: true,
+		IdleConnTimeout:    90 * time.Second,
+	}
+	c.ctx, c.cancel = context.WithCancel(context.Background())
+	return c, nil
+}
+
+// Lookup returns the instances that should get traffic. It needs a quorum, unlike a view, and fails after ten seconds.
+func (c *Client) Lookup(ctx context.Context, query Query) ([]*Instance, error) {
+	if err := cmp.Or(c.checkQuery(query), check(query.Zone == "", "Zone", query.Zone, "none in a lookup")); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxLookupTime)
+	defer cancel()
+	retry := c.newRetry("lookup", query.Service)
+	for {
+		result, err := retry.request(ctx, "GET", c.path(query.Service)+"?selector="+url.QueryEscape(query.Selector), nil)
+		if err == nil {
+			retry.succeeded()
+			instances := make([]*Instance, len(result.Instances))
+			for i := range instances {
+				instances[i] = result.Instances[i].decode(result.Header.RegistryTime)
+			}
+			return trafficRule(instances), nil
+		}
+		if !err.Transient() {
+			return nil, err
+		}
+		if sleep(ctx, retry.failed(err)); ctx.Err() != nil {
+			return nil, errors.Join(err, ctx.Err())
+		}
+	}
+}
+
+// Close drains and deregisters all instances, and then closes all views.
+func (c *Client) Close() (err error) {
+	c.mu.Lock()
+	registrations := c.registrations
+	c.registrations = nil
+	c.mu.Unlock()
+	if registrations == nil {
+		<-c.ctx.Done() // another call is closing the client
+		return nil
+	}
+	results := make(chan error)
+	for registration := range registrations {
+		go func() { results <- registration.Close(c.ctx) }()
+	}
+	for range registrations {
+		err = errors.Join(err, <-results)
+	}
+	c.cancel()
+	c.transport.CloseIdleConnections()
+	return err
+}
+
+func (c *Client) checkQuery(query Query) error {
+	if c.ctx.Err() != nil {
+		return ErrClosed
+	}
+	return errors.Join(checkName("Service", query.Service, 1, 255), checkName("Zone", query.Zone, 0, 64))
+}
+
+func (c *Client) path(service string) string {
+	return "/v1/namespaces/" + segment(c.namespace) + "/services/" + segment(service) + "/instances"
+}
+
+func segment(name string) string {
+	if name == "." || name == ".." {
+		return name + "%20" // otherwise a relative path; nodes ignore the space
+	}
+	return url.QueryEscape(name)
+}
+
+func (c Config) parseNodes(urls string) (nodes []string, err error) {
+	const expected = "the HTTP URLs of the nodes, such as https://registry-1:7501"
+	for _, text := range strings.Fields(strings.ReplaceAll(urls, ",", " ")) {
+		u, err := parseURL("URLs", text)
+		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.User != nil || u.RawQuery != "" {
+			return nil, check(false, "URLs", text, expected)
+		}
+		loopback := u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()
+		if u.Scheme == "http" && (c.CAFile+c.CertFile != "" || c.Token+c.TokenFile != "" && !loopback) {
+			return nil, check(false, "URLs", text, "https with a token, CA or key")
+		}
+		nodes = append(nodes, strings.TrimRight(text, "/"))
+	}
+	rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	return nodes, check(len(nodes) > 0, "URLs", urls, expected)
+}

@@ -1,0 +1,3 @@
+module serviceregistry.io/registry
+
+go 1.22
