@@ -1,0 +1,65 @@
+// Drives the Node.js library. ../sessions.py describes the commands.
+import {createInterface} from 'node:readline';
+import {Client} from '../../node/index.js';
+
+const logger = {info() {}, warn: console.warn};
+
+class Session {
+  /** @type {Client} */ client = Object();
+  /** @type {import('../../node/index.js').Registration} */ registration = Object();
+  /** @type {import('../../node/index.js').View} */ view = Object();
+
+  connect({urls, namespace, token_file: tokenFile, ca_file: caFile, cert_file: certFile, key_file: keyFile}) {
+    this.client = new Client({urls, namespace, tokenFile, caFile, certFile, keyFile, logger});
+  }
+
+  register({service, uri, ttl, warmup, ...spec}) {
+    this.registration = this.client.register({service, uri, ...spec, ttlMs: ttl && ttl * 1000, warmupMs: warmup && warmup * 1000});
+  }
+
+  watch({service, ...options}) {
+    this.view = this.client.view(service, options);
+  }
+
+  update = (changes) => this.registration.update(changes);
+  state = () => [this.registration.state, this.registration.leaseId];
+  instances = () => this.view.instances.map(({id}) => id);
+  stale = () => this.view.stale;
+  lookup = async ({service, selector}) => (await this.client.lookup(service, {selector})).map(({id}) => id);
+  close = () => this.client.close();
+
+  choose({count, failing = '', hanging}) {
+    const counts = {};
+    for (let i = 0; i < count; i++) {
+      const {instance, failed, succeeded} = this.view.choose();
+      counts[instance.id] = (counts[instance.id] ?? 0) + 1;
+      if (failing.split(' ').includes(instance.id)) failed();
+      else if (instance.id !== hanging) succeeded();
+    }
+    return counts;
+  }
+
+  async call({body}) {
+    const response = await this.view.fetch('/', {method: body ? 'POST' : 'GET', body});
+    if (!response.ok) throw new Error(`HTTP ${response.status}: ${await response.text()}`);
+    return response.text();
+  }
+
+  measure({count}) {
+    const start = performance.now();
+    for (let i = 0; i < count; i++) this.view.choose().succeeded();
+    return ((performance.now() - start) * 1e6) / count;
+  }
+}
+
+const sessions = {};
+createInterface({input: process.stdin})
+  .on('line', async (line) => {
+    const {number, session, name, args} = JSON.parse(line);
+    try {
+      console.log(JSON.stringify({number, result: await (sessions[session] ??= new Session())[name](args)}));
+    } catch (error) {
+      console.log(JSON.stringify({number, error: `${error.message} ${error.cause ?? ''}`}));
+    }
+  })
+  .on('close', () => process.exit());

@@ -1,0 +1,179 @@
+"""Scenarios for all clients against a healthy cluster."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+
+from cluster import CERTS, Namespace
+from harness import LIBRARIES, PATIENCE, WORK, Process, concurrently, equal, eventually, execute, throughout
+from sessions import URI
+
+Scenario = Callable[[Namespace], object]
+SCENARIOS: list[Scenario] = []
+
+
+def scenario(function: Scenario) -> Scenario:
+    SCENARIOS.append(function)
+    return function
+
+
+@scenario
+def an_instance_is_registered_updated_restored_and_removed(space: Namespace) -> None:
+    name, owner, reader = "a/b?+%", space.connect(), space.connect()
+    space.add("other")
+    reader("watch", service="orders", selector="version in (1, 2)")
+    owner.register(id=name, zone="z", tags=["blue"], metadata={"version": "1"})
+    reader.await_instances(name)
+    owner("update", weight=7, metadata={"version": "2", "city": "Z\u00fcrich"})
+    equal(reader("lookup", service="orders", selector="version=2"), [name])
+    spec = space.get(name)["spec"]
+    equal((spec["weight"], spec["zone"], spec["tags"], spec["metadata"]["city"]), (7, "z", ["blue"], "Z\u00fcrich"))
+    space.remove(name)
+    eventually(lambda: space.get(name).get("spec"), spec)
+    owner("update", status="DRAINING")
+    reader.await_instances("")
+    assert reader.error("choose", count=1)
+    assert "selector" in reader.error("lookup", service="orders", selector="((")
+    owner("close")
+    equal(space.status(name), "absent")
+
+
+@scenario
+def a_lost_response_grants_no_second_lease(space: Namespace) -> None:
+    proxy = space.proxies()[0]
+    client = space.connect([proxy])
+    client("lookup", service="orders")  # opens the connection
+    proxy.muted = True
+    client.register()
+    eventually(space.status, "UP")
+    lease = space.get()["lease_id"]
+    proxy.reset()
+    eventually(lambda: client("state"), ["registered", lease])
+
+
+@scenario
+def an_idle_view_resumes(space: Namespace) -> None:
+    proxy = space.proxies()[0]
+    client = space.connect([proxy])
+    client("watch", service="orders")
+    eventually(lambda: client("stale"), False)
+    proxy.muted = True
+    eventually(lambda: client("stale"))
+    proxy.reset()
+    eventually(lambda: client("stale"), False)
+    space.add("a")
+    client.await_instances("a")
+
+
+@scenario
+def a_replaced_instance_returns_when_its_id_is_vacant(space: Namespace) -> None:
+    client = space.connect()
+    client.register(ttl=6)
+    client.await_state("registered")
+    lease = space.add("a")
+    client.await_state("replaced")
+    throughout(8, lambda: space.get()["lease_id"], lease)
+    space.remove("a")
+    client.await_state("registered")
+    space.add("a", ttl=6, zone=space.name)
+    client.await_state("replaced")
+    eventually(lambda: client("state")[0], "registered", seconds=50)  # before the expired holder is removed
+    equal(client("state")[1], space.get()["lease_id"])
+
+
+@scenario
+def a_token_can_be_rotated(space: Namespace) -> None:
+    client = space.connect(token_file=(file := space.token()))
+    client.register()
+    client("watch", service="orders")
+    client.await_instances("a")
+    space.token().replace(file)
+    space.cluster.api("POST", "/v1/grants:revoke", who=f"token:{file.stem}")
+    space.await_renewals(2)
+    space.add("b")
+    client.await_instances("a b")
+    equal(space.get()["lapses"], 0)
+
+
+@scenario
+def a_client_recovers_from_a_denial(space: Namespace) -> None:
+    client = space.connect(token_file=(file := space.token()))
+    client.register(ttl=6, zone=space.name)
+    client("watch", service="orders")
+    client.await_instances("a")
+    space.grant(f"token:{file.stem}", "lock")
+    eventually(space.status, "LAPSED")
+    equal(client("instances"), ["a"])
+    eventually(lambda: space.driver.process.printed(f"token:{file.stem}"))
+    space.grant(f"token:{file.stem}", "register", "discover")
+    space.add("b")
+    eventually(space.status, "UP")
+    client.await_instances("a b")
+
+
+@scenario
+def both_sides_verify_certificates(space: Namespace) -> None:
+    rules = [{"verbs": ["discover"], "namespace": "*", "service": "*"}]
+    space.cluster.api("POST", "/v1/grants", who="spiffe://test/workload/app", rules=rules)
+    space.add("a")
+    cert, key = CERTS / "app/client.pem", CERTS / "app/client.key"
+    equal(space.connect(token_file=None, cert_file=cert, key_file=key)("lookup", service="orders"), ["a"])
+    assert space.connect(token_file=None).error("lookup", service="orders")
+    assert "certificate" in space.connect(ca_file=cert).error("lookup", service="orders")
+
+
+@scenario
+def a_canary_gets_its_share(space: Namespace) -> None:
+    concurrently(space.add, "abc")
+    space.cluster.api("PUT", f"{space.services}/orders/weight-override", instance_id="c", weight=11)
+    client = space.connect()
+    client("watch", service="orders")
+    client.await_instances("a b c")
+    counts = client("choose", count=5000)
+    assert 250 <= counts["c"] <= 270, counts
+
+
+@scenario
+def a_new_instance_warms_up(space: Namespace) -> None:
+    space.add("b")
+    client = space.connect()
+    client("watch", service="orders")
+    client.await_instances("b")
+    client.register(warmup=20)
+    client.await_instances("a b")
+    assert 0 < client("choose", count=100)["a"] < 40
+    eventually(lambda: client("choose", count=100), {"a": 50, "b": 50})
+
+
+@scenario
+def an_ejected_instance_gets_one_trial_call(space: Namespace) -> None:
+    concurrently(space.add, "abc")
+    client = space.connect()
+    client("watch", service="orders")
+    client.await_instances("a b c")
+    equal(client("choose", count=60, failing="a")["a"], 5)
+    eventually(lambda: client("choose", count=60, hanging="a").get("a"), 1)
+    eventually(lambda: client("choose", count=60).get("a"), 20)
+
+
+@scenario
+def rest_examples_register_watch_and_stop(space: Namespace) -> None:
+    examples, language = LIBRARIES / "examples", space.driver.language
+    if language == "go":
+        execute("go", "build", "-o", WORK / "example", ".", cwd=examples / "go")
+    scripts = {
+        "python": [sys.executable, examples / "python/client.py"],
+        "node": ["node", examples / "node/client.mjs"],
+    }
+    command = [*scripts.get(language, [WORK / "example"]), "orders", "a", URI, "orders"]
+    variables = space.variables() | {"REGISTRY_TTL_MILLIS": "20000"}
+    example = Process(space.name, command, variables)
+    eventually(lambda: example.printed(f"instances of orders: [a {URI}]"))
+    eventually(lambda: example.printed(f"registered with lease {space.get()['lease_id']}"))
+    equal(space.get()["spec"]["lease"]["ttl_millis"], "20000")
+    example.terminate()
+    equal((example.wait(PATIENCE), space.status()), (0, "absent"))
+    example = Process(space.name, command, variables | {"REGISTRY_TOKEN_FILE": "", "REGISTRY_TOKEN": "wrong-secret"})
+    equal(example.wait(PATIENCE), 1)
+    assert example.printed("failed: UNAUTHENTICATED") and not example.printed("wrong-secret")

@@ -1,0 +1,299 @@
+"""Scenarios for the REST clients with responses that real nodes cannot be made to send on demand."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+
+from harness import PATIENCE, WORK, Json, equal, eventually, free_port, throughout
+from scripted_nodes import HEADER, LEASE, Request, ScriptedNodes, instance
+from sessions import URI, Session
+
+Scenario = Callable[[Session, ScriptedNodes], object]
+FAST: list[Scenario] = []
+SLOW: list[Scenario] = []
+LAPSED: Json = {"status": "EFFECTIVE_STATUS_LAPSED", "healthy": False}
+
+
+def fast(scenario: Scenario) -> Scenario:
+    FAST.append(scenario)
+    return scenario
+
+
+def slow(scenario: Scenario) -> Scenario:
+    SLOW.append(scenario)
+    return scenario
+
+
+def watch(client: Session, nodes: ScriptedNodes, *instances: Json, zone: str = "") -> Request:
+    client("watch", service="orders", zone=zone)
+    stream = nodes.expect("GET")
+    stream.snapshot(*instances)
+    eventually(lambda: client("stale"), False)
+    return stream
+
+
+def register(client: Session, nodes: ScriptedNodes, ttl: int) -> None:
+    client.register(id=client.name, ttl=ttl)
+    nodes.expect("POST").respond(lease_id=LEASE, ttl_millis=str(ttl * 1000))
+    client.await_state("registered")
+
+
+@fast
+def bad_arguments_name_their_field(client: Session, nodes: ScriptedNodes) -> None:
+    fields = {"service": "a b", "id": "a b", "weight": -1, "ttl": 90000, "warmup": -1, "status": "up", "zone": "?"}
+    more = [("uri", "host:80"), ("uri", "http://0.0.0.0:80"), ("tags", [""]), ("metadata", {"k": "v" * 9000})]
+    for field, value in [*fields.items(), *more]:
+        assert field in client.error("register", **{"service": "orders", "uri": URI, field: value}).lower(), field
+    (token := WORK / client.name).write_text("secret")
+    for urls in ["127.0.0.1:7501"], ["http://registry.invalid"]:  # a token needs TLS
+        assert "urls" in client.error("connect", urls=urls, addresses=[], token_file=token).lower()
+    assert "PEM" in client.error("connect", urls=["https://127.0.0.1"], addresses=[], ca_file=token)
+    client("connect", urls=nodes.urls, addresses=[])
+
+
+@fast
+def token_files_are_reread_in_any_encoding(client: Session, nodes: ScriptedNodes) -> None:
+    (file := WORK / client.name).write_text("first")
+    client("connect", urls=nodes.urls, addresses=[], token_file=file)
+    for text, encoding, token in [
+        ("a\r\n", "utf-16", "a"),
+        (' "Bearer b" \n', "utf-8-sig", "b"),
+        ("# comment\r\nexport REGISTRY_TOKEN='c'\r\n", "ascii", "c"),
+        ('{"name": "x", "token": "d"}', "ascii", "d"),
+        ("", "ascii", "d"),
+    ]:
+        file.write_text(text, encoding)
+        lookup = client.start("lookup", service="orders")
+        (request := nodes.expect("GET")).respond(instances=[])
+        equal((request.headers["authorization"], lookup.result(PATIENCE)), (f"Bearer {token}", []))
+
+
+@fast
+def a_registration_is_repeated_unchanged_on_the_next_node(client: Session, nodes: ScriptedNodes) -> None:
+    client.register(ttl=600)
+    (first := nodes.expect("POST")).close()
+    update = client.start("update", weight=7)
+    (second := nodes.expect("POST")).send(404, "<html>the error page of a proxy</html>")
+    (third := nodes.expect("POST")).send(200, "{}")
+    (last := nodes.expect("POST")).respond(lease_id=LEASE, ttl_millis="600000")
+    equal({first.node, second.node, third.node}, {0, 1, 2})
+    assert first.body["request_id"] and first.body == second.body == third.body == last.body
+    (patch := nodes.expect("PATCH")).respond()
+    equal((patch.body["lease_id"], patch.body["weight"]), (LEASE, 7))
+    update.result(PATIENCE)
+
+
+@fast
+def only_an_invalid_field_ends_a_registration(client: Session, nodes: ScriptedNodes) -> None:
+    client.register()
+    (first := nodes.expect("POST")).reject(429, "REGISTRY_FULL")
+    (second := nodes.expect("POST")).reject(400, "INVALID_FIELD")
+    assert first.body["request_id"] != second.body["request_id"]
+    client.await_state("rejected")
+    throughout(1, nodes.requests.empty)
+
+
+@fast
+def renewals_continue_after_a_denial(client: Session, nodes: ScriptedNodes) -> None:
+    register(client, nodes, ttl=1)
+    nodes.expect("POST").reject(403, "PERMISSION_DENIED")
+    for status in "DENIED", "OF_A_LATER_RELEASE", "UNKNOWN":
+        nodes.expect("POST").renew(status)
+    equal(nodes.expect("POST").body.get("previous_lease_id"), LEASE)
+    assert client.driver.process.printed(client.name, "PERMISSION_DENIED")
+
+
+@fast
+def a_replaced_registration_reclaims_only_a_vacant_id(client: Session, nodes: ScriptedNodes) -> None:
+    register(client, nodes, ttl=1)
+    nodes.expect("POST").renew("REPLACED")
+    client.await_state("replaced")
+    nodes.expect("GET").reject(403, "PERMISSION_DENIED")
+    (request := nodes.expect("POST")).reject(409, "INSTANCE_EXISTS")
+    equal(request.body.get("if_absent"), True)
+    client("close")
+    assert nodes.requests.empty() and client.driver.process.printed(client.name, "replaced")
+
+
+@fast
+def close_drains_and_then_deregisters(client: Session, nodes: ScriptedNodes) -> None:
+    register(client, nodes, ttl=600)
+    closed = client.start("close")
+    (drain := nodes.expect("PATCH")).respond()
+    while (request := nodes.requests.get(timeout=PATIENCE)).method == "PATCH":
+        request.respond()
+    request.reject(404, "LEASE_UNKNOWN")
+    equal((drain.body["status"], request.method), ("REPORTED_STATUS_DRAINING", "DELETE"))
+    assert request.path.endswith(f"?lease_id={LEASE}") and request.time - drain.time > 1.9
+    closed.result(PATIENCE)
+
+
+@fast
+def timeouts_grow(client: Session, nodes: ScriptedNodes) -> None:
+    client.register()
+    first, second = nodes.expect("POST"), nodes.expect("POST")
+    assert first.node != second.node
+    throughout(2.4, nodes.requests.empty)
+
+
+@fast
+def retries_are_delayed_and_spread(client: Session, nodes: ScriptedNodes) -> None:
+    fleet = [Session(client.driver, urls=nodes.urls) for _ in range(20)]
+    for member in fleet:
+        member.register()
+    requests = [nodes.expect("POST") for _ in fleet]
+    start = time.monotonic()
+    for request in requests:
+        request.reject(429, "OVERLOADED", retry_after_millis=2000)
+    delays = []
+    for _ in fleet:
+        (request := nodes.expect("POST")).reject(400, "INVALID_FIELD")
+        delays.append(request.time - start)
+    assert min(delays) > 1.9 and max(delays) - min(delays) > 0.25, delays
+    assert len({request.node for request in requests}) > 1
+
+
+@fast
+def events_may_be_split_at_every_byte(client: Session, nodes: ScriptedNodes) -> None:
+    stream = watch(client, nodes, instance("a"))
+    stream.bytewise = True
+    stream.write(": comment\r\n\r\nretry: 1000\n\nevent: of-a-later-release\ndata: ?\n\n")
+    stream.change("JOINED", "b")
+    client.await_instances("a b")
+
+
+@fast
+def incomplete_updates_are_discarded(client: Session, nodes: ScriptedNodes) -> None:
+    first = watch(client, nodes, instance("a"), instance("b"))
+    first.change("LEFT", "a", continues=True)
+    first.write('event: changes\nid: incomplete\ndata: {"chan')
+    first.close()
+    second = nodes.expect("GET")
+    second.event("resync")
+    second.event("snapshot", instances=[instance("x")])
+    second.write('event: error\ndata: {"status": 503, "reason": "STOPPING", "detail": ""}\n\n')
+    third = nodes.expect("GET")
+    equal((client("instances"), client("stale"), third.headers["last-event-id"]), (["a", "b"], True, "position-1"))
+    equal({first.node, second.node, third.node}, {0, 1, 2})
+    third.change("LEFT", "b", continues=True)
+    third.change("JOINED", "c")
+    client.await_instances("a c")
+    third.event("resync")
+    third.snapshot(instance("d"), revision="12")
+    client.await_instances("d")
+
+
+@fast
+def a_view_retains_instances_for_one_ttl_after_a_data_loss(client: Session, nodes: ScriptedNodes) -> None:
+    watch(client, nodes, instance("a")).close()
+    nodes.expect("GET").reject(400, "REVISION_IN_FUTURE")
+    (stream := nodes.expect("GET")).snapshot(instance("b"), founding_id="2")
+    equal(stream.headers["last-event-id"], None)
+    client.await_instances("a b")
+    throughout(3.1, lambda: "b" in client("instances"))
+    stream.event("bookmark", header=HEADER)
+    client.await_instances("b")
+
+
+@fast
+def a_first_watch_falls_back_to_a_stale_read(client: Session, nodes: ScriptedNodes) -> None:
+    client("watch", service="orders")
+    for _ in range(2):
+        (request := nodes.expect("GET")).reject(503, "NO_QUORUM")
+        assert "consistency=local" not in request.path
+    assert "consistency=local" in nodes.expect("GET").path
+
+
+@fast
+def choices_follow_the_traffic_rule(client: Session, nodes: ScriptedNodes) -> None:
+    held = [instance(name, held=True, status="EFFECTIVE_STATUS_LAPSED") for name in "bcde"]
+    stream = watch(client, nodes, instance("a"), *held[:3])
+    equal(client("choose", count=4), {"a": 4})
+    stream.snapshot(instance("a"), *held)
+    client.await_instances("a b c d e")
+    stream.snapshot(instance("a", **LAPSED), instance("b", override={"reason": ""}, **LAPSED))
+    client.await_instances("")
+    equal(client("choose", count=4), {"a": 4})
+
+
+@fast
+def choices_follow_zone_weight_and_warmup(client: Session, nodes: ScriptedNodes) -> None:
+    half = {"started_at_millis": "7200000", "duration_millis": "3600000"}
+    local = instance("a", 90, zone="z"), instance("b", 5, zone="z"), instance("c", 10, zone="z", warmup=half)
+    watch(client, nodes, *local, instance("d"), zone="z")
+    counts = client("choose", count=1000)
+    assert 45 <= counts["b"] <= 55 and 45 <= counts["c"] <= 55 and "d" not in counts, counts
+
+
+@fast
+def five_failures_eject_at_most_half(client: Session, nodes: ScriptedNodes) -> None:
+    watch(client, nodes, *map(instance, "abc"))
+    equal(client("choose", count=100, failing="a")["a"], 5)
+    client("choose", count=100, failing="a b c")
+    equal(len(client("choose", count=100, failing="a b c")), 2)
+
+
+@fast
+def a_call_is_repeated_only_if_it_was_not_sent(client: Session, nodes: ScriptedNodes) -> None:
+    servers = ScriptedNodes(2)
+    uris = [*servers.urls, f"http://127.0.0.1:{free_port()}"]
+    stream = watch(client, nodes, *(instance(str(number), uri=uri) for number, uri in enumerate(uris)))
+    for _ in uris:
+        call = client.start("call", body="42")
+        (request := servers.expect("POST")).send(200, "done")
+        equal((request.body, call.result(PATIENCE)), (42, "done"))
+    for _ in uris:
+        call = client.start("call", body="42")
+        servers.expect("POST").close()
+        assert call.exception(PATIENCE) and servers.requests.empty()
+    stream.close()
+
+
+@fast
+def python_fork_restarts_views_and_leaves_registrations(client: Session, nodes: ScriptedNodes) -> None:
+    register(client, nodes, ttl=600)
+    parent = watch(client, nodes, instance("a"))
+    status = client.start("fork", delay=1.1, expected=["b"])
+    (child := nodes.expect("GET")).snapshot(instance("b"))
+    equal(status.result(PATIENCE), 0)
+    child.close()
+    parent.change("JOINED", "c")
+    client.await_instances("a c")
+    assert nodes.requests.empty()
+
+
+@slow
+def a_view_leaves_a_silent_node(client: Session, nodes: ScriptedNodes) -> None:
+    first = watch(client, nodes, instance("a"))
+    second = nodes.expect("GET")
+    assert second.node != first.node and second.time - first.time > 14
+
+
+@slow
+def a_view_leaves_a_partitioned_node(client: Session, nodes: ScriptedNodes) -> None:
+    first = watch(client, nodes, instance("a"))
+    throughout(10.5, nodes.requests.empty)
+    first.event("bookmark", header=HEADER | {"age_millis": "11000"})
+    eventually(nodes.requests.empty, False, seconds=12)  # before the timeout for silence
+    assert nodes.expect("GET").node != first.node
+
+
+@slow
+def an_outage_is_a_warning_and_does_not_block_close(client: Session, nodes: ScriptedNodes) -> None:
+    register(client, nodes, ttl=1)
+    eventually(lambda: client.driver.process.printed(client.name, "timed out", "127.0.0.1"))
+    client.start("close").exception(PATIENCE)
+    client.await_state("closed")
+
+
+def the_cost_of_a_choice(client: Session, nodes: ScriptedNodes) -> str:
+    """Measures views with unequal weights, which is the slower case."""
+    count = 500 if client.driver.language == "python" else 10_000
+    views = {size: Session(client.driver, urls=nodes.urls) for size in (50, 5000)}
+    for size, view in views.items():
+        watch(view, nodes, *(instance(str(number), 1 + number * 37 % 200) for number in range(size))).close()
+        nodes.expect("GET").reject(400, "INVALID_FIELD")  # ends the watch, so that only choices use the CPU
+    rounds = [{size: view("measure", count=count) for size, view in views.items()} for _ in range(100)]
+    best = {size: min(each[size] for each in rounds) for size in views}
+    return ", ".join(f"{nanos:.0f} ns with {size} instances" for size, nanos in best.items())

@@ -1,0 +1,112 @@
+"""HTTP servers that pass each request to a scenario, which writes the response."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import queue
+import socket
+import threading
+import time
+from http.client import parse_headers
+from typing import Any
+
+from harness import PATIENCE, Json, cleanup, equal
+from sessions import URI
+
+LEASE = str(2**53 + 1)  # not representable as a double
+HEADER = {"cluster_id": "c", "founding_id": "1", "node_id": "n1", "revision": "10", "registry_time_millis": "9000000"}
+
+
+def instance(name: str, weight: int = 100, uri: str = URI, zone: str = "", **fields: Any) -> Json:
+    spec = {
+        "key": {"instance_id": name},
+        "endpoints": [{"name": "", "uri": uri}],
+        "status": "REPORTED_STATUS_UP",
+        "weight": weight,
+        "zone": zone,
+        "tags": [],
+        "metadata": {"city": "Z\u00fcrich\u2028"},
+        "lease": {"ttl_millis": "3000"},
+    }
+    lease = str(2**60 + int.from_bytes(name.encode(), "big"))
+    state = {"status": "EFFECTIVE_STATUS_UP", "healthy": True, "held": False, "modified_at_millis": "1"}
+    return {"spec": spec, "lease_id": lease, "field_of_a_later_release": [{}], **state, **fields}
+
+
+class Request:
+    def __init__(self, node: int, connection: socket.socket) -> None:
+        self.node, self.connection, self.time = node, connection, time.monotonic()
+        self.bytewise = self._streaming = False
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        with connection.makefile("rb") as stream:
+            self.method, self.path, _ = stream.readline().decode().split()
+            self.headers = parse_headers(stream)
+            self.body = json.loads(stream.read(int(self.headers.get("content-length", 0))) or "{}")
+
+    def send(self, status: int, text: str) -> None:
+        head = f"HTTP/1.1 {status} X\r\nconnection: close\r\ncontent-length: {len(text)}\r\n\r\n"
+        with self.connection, contextlib.suppress(OSError):
+            self.connection.sendall((head + text).encode())
+
+    def respond(self, **fields: Any) -> None:
+        self.send(200, json.dumps({"header": HEADER, **fields}))
+
+    def renew(self, status: str) -> None:
+        equal(self.body, {"lease_ids": [LEASE]})
+        self.respond(renewals=[{"lease_id": LEASE, "status": f"RENEWAL_STATUS_{status}"}])
+
+    def reject(self, status: int, reason: str, **fields: Any) -> None:
+        self.send(status, json.dumps({"status": status, "reason": reason, "detail": "scripted", **fields}))
+
+    def write(self, text: str) -> None:
+        if not self._streaming:
+            self.connection.sendall(b"HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n")
+            self._streaming = True
+        for chunk in [bytes([byte]) for byte in text.encode()] if self.bytewise else [text.encode()]:
+            self.connection.sendall(b"%x\r\n%s\r\n" % (len(chunk), chunk))
+
+    def event(self, kind: str, position: str = "", **message: Any) -> None:
+        data = json.dumps({kind: message}, ensure_ascii=False)
+        self.write(f"event: {kind}\n" + (f"id: {position}\n" if position else "") + f"data: {data}\n\n")
+
+    def snapshot(self, *instances: Json, **header: str) -> None:
+        self.event("snapshot", instances=instances)
+        self.event("synced", "position-1", header=HEADER | header, reconnect_spread_millis=50)
+
+    def change(self, kind: str, name: str, continues: bool = False) -> None:
+        event: Json = {"kind": f"WATCH_EVENT_KIND_{kind}", "key": {"instance_id": name}}
+        if kind != "LEFT":
+            event["instance"] = instance(name)
+        self.event("changes", "" if continues else "position-2", events=[event], continues=continues, to_revision="11")
+
+    def close(self) -> None:
+        self.connection.close()
+
+
+class ScriptedNodes:
+    def __init__(self, count: int = 3) -> None:
+        self.requests: queue.Queue[Request] = queue.Queue()
+        self.urls = []
+        for node in range(count):
+            # Open until the end of the run, so that the port is not reused for another scenario.
+            listener = cleanup.enter_context(socket.create_server(("127.0.0.1", 0)))
+            self.urls.append(f"http://127.0.0.1:{listener.getsockname()[1]}")
+            threading.Thread(target=self._accept, args=(node, listener), daemon=True).start()
+
+    def expect(self, method: str) -> Request:
+        try:
+            request = self.requests.get(timeout=PATIENCE)
+        except queue.Empty:
+            raise AssertionError(f"expected a {method} request, but got none") from None
+        equal(request.method, method)
+        return request
+
+    def _accept(self, node: int, listener: socket.socket) -> None:
+        with contextlib.suppress(OSError):
+            while True:
+                threading.Thread(target=self._read, args=(node, listener.accept()[0]), daemon=True).start()
+
+    def _read(self, node: int, connection: socket.socket) -> None:
+        with contextlib.suppress(OSError, ValueError):
+            self.requests.put(Request(node, connection))

@@ -1,0 +1,108 @@
+"""Starts the drivers, and sends commands to them.
+
+A driver reads one JSON command per line: {"number", "session", "name", "args"}. It runs commands concurrently, and
+prints {"number", "result"} or {"number", "error"} for each. Warnings go to standard error. A session has one client,
+with at most one registration and one view. Times are in seconds.
+
+    connect    urls, addresses (gRPC), namespace, token_file, ca_file, cert_file, key_file
+    register   service, id, uri, ttl, warmup, zone, tags, metadata
+    update     status, weight, metadata; returns once the registry has confirmed them
+    state      returns the state and the lease id of the registration
+    watch      service, selector, zone
+    instances  returns the ids that get traffic
+    stale      returns true if the view is not connected
+    lookup     service, selector; returns ids
+    choose     count, failing (ids whose calls fail), hanging (an id without results); returns the count for each id
+    call       body; sends an HTTP request to the watched service "orders", and returns the response (not for Java)
+    measure    count; returns the nanoseconds per choice (not for Java)
+    close
+"""
+
+from __future__ import annotations
+
+import itertools
+import json
+import os
+import subprocess
+import sys
+import threading
+from concurrent.futures import Future
+from pathlib import Path
+from typing import Any
+
+from harness import LIBRARIES, PATIENCE, WORK, Json, Process, eventually, execute
+
+URI = "http://127.0.0.1:9"
+_numbers = itertools.count()
+
+
+class CommandError(Exception):
+    pass
+
+
+class Driver:
+    def __init__(self, language: str) -> None:
+        self.language = language
+        self._replies: dict[int, Future[Any]] = {}
+        self._lock = threading.Lock()
+        variables = {"PYTHONPATH": str(LIBRARIES / "python")}
+        self.process = Process(language, self._build(), variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        threading.Thread(target=self._read, daemon=True).start()
+
+    def send(self, session: str, name: str, args: Json) -> Future[Any]:
+        assert self.process.stdin
+        number = next(_numbers)
+        reply = self._replies.setdefault(number, Future())
+        line = json.dumps({"number": number, "session": session, "name": name, "args": args}, default=str)
+        with self._lock:
+            self.process.stdin.write(f"{line}\n".encode())
+            self.process.stdin.flush()
+        return reply
+
+    def _build(self) -> list[object]:
+        drivers = LIBRARIES / "conformance/drivers"
+        if self.language == "go":
+            execute("go", "build", "-o", WORK / "driver", ".", cwd=drivers)
+            return [WORK / "driver"]
+        if self.language == "java":
+            java = Path(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
+            flags = ["-XX:TieredStopAtLevel=1", f"-Dlogback.configurationFile={drivers}/logback.xml"]
+            return [java, *flags, "-cp", LIBRARIES / "examples/target/dist/lib/*", drivers / "ConformanceDriver.java"]
+        return ["node", drivers / "driver.mjs"] if self.language == "node" else [sys.executable, drivers / "driver.py"]
+
+    def _read(self) -> None:
+        for reply in map(json.loads, self.process.stdout or []):
+            future = self._replies.pop(reply["number"])
+            if "error" in reply:
+                future.set_exception(CommandError(reply["error"]))
+            else:
+                future.set_result(reply.get("result"))
+        for future in list(self._replies.values()):
+            future.set_exception(EOFError(f"the driver has exited; see {self.process.log}"))
+
+
+class Session:
+    def __init__(self, driver: Driver, **options: Any) -> None:
+        self.driver = driver
+        self.name = f"s{next(_numbers):06}"
+        self("connect", **{"addresses": [], **options})
+
+    def __call__(self, command: str, **args: Any) -> Any:
+        return self.start(command, **args).result(2 * PATIENCE)
+
+    def start(self, command: str, **args: Any) -> Future[Any]:
+        return self.driver.send(self.name, command, args)
+
+    def error(self, command: str, **args: Any) -> str:
+        error = self.start(command, **args).exception(PATIENCE)
+        assert isinstance(error, CommandError), f"{command} did not fail: {args}"
+        return str(error)
+
+    def register(self, **spec: Any) -> None:
+        self("register", **{"service": "orders", "id": "a", "uri": URI, **spec})
+
+    def await_state(self, state: str) -> None:
+        eventually(lambda: self("state")[0], state)
+
+    def await_instances(self, ids: str) -> None:
+        eventually(lambda: self("instances"), ids.split())
