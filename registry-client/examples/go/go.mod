@@ -1,3 +1,7 @@
 module example.com/registry-client
 
-go 1.19
+go 1.22
+
+require serviceregistry.io/registry v0.0.0
+
+replace serviceregistry.io/registry => ../../go
