@@ -10,7 +10,7 @@
 #
 # Works with docker compose, and with docker-compose 1.29 or later. The mount option z lets containers read a file under SELinux.
 #
-#   JRE_IMAGE, BUILD_IMAGE  override the base images; NODEJS_IMAGE does so for the xDS client
+#   JRE_IMAGE, BUILD_IMAGE  override the base images; NODEJS_IMAGE does so for the Node.js examples
 #   PREBUILT=1              use the jars from `mvn -Dquick package` instead of building with Maven in a container
 #   PORTS=17                publish the nodes at 17401, 17501 and so on instead of 7401, 7501
 #   CLUSTER=five            the configuration of five nodes; set by five.env, together with the profile
@@ -142,6 +142,17 @@ services:
   order:
     <<: *example
     command: [order, --registry, "n1:7401,n2:7402,n3:7403"]
+
+  # A Node.js service with the client library. It registers itself, and lists the instances of payment.
+  status:
+    <<: *example
+    image: service-registry-status:${IMAGE_TAG:-local}
+    build:
+      context: .
+      dockerfile: registry-client/examples/node/Dockerfile
+      args:
+        NODEJS_IMAGE: ${NODEJS_IMAGE:-node:22-slim}
+    environment: { REGISTRY_URLS: "http://n1:7501,http://n2:7502,http://n3:7503" }
 
   # Runs once at each `up`. The volume is mounted at the only directory of the image that its user owns.
   xds-bootstrap:

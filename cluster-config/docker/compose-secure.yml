@@ -17,6 +17,7 @@ x-node: &node
 
 x-example: &example
   environment:
+    REGISTRY_URLS: https://n1:7501,https://n2:7502,https://n3:7503
     REGISTRY_CA: /run/registry/ca.pem
     REGISTRY_TOKEN_FILE: /run/registry/demo.token
   volumes: ["demo-secrets:/run/registry:ro"]
@@ -53,6 +54,7 @@ services:
   payment-1: *example
   payment-2: *example
   order: *example
+  status: *example
   agent: *example
 
   prometheus:
