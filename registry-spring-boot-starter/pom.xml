@@ -71,6 +71,49 @@
       <artifactId>spring-boot-actuator-autoconfigure</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- The HTTP clients and gateways to which the starter adds failover, if the application has them. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webflux</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webmvc</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.github.openfeign</groupId>
+      <artifactId>feign-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-gateway-server</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-gateway-server-mvc</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Lets the compiler read the annotations on Spring Boot's health classes. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -118,6 +161,8 @@
           <configuration>
             <classpathDependencyExcludes>
               <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
+              <classpathDependencyExclude>org.springframework.cloud:spring-cloud-gateway-server</classpathDependencyExclude>
+              <classpathDependencyExclude>org.springframework.cloud:spring-cloud-gateway-server-mvc</classpathDependencyExclude>
             </classpathDependencyExcludes>
           </configuration>
         </plugin>
@@ -127,6 +172,8 @@
           <configuration>
             <classpathDependencyExcludes>
               <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
+              <classpathDependencyExclude>org.springframework.cloud:spring-cloud-gateway-server</classpathDependencyExclude>
+              <classpathDependencyExclude>org.springframework.cloud:spring-cloud-gateway-server-mvc</classpathDependencyExclude>
             </classpathDependencyExcludes>
           </configuration>
         </plugin>

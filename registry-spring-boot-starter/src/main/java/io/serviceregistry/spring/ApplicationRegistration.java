@@ -13,9 +13,12 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ApplicationContextEvent;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.ContextStartedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 
 /**
  * Registers the application when its context is refreshed, and deregisters it when the beans are destroyed. A context that is
@@ -33,6 +36,7 @@ final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
     private final @Nullable Duration requiredWithin;
     private final ConfigurableApplicationContext context;
     private volatile boolean stopped;
+    private volatile boolean closing;
     private volatile @Nullable InstanceKey registered;
 
     ApplicationRegistration(
@@ -56,6 +60,14 @@ final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
         }
     }
 
+    @EventListener
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    void closing(ContextClosedEvent event) {
+        if (event.getApplicationContext() == context) {
+            closing = true;
+        }
+    }
+
     private void register() {
         if (registered != null || description.servers().isMockWebEnvironment()) {
             return;
@@ -74,6 +86,7 @@ final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
             Registration registration = registrations.register(spec);
             registered = spec.key();
             LOG.info("Registering {} at {}", spec.key(), spec.endpoints().get(0).uri());
+            description.machine().warnIfUnreachable(description.address().host());
             if (requiredWithin != null) {
                 awaitRegistered(registration, requiredWithin);
             }
@@ -95,9 +108,10 @@ final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
      */
     @Override
     public void stop() {
-        if (!context.isClosed()) {
+        if (!closing) {
             registrations.drain();
             destroy();
+            description.machine().reset();
             stopped = true;
         }
     }

@@ -1,14 +1,9 @@
 package io.serviceregistry.spring;
 
-import io.grpc.Server;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
@@ -36,10 +31,13 @@ final class ApplicationServers implements SmartApplicationListener {
             int port, @Nullable String scheme, @Nullable InetAddress address) {}
 
     private final ApplicationContext context;
-    private final List<Server> grpcServers = new CopyOnWriteArrayList<>();
+    private final @Nullable ApplicationGrpcServers grpc;
 
     ApplicationServers(ApplicationContext context) {
         this.context = context;
+        this.grpc = ClassUtils.isPresent("io.grpc.Server", getClass().getClassLoader())
+                ? new ApplicationGrpcServers(context)
+                : null;
     }
 
     @Override
@@ -52,9 +50,8 @@ final class ApplicationServers implements SmartApplicationListener {
         Object announced = ClassUtils.hasMethod(event.getClass(), "getServer")
                 ? ReflectiveCalls.call(event, "getServer")
                 : event.getSource();
-        if (announced instanceof Server server) {
-            grpcServers.removeIf(Server::isShutdown);
-            grpcServers.add(server);
+        if (grpc != null) {
+            grpc.addIfServer(announced);
         }
     }
 
@@ -71,10 +68,7 @@ final class ApplicationServers implements SmartApplicationListener {
     }
 
     Optional<ListenAddress> findGrpc() {
-        return Stream.concat(grpcServers.stream(), context.getBeanProvider(Server.class).stream())
-                .flatMap(ApplicationServers::sockets)
-                .map(socket -> new ListenAddress(socket.getPort(), "grpc", socket.getAddress()))
-                .findFirst();
+        return grpc == null ? Optional.empty() : grpc.findAddress();
     }
 
     /** Returns the context path of a WAR; empty if the application is not deployed in a servlet container. */
@@ -89,7 +83,7 @@ final class ApplicationServers implements SmartApplicationListener {
     }
 
     boolean isGrpcServerStopped() {
-        return grpcServers.stream().anyMatch(Server::isShutdown);
+        return grpc != null && grpc.isAnyStopped();
     }
 
     /** Returns true in a {@code @SpringBootTest} with the default web environment, in which nothing listens. */
@@ -107,16 +101,5 @@ final class ApplicationServers implements SmartApplicationListener {
     private Optional<ListenAddress> findPort(String property) {
         int port = context.getEnvironment().getProperty(property, Integer.class, 0);
         return port > 0 ? Optional.of(new ListenAddress(port, null, null)) : Optional.empty();
-    }
-
-    /** Returns the TCP addresses of a gRPC server. Skips in-process servers and Unix domain sockets, which have no port. */
-    private static Stream<InetSocketAddress> sockets(Server server) {
-        try {
-            return server.getListenSockets().stream()
-                    .filter(InetSocketAddress.class::isInstance)
-                    .map(InetSocketAddress.class::cast);
-        } catch (IllegalStateException | UnsupportedOperationException notListening) {
-            return Stream.empty();
-        }
     }
 }

@@ -27,6 +27,7 @@ final class ApplicationStatusReporter {
     private final Runnable startHealthChecks;
     private final ConfigurableApplicationContext context;
     private final AtomicBoolean wasReady = new AtomicBoolean();
+    private volatile boolean closing;
 
     /**
      * @param startHealthChecks starts the health checks and returns after the first, so that an unhealthy application is never UP
@@ -48,7 +49,7 @@ final class ApplicationStatusReporter {
     void report(AvailabilityChangeEvent<ReadinessState> event) {
         // Ignore the REFUSING_TRAFFIC event that a separate management context publishes when it closes, after the
         // drain.
-        if (context.isClosed()) {
+        if (closing) {
             return;
         }
         boolean ready = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
@@ -66,6 +67,7 @@ final class ApplicationStatusReporter {
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void closing(ContextClosedEvent event) {
         if (event.getApplicationContext() == context) {
+            closing = true;
             registrations.drain();
         }
     }

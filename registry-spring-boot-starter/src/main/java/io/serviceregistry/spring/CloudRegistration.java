@@ -52,7 +52,7 @@ final class CloudRegistration implements Registration {
         return URI.create(getScheme() + "://" + getHost() + ':' + getPort());
     }
 
-    /** Returns the mutable metadata of the instance. Changes take effect at the next registration. */
+    /** Returns the mutable metadata of the instance. Changes take effect when it is passed to {@code register} again. */
     @Override
     public Map<String, String> getMetadata() {
         return description.metadata();

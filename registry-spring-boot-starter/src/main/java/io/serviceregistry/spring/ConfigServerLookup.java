@@ -4,7 +4,6 @@ import io.serviceregistry.client.RegistryClient;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.AbstractBindHandler;
@@ -28,11 +27,6 @@ final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEv
 
     /** The Config client's extension point. It is implemented by a proxy, so the starter does not depend on the Config client. */
     static final String FUNCTION = "org.springframework.cloud.config.client.ConfigServerInstanceProvider$Function";
-
-    /**
-     * The lookup timeout. Longer than for other services, because the JVM is cold and the application may fail to start without a result.
-     */
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private volatile ServiceRegistryProperties properties;
     private volatile @Nullable DiscoveryViewCache applicationViews;
@@ -87,8 +81,7 @@ final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEv
             return new RegistryDiscoveryClient(shared).getInstances(service);
         }
         try (RegistryClient client = RegistryClientFactory.create(properties)) {
-            return new RegistryDiscoveryClient(new DiscoveryViewCache(client, properties, TIMEOUT))
-                    .getInstances(service);
+            return new RegistryDiscoveryClient(new DiscoveryViewCache(client, properties)).getInstances(service);
         }
     }
 

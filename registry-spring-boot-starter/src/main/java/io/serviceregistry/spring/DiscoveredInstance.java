@@ -21,7 +21,7 @@ record DiscoveredInstance(String serviceId, String instanceId, EndpointUri addre
     private static final String CLUSTER = "serviceregistry.cluster";
 
     /** Adapts an instance at its first HTTP endpoint, or else its first endpoint, ignoring "management". Returns empty if it has none. */
-    static Optional<ServiceInstance> of(Instance instance, String cluster) {
+    static Optional<ServiceInstance> of(String service, Instance instance, String cluster) {
         List<EndpointUri> addresses = instance.spec().endpoints().stream()
                 .filter(endpoint -> !endpoint.name().equals("management"))
                 .map(Endpoint::uri)
@@ -32,7 +32,7 @@ record DiscoveredInstance(String serviceId, String instanceId, EndpointUri addre
                 .findFirst()
                 .or(() -> addresses.stream().findFirst())
                 .map(address -> new DiscoveredInstance(
-                        instance.key().service(), instance.key().instanceId(), address, metadata(instance, cluster)));
+                        service, instance.key().instanceId(), address, metadata(instance, cluster)));
     }
 
     private static Map<String, String> metadata(Instance instance, String cluster) {
@@ -40,7 +40,8 @@ record DiscoveredInstance(String serviceId, String instanceId, EndpointUri addre
         if (!cluster.isEmpty()) {
             metadata.put(CLUSTER, cluster);
         }
-        metadata.putIfAbsent("weight", String.valueOf(instance.spec().weight()));
+        // Replaces an entry from a Eureka or Consul client, which has another unit and ignores overrides.
+        metadata.put("weight", String.valueOf(instance.spec().weight()));
         if (!instance.spec().zone().isEmpty()) {
             metadata.putIfAbsent("zone", instance.spec().zone());
         }

@@ -1,7 +1,7 @@
 package io.serviceregistry.spring;
 
 import io.serviceregistry.client.RegistryClient;
-import java.time.Duration;
+import io.serviceregistry.spring.internal.BalancedServices;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -29,11 +29,14 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnDiscoveryEnabled
 class DiscoveryAutoConfiguration {
 
-    private static final Duration FIRST_LOOKUP_TIMEOUT = Duration.ofSeconds(3);
-
     @Bean
     DiscoveryViewCache followedServices(RegistryClient client, ServiceRegistryProperties properties) {
-        return new DiscoveryViewCache(client, properties, FIRST_LOOKUP_TIMEOUT);
+        return new DiscoveryViewCache(client, properties);
+    }
+
+    @Bean
+    BalancedServices registryBalancedServices(DiscoveryViewCache views) {
+        return new BalancedServices(views::findBalanced);
     }
 
     @Bean

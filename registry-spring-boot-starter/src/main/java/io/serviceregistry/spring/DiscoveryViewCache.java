@@ -5,16 +5,16 @@ import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
-import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ServiceSummary;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ServicesQuery;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.ViewQuery;
-import io.serviceregistry.client.WatchState;
-import io.serviceregistry.client.balance.PanicRule;
 import io.serviceregistry.client.federation.MirrorStatus;
 import io.serviceregistry.client.federation.RemoteLinkStatus;
+import io.serviceregistry.spring.ServiceRegistryProperties.DiscoveryProperties;
+import io.serviceregistry.spring.internal.BalancedService;
+import io.serviceregistry.spring.internal.CallAttempts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,20 +48,17 @@ final class DiscoveryViewCache {
     private final RegistryClient client;
     private final String namespace;
     private final @Nullable Path cacheDirectory;
-    private final ServiceClusterChoices clusters;
+    private volatile ServiceSources sources;
     private final Duration firstLookupTimeout;
-    private final Map<String, CachedView> byName = new LinkedHashMap<>(16, 0.75f, true); // guarded by itself
+    private final Map<String, DiscoveredService> byName = new LinkedHashMap<>(16, 0.75f, true); // guarded by itself
     private volatile List<String> names = List.of();
 
-    /** A service view, and a future that completes when its first sync has finished, failed or timed out. */
-    private record CachedView(ServiceView view, CompletableFuture<?> ready) {}
-
-    DiscoveryViewCache(RegistryClient client, ServiceRegistryProperties properties, Duration firstLookupTimeout) {
+    DiscoveryViewCache(RegistryClient client, ServiceRegistryProperties properties) {
         this.client = client;
         this.namespace = properties.namespace();
         this.cacheDirectory = properties.discovery().cacheDirectory();
-        this.firstLookupTimeout = firstLookupTimeout;
-        this.clusters = ServiceClusterChoices.from(properties.discovery());
+        this.firstLookupTimeout = properties.discovery().lookupTimeout();
+        this.sources = ServiceSources.from(namespace, properties.discovery());
     }
 
     String namespace() {
@@ -69,9 +66,28 @@ final class DiscoveryViewCache {
     }
 
     /** Returns the healthy instances of a service. The future fails if the view has no data. */
-    CompletableFuture<List<ServiceInstance>> instances(String service) {
-        CachedView cached = viewOf(service);
-        return cached.ready().thenApply(unused -> currentInstances(cached.view()));
+    CompletableFuture<List<ServiceInstance>> instances(String service, @Nullable CallAttempts call) {
+        return serviceOf(service).instances(call);
+    }
+
+    Optional<BalancedService> findBalanced(String service) {
+        synchronized (byName) {
+            return Optional.ofNullable(byName.get(service)).map(DiscoveredService::balanced);
+        }
+    }
+
+    /** Closes the views whose cluster, namespace or selector has changed. The next lookup opens them again. */
+    void refresh(DiscoveryProperties properties) {
+        ServiceSources changed = ServiceSources.from(namespace, properties);
+        synchronized (byName) {
+            Map.copyOf(byName).forEach((name, service) -> {
+                if (!changed.of(name).equals(sources.of(name))) {
+                    byName.remove(name);
+                    service.close();
+                }
+            });
+            sources = changed;
+        }
     }
 
     /**
@@ -81,10 +97,9 @@ final class DiscoveryViewCache {
      */
     List<String> names() {
         List<RegistryException> failures = new ArrayList<>();
-        List<String> sources = clusters.general().isFailover()
-                ? failoverSources(failures)
-                : List.of(clusters.general().name());
-        List<List<String>> results = sources.stream()
+        ClusterChoice general = sources.general().cluster();
+        List<String> clusters = general.isFailover() ? failoverSources(failures) : List.of(general.name());
+        List<List<String>> results = clusters.stream()
                 .flatMap(cluster -> tryRead(() -> namesIn(cluster), failures).stream())
                 .toList();
         if (results.isEmpty()) {
@@ -96,7 +111,7 @@ final class DiscoveryViewCache {
         }
         SortedSet<String> all = new TreeSet<>(failures.isEmpty() ? List.of() : names);
         results.forEach(all::addAll);
-        clusters.remoteServices().forEach(all::add);
+        sources.servicesElsewhere().forEach(all::add);
         names = List.copyOf(all);
         return names;
     }
@@ -144,54 +159,22 @@ final class DiscoveryViewCache {
                 : Stream.concat(Stream.of(""), mirrored.stream()).toList();
     }
 
-    private CachedView viewOf(String service) {
+    private DiscoveredService serviceOf(String name) {
         synchronized (byName) {
-            CachedView cached = byName.computeIfAbsent(service, this::openView);
+            DiscoveredService service = byName.computeIfAbsent(name, this::open);
             if (byName.size() > MAX_VIEWS) {
-                Iterator<CachedView> eldest = byName.values().iterator();
-                eldest.next().view().close();
+                Iterator<DiscoveredService> eldest = byName.values().iterator();
+                eldest.next().close();
                 eldest.remove();
             }
-            return cached;
+            return service;
         }
     }
 
-    private CachedView openView(String service) {
-        ServiceView view = client.discovery(clusters.of(service))
-                .view(new ViewQuery(namespace, service, "", cacheDirectory, List.of()));
-        CompletableFuture<?> ready = view.synced()
-                .handle((snapshot, failure) -> view) // each lookup reports the failure
-                .completeOnTimeout(view, firstLookupTimeout.toMillis(), TimeUnit.MILLISECONDS);
-        return new CachedView(view, ready);
-    }
-
-    private static List<ServiceInstance> currentInstances(ServiceView view) {
-        ServiceSnapshot snapshot = view.current();
-        if (snapshot.source() == ServiceSnapshot.Source.NONE) {
-            throw new IllegalStateException(
-                    "The instances of " + view.query().service() + " are not known: " + describeFailure(view));
-        }
-        return callableInstances(snapshot);
-    }
-
-    /** Returns the instances that the client's own balancer would call. Spring's load balancers are unaware of self-preservation. */
-    static List<ServiceInstance> callableInstances(ServiceSnapshot snapshot) {
-        return PanicRule.never().select(snapshot.healthy()).instances().stream()
-                .flatMap(instance -> DiscoveredInstance.of(instance, snapshot.cluster()).stream())
-                .toList();
-    }
-
-    private static String describeFailure(ServiceView view) {
-        WatchState state = view.state();
-        if (state instanceof WatchState.Rejected rejected) {
-            return String.valueOf(rejected.cause().getMessage());
-        }
-        if (state.refusal().isPresent()) {
-            return String.valueOf(state.refusal().get().getMessage());
-        }
-        return state instanceof WatchState.Connecting connecting && connecting.cause() != null
-                ? (connecting.cause() instanceof UnavailableException ? "no response from the registry yet: " : "")
-                        + connecting.cause().getMessage()
-                : "no response from the registry yet";
+    private DiscoveredService open(String name) {
+        ServiceSources.Source source = sources.of(name);
+        Function<String, ServiceView> openView = spelling -> client.discovery(source.cluster())
+                .view(new ViewQuery(source.namespace(), spelling, source.selector(), cacheDirectory, List.of()));
+        return new DiscoveredService(name, openView, firstLookupTimeout);
     }
 }

@@ -13,6 +13,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 final class InstancePropertiesValidator {
     private static final Duration MIN_TTL = Duration.ofSeconds(1);
     private static final Duration MAX_TTL = Duration.ofHours(24);
+    private static final Duration MAX_WARMUP = Duration.ofHours(1);
     private static final int MAX_PORT = 65_535;
     private static final int MAX_WEIGHT = 1_000_000;
 
@@ -25,6 +26,7 @@ final class InstancePropertiesValidator {
         require(port == null || (port > 0 && port <= MAX_PORT), "port", port, "1 to " + MAX_PORT);
         int weight = instance.weight();
         require(weight > 0 && weight <= MAX_WEIGHT, "weight", weight, "1 to " + MAX_WEIGHT);
+        require(instance.warmup().compareTo(MAX_WARMUP) <= 0, "warmup", instance.warmup(), "0s to 1h");
         boolean validZone = instance.zone().matches("[A-Za-z0-9._-]{0,64}");
         require(validZone, "zone", instance.zone(), "at most 64 letters, digits, dots, underscores and dashes");
         String host = instance.host();

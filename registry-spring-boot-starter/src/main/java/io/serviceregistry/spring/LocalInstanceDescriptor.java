@@ -14,6 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
@@ -22,6 +24,7 @@ import org.springframework.core.env.Environment;
 
 /** Builds the description of the application's own instance. Configured properties take precedence over the addresses of its servers. */
 final class LocalInstanceDescriptor {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalInstanceDescriptor.class);
     private static final int DEFAULT_SERVER_PORT = 8080;
 
     private final String namespace;
@@ -31,6 +34,9 @@ final class LocalInstanceDescriptor {
     private final MachineAddress machine;
     private final Map<String, String> metadata;
 
+    /** The latest properties, for the weight, warm-up and metadata. The others keep their values from startup. */
+    private volatile InstanceProperties refreshed;
+
     LocalInstanceDescriptor(
             ServiceRegistryProperties properties,
             Environment environment,
@@ -38,10 +44,14 @@ final class LocalInstanceDescriptor {
             MachineAddress machine) {
         this.namespace = properties.namespace();
         this.instance = properties.instance();
+        this.refreshed = instance;
         this.environment = environment;
         this.servers = servers;
         this.machine = machine;
         this.metadata = Collections.synchronizedMap(new LinkedHashMap<>(instance.metadata()));
+        if (metadata.containsKey("weight")) {
+            LOG.warn("Callers ignore the metadata entry 'weight'; set serviceregistry.instance.weight instead");
+        }
         String configPath = environment.getProperty("spring.cloud.config.server.prefix", "");
         if (!configPath.isBlank()) {
             metadata.putIfAbsent("configPath", configPath); // Config clients append it to the address
@@ -52,7 +62,27 @@ final class LocalInstanceDescriptor {
         return servers;
     }
 
-    /** Returns the mutable metadata of the instance, which the application may change until it is registered. */
+    MachineAddress machine() {
+        return machine;
+    }
+
+    /** Applies a changed weight, warm-up and metadata. Keeps the metadata entries that the application has set itself. */
+    void refresh(InstanceProperties changed) {
+        Map<String, String> before = refreshed.metadata();
+        synchronized (metadata) {
+            metadata.keySet()
+                    .removeIf(key ->
+                            before.containsKey(key) && !changed.metadata().containsKey(key));
+            changed.metadata().forEach((key, value) -> {
+                if (!value.equals(before.get(key))) {
+                    metadata.put(key, value);
+                }
+            });
+        }
+        refreshed = changed;
+    }
+
+    /** Returns the mutable metadata of the instance. */
     Map<String, String> metadata() {
         return metadata;
     }
@@ -98,10 +128,15 @@ final class LocalInstanceDescriptor {
                 // The client's gRPC name resolver expects the endpoint name "grpc", with or without TLS.
                 .withEndpoint(address.scheme().equals("grpcs") ? "grpc" : address.scheme(), url)
                 .withZone(instance.zone())
-                .withWeight(instance.weight())
+                .withWeight(refreshed.weight())
                 .withTags(instance.tags())
-                .withMetadata(metadata)
                 .withLease(LeasePolicy.ofTtl(instance.ttl()));
+        synchronized (metadata) {
+            spec = spec.withMetadata(metadata);
+        }
+        if (!refreshed.warmup().isZero()) {
+            spec = spec.withWarmup(refreshed.warmup());
+        }
         Optional<ListenAddress> grpc = servers.findGrpc();
         if (grpc.isPresent()
                 && servers.findWeb().isPresent()
@@ -133,8 +168,7 @@ final class LocalInstanceDescriptor {
                 instance.host(),
                 () -> bound.filter(each -> each != null && !each.isAnyLocalAddress())
                         .findFirst()
-                        .or(machine::find)
-                        .orElseGet(InetAddress::getLoopbackAddress)
+                        .orElseGet(machine::get)
                         .getHostAddress()));
     }
 

@@ -18,6 +18,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 
 /**
@@ -30,7 +32,11 @@ import org.springframework.beans.factory.DisposableBean;
  */
 final class LocalRegistrations implements DisposableBean {
 
-    private record Entry(Registration registration, ReportedStatus manual, ReportedStatus reported) {}
+    private static final Logger LOG = LoggerFactory.getLogger(LocalRegistrations.class);
+
+    /** @param requested the latest description from the application, which the registration adopts asynchronously */
+    private record Entry(
+            Registration registration, InstanceSpec requested, ReportedStatus manual, ReportedStatus reported) {}
 
     private final RegistryClient client;
     private final Duration drainTime;
@@ -48,24 +54,63 @@ final class LocalRegistrations implements DisposableBean {
         this.timeout = timeout;
     }
 
-    /** Starts to register an instance, and replaces an earlier registration with the same key if it differs. */
+    /** Starts to register an instance. An earlier registration with the same key is updated or replaced without a gap. */
     synchronized Registration register(InstanceSpec spec) {
         Entry previous = entries.get(spec.key());
         ReportedStatus manual = previous == null ? ReportedStatus.UP : previous.manual();
-        if (previous != null) {
-            Registration current = previous.registration();
-            if (!current.state().isFinal()
-                    && current.spec().equals(spec.withStatus(current.spec().status()))) {
-                return current;
-            }
-            current.close(); // first, or its pending request could replace the new lease
+        if (previous != null && canUpdate(previous, spec)) {
+            update(spec);
+            return previous.registration();
+        }
+        if (previous != null && !(previous.registration().state() instanceof RegistrationState.Registered)) {
+            previous.registration().close(); // first, or its pending request could replace the new lease
         }
         ReportedStatus status = status(manual);
         // Spring Boot closes the context when the JVM exits, so the client needs no shutdown hook of its own.
-        Registration registration =
-                client.keepRegistered(spec.withStatus(status), RegistrationOptions.DEFAULT.keptOnExit());
-        entries.put(spec.key(), new Entry(registration, manual, status));
+        Registration registration = client.keepRegistered(
+                        spec.withStatus(status), RegistrationOptions.DEFAULT.keptOnExit())
+                .reclaimWhenVacant();
+        entries.put(spec.key(), new Entry(registration, spec, manual, status));
+        if (previous != null) {
+            var unused = registration
+                    .registered()
+                    .handle((lease, failure) -> previous.registration().closeAsync());
+        }
         return registration;
+    }
+
+    /** Changes the weight and metadata of an instance under its current lease. Does nothing if the instance is not registered. */
+    synchronized void update(InstanceSpec spec) {
+        Entry entry = entries.get(spec.key());
+        if (entry == null) {
+            return;
+        }
+        if (spec.weight() != entry.requested().weight()) {
+            warnOnFailure(entry.registration().updateWeight(spec.weight()), spec.key());
+        }
+        if (!spec.metadata().equals(entry.requested().metadata())) {
+            warnOnFailure(entry.registration().updateMetadata(spec.metadata()), spec.key());
+        }
+        entries.put(
+                spec.key(), new Entry(entry.registration(), updated(entry, spec), entry.manual(), entry.reported()));
+    }
+
+    private static boolean canUpdate(Entry entry, InstanceSpec spec) {
+        return !entry.registration().state().isFinal()
+                && !entry.registration().isReplaced()
+                && updated(entry, spec).equals(spec);
+    }
+
+    private static InstanceSpec updated(Entry entry, InstanceSpec spec) {
+        return entry.requested().withWeight(spec.weight()).withMetadata(spec.metadata());
+    }
+
+    private static void warnOnFailure(CompletableFuture<?> update, InstanceKey key) {
+        var unused = update.whenComplete((done, failure) -> {
+            if (failure != null) {
+                LOG.warn("Failed to update {}: {}", key, failure.getMessage());
+            }
+        });
     }
 
     void deregister(InstanceKey key) {
@@ -93,7 +138,7 @@ final class LocalRegistrations implements DisposableBean {
             if (entry == null) {
                 throw new IllegalStateException(key + " is not registered by this application");
             }
-            entries.put(key, new Entry(entry.registration(), manual, entry.reported()));
+            entries.put(key, new Entry(entry.registration(), entry.requested(), manual, entry.reported()));
             report();
         }
         awaitAcknowledged();
@@ -163,7 +208,7 @@ final class LocalRegistrations implements DisposableBean {
                 CompletableFuture<?> update = entry.registration().updateStatus(status);
                 acknowledged = acknowledged.isDone() ? update : CompletableFuture.allOf(acknowledged, update);
             }
-            return new Entry(entry.registration(), entry.manual(), status);
+            return new Entry(entry.registration(), entry.requested(), entry.manual(), status);
         });
     }
 

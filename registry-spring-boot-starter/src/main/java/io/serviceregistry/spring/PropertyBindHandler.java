@@ -21,7 +21,7 @@ final class PropertyBindHandler extends AbstractBindHandler {
 
     private static final String NORMALIZED =
             "serviceregistry\\.(namespace|(instance|registration|discovery|election)\\.(?!metadata$)[a-z-]+"
-                    + "|discovery\\.services.+\\.(cluster|failover|min-healthy))";
+                    + "|discovery\\.services.+\\.(cluster|failover|min-healthy|namespace|selector))";
 
     /**
      * The thresholds from which a duration without a unit is read as milliseconds instead of seconds. Earlier releases always read

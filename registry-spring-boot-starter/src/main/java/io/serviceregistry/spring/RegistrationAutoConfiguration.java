@@ -2,7 +2,6 @@ package io.serviceregistry.spring;
 
 import io.serviceregistry.client.RegistryClient;
 import java.time.Duration;
-import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -10,12 +9,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
-import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Fallback;
 
 /**
  * Auto-configuration that registers the application. Honors Spring Cloud's properties for disabling registration, but needs neither Spring
@@ -45,11 +42,9 @@ class RegistrationAutoConfiguration {
 
     @Bean
     LocalInstanceDescriptor registrySelfDescription(
-            ServiceRegistryProperties properties,
-            ApplicationServers servers,
-            ObjectProvider<MachineAddress> machine,
-            ConfigurableApplicationContext context) {
-        MachineAddress address = machine.getIfAvailable(() -> MachineAddress::ofFirstInterface);
+            ServiceRegistryProperties properties, ApplicationServers servers, ConfigurableApplicationContext context) {
+
+        MachineAddress address = new MachineAddress(properties.addresses(), context.getEnvironment());
         return new LocalInstanceDescriptor(properties, context.getEnvironment(), servers, address);
     }
 
@@ -75,34 +70,28 @@ class RegistrationAutoConfiguration {
         return new ApplicationRegistration(registrations, description, hooksOrNone, requiredWithin, context);
     }
 
-    /**
-     * The Spring Cloud registration beans. They are fallbacks, so that an application can keep the Consul or Eureka starter during a
-     * migration.
-     */
+    /** The Spring Cloud registration beans. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Registration.class)
     static class SpringCloud {
 
         @Bean
-        MachineAddress registryMachineAddress(ObjectProvider<InetUtils> inet) {
-            return () -> Optional.ofNullable(inet.getIfAvailable()).map(InetUtils::findFirstNonLoopbackAddress);
+        static FallbackRegistrationBeans registryFallbackBeans() {
+            return new FallbackRegistrationBeans();
         }
 
         @Bean
-        @Fallback
         CloudRegistration registryRegistration(LocalInstanceDescriptor description) {
             return new CloudRegistration(description);
         }
 
         @Bean
-        @Fallback
         CloudServiceRegistry registryServiceRegistry(
                 LocalRegistrations registrations, RegistryClient client, ServiceRegistryProperties properties) {
             return new CloudServiceRegistry(registrations, client, properties);
         }
 
         @Bean
-        @Fallback
         @ConditionalOnProperty(name = AUTOMATIC, matchIfMissing = true)
         CloudRegistrationHooks registryAutoServiceRegistration(
                 CloudRegistration registration,

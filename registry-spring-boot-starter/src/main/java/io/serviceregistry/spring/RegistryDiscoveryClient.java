@@ -1,5 +1,6 @@
 package io.serviceregistry.spring;
 
+import io.serviceregistry.spring.internal.CallAttempts;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.springframework.cloud.client.ServiceInstance;
@@ -28,7 +29,7 @@ final class RegistryDiscoveryClient implements DiscoveryClient {
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
         try {
-            return services.instances(serviceId).join();
+            return services.instances(serviceId, CallAttempts.ofThread()).join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException known ? known : e;
         }

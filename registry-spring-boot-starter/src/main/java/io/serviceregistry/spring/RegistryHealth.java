@@ -14,7 +14,7 @@ import org.springframework.beans.factory.ObjectProvider;
 
 /**
  * Computes the health of the application's connection to the registry. DOWN means that an operator must act: access is denied, or a
- * registration was rejected or fenced. An unreachable registry is UNKNOWN, which keeps the application in service, because calls continue
+ * registration was rejected or replaced. An unreachable registry is UNKNOWN, which keeps the application in service, because calls continue
  * with the last known instances.
  */
 record RegistryHealth(RegistryClient client, ObjectProvider<LocalRegistrations> registrations) {
@@ -36,7 +36,12 @@ record RegistryHealth(RegistryClient client, ObjectProvider<LocalRegistrations> 
         Optional<AccessRefusedException> refusal =
                 all.stream().flatMap(each -> each.refusal().stream()).findFirst();
         refusal.ifPresent(why -> details.put("refusal", String.valueOf(why.getMessage())));
+        boolean replaced = all.stream().anyMatch(Registration::isReplaced);
+        if (replaced) {
+            details.put("replaced", "another process has registered the same instance id");
+        }
         if (refusal.isPresent()
+                || replaced
                 || states.stream()
                         .anyMatch(state -> state instanceof RegistrationState.Rejected
                                 || state instanceof RegistrationState.Fenced)) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.spring;
 
+import io.serviceregistry.spring.internal.CallAttempts;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
@@ -28,7 +29,8 @@ final class RegistryReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
     @Override
     public Flux<ServiceInstance> getInstances(String serviceId) {
-        return Mono.fromFuture(() -> services.instances(serviceId)).flatMapIterable(instances -> instances);
+        return Mono.fromFuture(() -> services.instances(serviceId, CallAttempts.ofThread()))
+                .flatMapIterable(instances -> instances);
     }
 
     @Override

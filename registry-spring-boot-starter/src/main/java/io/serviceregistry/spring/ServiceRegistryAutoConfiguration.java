@@ -6,7 +6,6 @@ import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.lock.LockClient;
 import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.client.metrics.RegistryClientMetrics;
-import java.net.InetAddress;
 import java.util.Objects;
 import java.util.Optional;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -15,6 +14,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -64,12 +64,23 @@ class ServiceRegistryAutoConfiguration {
                         .strip());
         String value = Optional.ofNullable(election.value())
                 .or(() -> Optional.ofNullable(properties.instance().id()))
-                .or(() -> MachineAddress.ofFirstInterface().map(InetAddress::getHostAddress))
-                .orElse("");
+                .orElseGet(() -> new MachineAddress(properties.addresses(), context.getEnvironment())
+                        .get()
+                        .getHostAddress());
         try {
             return new ApplicationLeadership(locks, new LockSpec(name, value, election.ttl()), context);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("serviceregistry.election." + e.getMessage(), e);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(EnvironmentChangeEvent.class)
+    static class Refresh {
+
+        @Bean
+        PropertyRefreshListener registryPropertyRefreshListener(ApplicationContext context) {
+            return new PropertyRefreshListener(context);
         }
     }
 

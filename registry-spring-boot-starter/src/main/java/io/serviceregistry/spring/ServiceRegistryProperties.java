@@ -87,13 +87,14 @@ record ServiceRegistryProperties(
      *
      * @param id Id of the instance, unique within its service. Defaults to host:port. An unresolved '${...}' placeholder is an error.
      * @param host Host name or IP address to register, without a scheme or a port. Defaults to the address that the server is bound to, or
-     *     else the first non-loopback address of this machine.
+     *     else the address from which this machine reaches the registry.
      * @param port Port to register (1 to 65535). Defaults to the port of the web server or gRPC server.
      * @param scheme URI scheme to register. Defaults to 'https' if the web server uses SSL, 'http' if it does not, and 'grpc' if there is
      *     only a gRPC server.
      * @param managementUrl Base URL of the Actuator endpoints, registered as the endpoint 'management'. Detected if not set.
      * @param zone Availability zone: up to 64 characters from 'A-Z a-z 0-9 . _ -'. Also the default of 'spring.cloud.loadbalancer.zone'.
-     * @param weight Weight of the instance relative to others of the service (1 to 1000000), for callers that use weighted load balancing.
+     * @param weight Weight of the instance relative to others of the service (1 to 1000000).
+     * @param warmup Time over which callers raise the share of the instance to its full weight after it becomes healthy (0s to 1h).
      * @param tags List of tags to register with the instance.
      * @param metadata Key-value pairs to register with the instance, each written as 'metadata.KEY'.
      * @param ttl Time to live of the lease (1s to 24h). If the registry receives no heartbeat for this long, callers stop using the
@@ -107,6 +108,10 @@ record ServiceRegistryProperties(
             @Nullable String managementUrl,
             @DefaultValue("") String zone,
             @DefaultValue("" + InstanceSpec.DEFAULT_WEIGHT) int weight,
+
+            @DefaultValue("0s") @DurationUnit(ChronoUnit.SECONDS)
+            Duration warmup,
+
             @DefaultValue Set<String> tags,
             @DefaultValue Map<String, String> metadata,
 
@@ -117,6 +122,9 @@ record ServiceRegistryProperties(
      * The {@code serviceregistry.discovery} properties, which control how other services are discovered.
      *
      * @param enabled Whether to discover other services through the registry.
+     * @param loadBalancing Whether calls follow weights, avoid failing instances, and go to another instance if they cannot connect. If
+     *     false, Spring Cloud LoadBalancer keeps its own defaults.
+     * @param lookupTimeout Maximum time for which the first lookup of a service waits for the registry. Later lookups do not wait.
      * @param cacheDirectory Directory in which to cache discovered instances, so that they are available if the application starts while
      *     the registry is unreachable. If not set, nothing is cached on disk.
      * @param heartbeatInterval Interval between Spring Cloud 'HeartbeatEvent' events, which make gateways check for new services. Set to
@@ -125,11 +133,16 @@ record ServiceRegistryProperties(
      * @param failover Whether to use the instances of a remote cluster while a service has too few healthy local ones. Do not set it
      *     together with 'serviceregistry.discovery.cluster'.
      * @param minHealthy Number of healthy instances that a cluster needs in order to be chosen by failover (1 to 100000).
-     * @param services Choice of cluster for individual services, by service name. Defaults to the general settings. Setting 'cluster' or
+     * @param services Settings for individual services, by service name. Defaults to the general settings. Setting 'cluster' or
      *     'failover' replaces both general values. Write a name that contains a dot as 'services[a.b]'.
      */
     record DiscoveryProperties(
             @DefaultValue("true") boolean enabled,
+            @DefaultValue("true") boolean loadBalancing,
+
+            @DefaultValue("10s") @DurationUnit(ChronoUnit.SECONDS)
+            Duration lookupTimeout,
+
             @Nullable Path cacheDirectory,
 
             @DefaultValue("10s") @DurationUnit(ChronoUnit.SECONDS)
@@ -143,11 +156,15 @@ record ServiceRegistryProperties(
     /**
      * The {@code serviceregistry.discovery.services.NAME} properties.
      *
+     * @param namespace Namespace in which to discover this service. Defaults to 'serviceregistry.namespace'.
+     * @param selector Selector on the tags, zone and metadata of the instances to call, such as 'version=2,!canary'.
      * @param cluster Remote cluster in which to discover this service.
      * @param failover Whether to use the instances of a remote cluster while this service has too few healthy local ones.
      * @param minHealthy Number of healthy instances that a cluster needs in order to be chosen by failover (1 to 100000).
      */
     record ServiceProperties(
+            @Nullable String namespace,
+            @Nullable String selector,
             @Nullable String cluster,
             @Nullable Boolean failover,
             @Nullable Integer minHealthy) {}

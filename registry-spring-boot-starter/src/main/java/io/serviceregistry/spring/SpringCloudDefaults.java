@@ -21,6 +21,9 @@ final class SpringCloudDefaults implements ApplicationContextInitializer<Configu
     /** Defaults to the zone of the instance. Without this property, the load balancer silently ignores zone preference. */
     private static final String ZONE = "spring.cloud.loadbalancer.zone";
 
+    /** Graceful by default, as from Spring Boot 3.4. Earlier versions abort the requests that outlast the drain. */
+    private static final String SHUTDOWN = "server.shutdown";
+
     /**
      * The properties that enable discovery through the registry. If any is false, another source supplies instances and may need the cache.
      */
@@ -30,18 +33,22 @@ final class SpringCloudDefaults implements ApplicationContextInitializer<Configu
     @Override
     public void initialize(ConfigurableApplicationContext context) {
         ConfigurableEnvironment environment = context.getEnvironment();
+        Map<String, Object> defaults = new HashMap<>();
+        if (environment.getProperty("serviceregistry.enabled", Boolean.class, true)) {
+            defaults.put(SHUTDOWN, "graceful");
+        }
         if (ENABLE_PROPERTIES.stream().allMatch(each -> environment.getProperty(each, Boolean.class, true))) {
-            Map<String, Object> defaults = new HashMap<>(Map.of(CACHE, "false", LISTING_HEALTH, "false"));
+            defaults.putAll(Map.of(CACHE, "false", LISTING_HEALTH, "false"));
             String zone = Binder.get(environment)
                     .bind("serviceregistry.instance.zone", String.class)
                     .orElse("");
             if (!zone.isBlank()) {
                 defaults.put(ZONE, zone.strip());
             }
-            // Adding the source last is not enough, because Spring Boot later moves the application's default
-            // properties behind it.
-            defaults.keySet().removeIf(environment::containsProperty);
-            environment.getPropertySources().addLast(new MapPropertySource("serviceregistry defaults", defaults));
         }
+        // Adding the source last is not enough, because Spring Boot later moves the application's default
+        // properties behind it.
+        defaults.keySet().removeIf(environment::containsProperty);
+        environment.getPropertySources().addLast(new MapPropertySource("serviceregistry defaults", defaults));
     }
 }

@@ -95,6 +95,47 @@ class ApplicationRegistrationClusterTest {
         }
     }
 
+    @Test
+    void aReplacedApplicationIsDownUntilItHasReclaimedItsId(EmbeddedRegistry registry) {
+        try (var application = TestApplications.start(
+                        PaymentApplication.class,
+                        "replaced",
+                        registry.address(),
+                        "serviceregistry.instance.id=p1",
+                        "serviceregistry.instance.ttl=3s",
+                        "serviceregistry.registration.drain=0s");
+                var client =
+                        RegistryClient.builder().addresses(registry.address()).build()) {
+            awaitHealthy(client, "replaced", "p1");
+            try (var replacement = client.keepRegistered(InstanceSpec.of("replaced", "p1", "http://127.0.0.1:1"))) {
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(TestApplications.get(application, "/actuator/health"))
+                                .startsWith("503"));
+            }
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> assertThat(TestApplications.get(application, "/actuator/health"))
+                            .startsWith("200"));
+            awaitHealthy(client, "replaced", "p1");
+        }
+    }
+
+    @Test
+    void aChangedAddressReplacesTheRegistrationWithoutAGap(EmbeddedRegistry registry) {
+        try (var client = RegistryClient.builder().addresses(registry.address()).build()) {
+            var registrations = new LocalRegistrations(client, Duration.ZERO, TIMEOUT);
+            var first = registrations.register(InstanceSpec.of("moving", "p1", "http://127.0.0.1:1"));
+            long revision = first.awaitRegistered(TIMEOUT).revision();
+            var second = registrations.register(InstanceSpec.of("moving", "p1", "http://127.0.0.1:2"));
+
+            assertThat(second.awaitRegistered(TIMEOUT).revision())
+                    .as("no removal in between")
+                    .isEqualTo(revision + 1);
+            await().atMost(TIMEOUT).until(() -> first.state().isFinal());
+            assertThat(client.getInstance(second.spec().key()).instance().spec().endpoints())
+                    .isEqualTo(second.spec().endpoints());
+        }
+    }
+
     private static void awaitHealthy(RegistryClient client, String service, String... ids) {
         await().atMost(TIMEOUT)
                 .ignoreExceptions()

@@ -7,6 +7,7 @@ import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.spring.internal.BalancedService;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,8 +22,9 @@ class DiscoveryViewCacheTest {
     }
 
     private static Stream<String> called(Instance... instances) {
-        return DiscoveryViewCache.callableInstances(ServiceSnapshot.fallback(List.of(instances))).stream()
-                .map(ServiceInstance::getHost);
+        ServiceSnapshot snapshot = ServiceSnapshot.fallback(List.of(instances));
+        return new BalancedService(() -> snapshot, (each, cluster) -> DiscoveredInstance.of("payment", each, cluster))
+                .instances(null).stream().map(ServiceInstance::getHost);
     }
 
     private static Instance instance(String id, boolean held) {

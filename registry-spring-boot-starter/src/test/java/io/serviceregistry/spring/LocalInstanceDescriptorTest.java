@@ -57,6 +57,7 @@ class LocalInstanceDescriptorTest {
                 "serviceregistry.instance.management-url=https://payment.example.com/health",
                 "serviceregistry.instance.zone=eu-1",
                 "serviceregistry.instance.weight=50",
+                "serviceregistry.instance.warmup=30",
                 "serviceregistry.instance.tags=canary,java",
                 "serviceregistry.instance.metadata.version=2",
                 "serviceregistry.instance.ttl=5s");
@@ -68,6 +69,7 @@ class LocalInstanceDescriptorTest {
                         .withWeight(50)
                         .withTags(Set.of("canary", "java"))
                         .withMetadata("version", "2")
+                        .withWarmup(Duration.ofSeconds(30))
                         .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(5))));
     }
 
@@ -202,7 +204,10 @@ class LocalInstanceDescriptorTest {
             }
             context.refresh();
             return new LocalInstanceDescriptor(
-                            bound, environment, new ApplicationServers(context), MachineAddress::ofFirstInterface)
+                            bound,
+                            environment,
+                            new ApplicationServers(context),
+                            new MachineAddress(bound.addresses(), environment))
                     .spec();
         }
     }

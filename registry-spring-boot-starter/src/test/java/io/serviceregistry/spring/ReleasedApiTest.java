@@ -12,7 +12,11 @@ import org.junit.jupiter.api.Test;
 class ReleasedApiTest {
     @Test
     void keepsAllReleasedSignatures() {
-        ReleasedNames.assertKeptApi("starter-api.txt", JavaSignatures.of("io.serviceregistry.spring", type -> true));
+        ReleasedNames.assertKeptApi(
+                "starter-api.txt",
+                JavaSignatures.of(
+                        "io.serviceregistry.spring",
+                        type -> !type.getPackageName().endsWith(".internal")));
         ReleasedNames.assertKeptApi("test-api.txt", JavaSignatures.of("io.serviceregistry.test", type -> true));
     }
 

@@ -158,10 +158,9 @@ class SpringFederationClusterTest {
     }
 
     private static DiscoveryViewCache cacheWithFailover(RegistryClient client) {
-        var source =
-                new MapConfigurationPropertySource(Map.of("r.namespace", "mirrored", "r.discovery.failover", true));
-        return new DiscoveryViewCache(
-                client, new Binder(source).bindOrCreate("r", ServiceRegistryProperties.class), TIMEOUT);
+        var source = new MapConfigurationPropertySource(
+                Map.of("r.namespace", "mirrored", "r.discovery.failover", true, "r.discovery.lookup-timeout", TIMEOUT));
+        return new DiscoveryViewCache(client, new Binder(source).bindOrCreate("r", ServiceRegistryProperties.class));
     }
 
     private static List<String> clusters(List<ServiceInstance> instances) {

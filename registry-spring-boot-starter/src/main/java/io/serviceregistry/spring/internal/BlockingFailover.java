@@ -1,0 +1,55 @@
+package io.serviceregistry.spring.internal;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.loadbalancer.LoadBalancerRequest;
+import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.cloud.client.loadbalancer.RequestData;
+import org.springframework.cloud.loadbalancer.blocking.client.BlockingLoadBalancerClient;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+
+/** Adds failover to {@code RestClient} and {@code RestTemplate}, with or without Spring Retry, and chooses for all blocking clients. */
+class BlockingFailover extends BlockingLoadBalancerClient {
+    private final BalancedServices services;
+
+    BlockingFailover(LoadBalancerClientFactory factory, BalancedServices services) {
+        super(factory);
+        this.services = services;
+    }
+
+    @Override
+    public <T> @Nullable ServiceInstance choose(String service, Request<T> request) {
+        CallAttempts call = Objects.requireNonNullElseGet(CallAttempts.ofThread(), CallAttempts::new);
+        try (var scope = call.bindToThread()) {
+            call.setChosen(super.choose(service, request));
+            return call.chosen();
+        }
+    }
+
+    @Override
+    public <T> T execute(String service, ServiceInstance first, LoadBalancerRequest<T> request) throws IOException {
+        Optional<RequestData> http = CallResultReporter.findHttpRequest(request);
+        if (http.isEmpty()) {
+            return super.execute(service, first, request); // the application's own callback may have other effects
+        }
+        CallAttempts call = new CallAttempts();
+        call.setChosen(first);
+        while (true) {
+            try {
+                return super.execute(service, call.chosen(), request);
+            } catch (IOException | RuntimeException failure) {
+                if (!call.failOver(services, http.get().getHttpMethod().name(), failure)) {
+                    throw failure;
+                }
+                try (var scope = call.bindToThread()) {
+                    if (choose(service, (Request<?>) request) == null) {
+                        throw failure;
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.serviceregistry.spring.internal;
+
+import io.serviceregistry.client.balance.ConnectFailures;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.http.HttpStatusCode;
+
+/** Classifies the results of calls through the HTTP clients that Spring supports. */
+final class HttpFailures {
+    /** Ends the search in a cyclic chain of causes. */
+    private static final int MAX_CAUSES = 16;
+
+    private static final int CONFIRM_TIMEOUT_MILLIS = 1_000;
+    private static final Set<Integer> UNAVAILABLE = Set.of(502, 503, 504);
+
+    private HttpFailures() {}
+
+    static boolean isUnavailable(@Nullable HttpStatusCode status) {
+        return status != null && UNAVAILABLE.contains(status.value());
+    }
+
+    /** Returns true for an I/O error or a timeout. Netty and Gateway have timeout exceptions without a common superclass. */
+    static boolean isTransportFailure(Throwable failure) {
+        return causes(failure)
+                .anyMatch(cause -> cause instanceof IOException
+                        || cause.getClass().getName().endsWith("TimeoutException"));
+    }
+
+    /** Returns true if a failed request did not reach the instance. May block for a second. */
+    static boolean wasNotSent(String method, Throwable failure, ServiceInstance instance) {
+        boolean readOnly = method.equals("GET") || method.equals("HEAD");
+        return ConnectFailures.isConnectFailure(failure)
+                && (readOnly || causes(failure).noneMatch(HttpFailures::followsLostConnection))
+                && !acceptsConnections(instance);
+    }
+
+    /**
+     * Returns true if the HTTP client was itself resending the request. HttpURLConnection does so while it reads the response, and OkHttp
+     * attaches the earlier failure.
+     */
+    private static boolean followsLostConnection(Throwable failure) {
+        return Stream.of(failure.getStackTrace())
+                        .anyMatch(frame -> frame.getMethodName().equals("parseHTTP"))
+                || Stream.of(failure.getSuppressed())
+                        .anyMatch(earlier ->
+                                earlier instanceof IOException && !ConnectFailures.isConnectFailure(earlier));
+    }
+
+    /**
+     * Checks the instance directly, because the exceptions do not reliably name the address. The connection that failed may be to the target
+     * of a redirect, after the instance has processed the request.
+     */
+    private static boolean acceptsConnections(ServiceInstance instance) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(instance.getHost(), instance.getPort()), CONFIRM_TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException unreachable) {
+            return false;
+        }
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        List<Throwable> causes = new ArrayList<>();
+        for (Throwable cause = failure; cause != null && causes.size() < MAX_CAUSES; cause = cause.getCause()) {
+            causes.add(cause);
+        }
+        return causes.stream();
+    }
+}
