@@ -17,9 +17,13 @@ import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.ReportedStatus;
+import io.serviceregistry.client.grpc.EndpointUri;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,21 +35,32 @@ import org.jspecify.annotations.Nullable;
  * <p>The run ends if the child command exits, if the registration is permanently lost (replaced by a newer one, or rejected), or if this
  * process receives SIGTERM, SIGINT or SIGHUP. In the last two cases the child gets SIGTERM and a grace period. Other signals are forwarded.
  * The instance is deregistered last, by lease id, so a newer registration is not affected.
+ *
+ * <p>The instance of a child that serves a port is STARTING until the port is open, and DRAINING before the child gets SIGTERM.
  */
 final class KeepAliveRunner {
+    /** Longest wait for the registry to confirm DRAINING. It covers an election, and an outage must not prevent the stop. */
+    private static final Duration MAX_STATUS_WAIT = Duration.ofSeconds(3);
+
     private final CliInvocationContext session;
     private final InstanceSpec spec;
     private final boolean ifAbsent;
+    private final Optional<EndpointUri> awaitedEndpoint;
+    private final Duration drain;
     private final CompletableFuture<RegistrationState> finalState = new CompletableFuture<>();
     private final CompletableFuture<JobSignal> stopSignal = new CompletableFuture<>();
+    private final CompletableFuture<JobSignal> repeatedSignal = new CompletableFuture<>();
 
     /** The last stop signal that the child has received from another sender, or null. */
     private volatile @Nullable JobSignal deliveredSignal;
 
-    KeepAliveRunner(CliInvocationContext session, InstanceSpec spec, boolean ifAbsent) {
+    KeepAliveRunner(
+            CliInvocationContext session, InstanceSpec spec, boolean ifAbsent, boolean checkPort, Duration drain) {
         this.session = session;
         this.spec = spec;
         this.ifAbsent = ifAbsent;
+        this.awaitedEndpoint = checkPort ? PortReadiness.findEndpoint(spec) : Optional.empty();
+        this.drain = drain;
     }
 
     /** Registers the instance, runs the child command if there is one, waits until the run ends, and returns the exit code. */
@@ -54,13 +69,12 @@ final class KeepAliveRunner {
         RegistrationOptions options = new RegistrationOptions(ifAbsent, true, new LoggingListener()).keptOnExit();
         try (RegistryClient client = session.connectLongLived()) {
             WrappedJob job = WrappedJob.prepare(session, this::onSignal);
-            try (Registration registration = client.keepRegistered(spec, options)) {
+            InstanceSpec initial = awaitedEndpoint.isPresent() ? spec.withStatus(ReportedStatus.STARTING) : spec;
+            try (Registration registration = client.keepRegistered(initial, options)) {
                 return runRegistered(registration, job, program);
             } finally {
                 // Wait until the listener has printed the final state of the registration.
-                CompletableFuture.anyOf(finalState)
-                        .completeOnTimeout(null, 1, TimeUnit.SECONDS)
-                        .join();
+                awaitAny(Duration.ofSeconds(1), finalState);
             }
         }
     }
@@ -68,7 +82,7 @@ final class KeepAliveRunner {
     private int runRegistered(Registration registration, WrappedJob job, List<String> program) throws IOException {
         try {
             printRegistered(registration.awaitRegistered(session.options().timeout()));
-            return program.isEmpty() ? exitCodeOf(finalState.get()) : supervise(job, program);
+            return program.isEmpty() ? exitCodeOf(finalState.get()) : supervise(registration, job, program);
         } catch (RegistryException e) {
             return job.findExitSignal().orElseThrow(() -> e).exitCode(); // a signal interrupts the wait
         } catch (InterruptedException | ExecutionException e) {
@@ -78,12 +92,17 @@ final class KeepAliveRunner {
         }
     }
 
-    private int supervise(WrappedJob job, List<String> program) throws IOException {
+    private int supervise(Registration registration, WrappedJob job, List<String> program) throws IOException {
         try (GuardedProcessTree processes = new GuardedProcessTree(session.terminal())) {
             CompletableFuture<Integer> exitCode = job.start(processes, program, Map.of());
-            CompletableFuture.anyOf(exitCode, finalState, stopSignal).join();
+            CompletableFuture<?> end = CompletableFuture.anyOf(exitCode, finalState, stopSignal);
+            boolean offered = awaitedEndpoint.isEmpty() || offerWhenReady(registration, awaitedEndpoint.get(), end);
+            end.join();
             boolean exitedByItself = exitCode.isDone();
             if (!exitedByItself) {
+                if (offered && !spec.endpoints().isEmpty() && !finalState.isDone()) {
+                    drain(registration, exitCode);
+                }
                 stop(processes, exitCode);
             }
             processes.detach();
@@ -94,12 +113,46 @@ final class KeepAliveRunner {
         }
     }
 
+    /** Reports UP once the port is open. Returns false if the run ends first. */
+    private boolean offerWhenReady(Registration registration, EndpointUri endpoint, CompletableFuture<?> end) {
+        // In the background, because a slow DNS lookup must not delay a stop.
+        CompletableFuture<Void> ready = CompletableFuture.runAsync(() -> {
+            try {
+                new PortReadiness(session.clock(), PortReadiness::connect, this::log).await(endpoint, end::isDone);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        CompletableFuture.anyOf(ready, end).join();
+        if (end.isDone()) {
+            return false;
+        }
+        var unused = registration.updateStatus(ReportedStatus.UP); // retried until the registration ends
+        return true;
+    }
+
+    /** Reports DRAINING, and gives callers time to notice it, unless the child is already stopping. */
+    private void drain(Registration registration, CompletableFuture<Integer> exitCode) {
+        CompletableFuture<Void> reported =
+                registration.updateStatus(ReportedStatus.DRAINING).exceptionally(ended -> null);
+        if (deliveredSignal != null) {
+            return;
+        }
+        if (awaitAny(MAX_STATUS_WAIT, reported, exitCode, repeatedSignal)) {
+            awaitAny(drain, exitCode, repeatedSignal);
+        } else {
+            log("the registry has not confirmed DRAINING; stopping the command anyway");
+        }
+    }
+
     private void onSignal(GuardedProcessTree processes, JobSignal signal, boolean delivered) {
         if (signal == JobSignal.TERM || signal == JobSignal.INT || signal == JobSignal.HUP) {
             if (delivered) {
                 deliveredSignal = signal;
             }
-            stopSignal.complete(signal);
+            if (!stopSignal.complete(signal)) {
+                repeatedSignal.complete(signal);
+            }
         } else if (!delivered) {
             processes.signalChild(signal);
         }
@@ -121,8 +174,14 @@ final class KeepAliveRunner {
     }
 
     private static boolean awaitExit(CompletableFuture<Integer> exitCode) {
-        return exitCode.thenApply(code -> true)
-                .completeOnTimeout(false, WrappedJob.STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        return awaitAny(WrappedJob.STOP_TIMEOUT, exitCode);
+    }
+
+    /** Returns true if one of the events occurs within the timeout. */
+    private static boolean awaitAny(Duration timeout, CompletableFuture<?>... events) {
+        return CompletableFuture.anyOf(events)
+                .thenApply(event -> true)
+                .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
@@ -142,6 +201,10 @@ final class KeepAliveRunner {
                 WriteResultJson.registered(spec, registered.leaseId(), registered.revision()),
                 "Registered " + spec.key() + ": lease " + registered.leaseId() + ", revision " + registered.revision()
                         + "; " + InstanceFormatter.ttl(spec.lease()) + "; kept alive");
+    }
+
+    private void log(String message) {
+        session.terminal().notice("registryctl: " + spec.key() + ": " + message);
     }
 
     /** Prints the registration's state changes to standard error, because the child command may be using standard output. */
@@ -185,10 +248,6 @@ final class KeepAliveRunner {
         @Override
         public void deregistered(long revision) {
             log("deregistered, revision " + revision);
-        }
-
-        private void log(String message) {
-            session.terminal().notice("registryctl: " + spec.key() + ": " + message);
         }
     }
 }

@@ -9,6 +9,7 @@ import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.RegisterCondition;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Spec;
                     + " exit. With a COMMAND, does so for as long as the command runs."
         })
 public final class RegisterCliCommand extends CliCommand {
+    private static final Duration DEFAULT_DRAIN = Duration.ofSeconds(2);
 
     @Spec
     private @Nullable CommandSpec command;
@@ -48,6 +50,18 @@ public final class RegisterCliCommand extends CliCommand {
             description = "Renew the lease until interrupted or until COMMAND exits, then deregister.")
     private boolean keepAlive;
 
+    @Option(
+            names = "--no-port-check",
+            description = "Report UP at once. By default, the instance of a COMMAND is STARTING until its primary"
+                    + " endpoint accepts connections.")
+    private boolean noPortCheck;
+
+    @Option(
+            names = "--drain",
+            paramLabel = "DURATION",
+            description = "Time for which the instance is DRAINING before COMMAND gets SIGTERM. Default: 2s.")
+    private @Nullable Duration drain;
+
     @Parameters(
             index = "1..*",
             arity = "0..*",
@@ -63,13 +77,18 @@ public final class RegisterCliCommand extends CliCommand {
                     Objects.requireNonNull(command).commandLine(),
                     "a COMMAND needs --keep-alive: " + String.join(" ", program));
         }
+        if (drain != null && program.isEmpty()) {
+            throw new ParameterException(Objects.requireNonNull(command).commandLine(), "--drain needs a COMMAND");
+        }
         InstanceSpec spec = arguments.spec(probes, keepAlive);
         if (!session.isJson() && spec.tags().stream().anyMatch(tag -> tag.contains(",") && !tag.contains("="))) {
             session.terminal().notice("warning: --tag has a comma, and is read as one tag (for several, repeat --tag)");
         }
         if (keepAlive) {
             warnIfOptionsFollowProgram();
-            exitWith(new KeepAliveRunner(session, spec, ifAbsent).run(program));
+            boolean checkPort = !program.isEmpty() && !noPortCheck;
+            Duration delay = drain == null ? DEFAULT_DRAIN : drain;
+            exitWith(new KeepAliveRunner(session, spec, ifAbsent, checkPort, delay).run(program));
             return;
         }
         GrantedLease lease =

@@ -12,6 +12,10 @@ import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -124,6 +128,37 @@ class WrappedJobClusterTest {
     }
 
     @Test
+    void serverIsOfferedOnceItListensAndDrainedBeforeSigterm() throws Exception {
+        int port;
+        try (Socket reserved = new Socket()) {
+            reserved.bind(new InetSocketAddress("127.0.0.1", 0));
+            port = reserved.getLocalPort();
+            start("register served --id 1 --endpoint http://127.0.0.1:" + port + " --keep-alive --", RECORDER);
+            expectStatus("served", "STARTING");
+        }
+        try (ServerSocket server = new ServerSocket(port, 5, InetAddress.getByName("127.0.0.1"))) {
+            expectStatus("served", "UP");
+        }
+        expectDelivery("TERM", launcher.pid());
+        expectStatus("served", "DRAINING");
+        launcher.getOutputStream().close();
+        assertThat(exitCode()).isEqualTo(143);
+    }
+
+    @Test
+    @LongForm
+    void sigtermWaitsForTheDrainUnlessItIsRepeated() throws Exception {
+        start(
+                "register slow --id 1 --endpoint http://127.0.0.1:9 --drain 1h --keep-alive --no-port-check --",
+                RECORDER);
+        expectStatus("slow", "UP");
+        TestProcesses.signal("TERM", launcher.pid());
+        expectStatus("slow", "DRAINING");
+        expectDelivery("USR1", launcher.pid()); // an early SIGTERM would come first
+        expectDelivery("TERM", launcher.pid());
+    }
+
+    @Test
     void jobInheritsFileDescriptorsAndVariables() throws Exception {
         start("lock inherit 7<<<seven --", "cat <&7; echo $home $flags $job; ls /proc/$$/fd; echo $$ >child");
         assertThat(exitCode()).isZero();
@@ -213,6 +248,12 @@ class WrappedJobClusterTest {
         expectedSignals.add(name);
         eventually().until(() -> Files.readAllLines(folder.resolve("signals")).size() >= expectedSignals.size());
         assertThat(Files.readAllLines(folder.resolve("signals"))).isEqualTo(expectedSignals);
+    }
+
+    private static void expectStatus(String service, String status) {
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(run("instance " + service + " 1 -o json")).contains("\"status\":\"" + status));
     }
 
     private void expectKill(String reason) throws IOException {
