@@ -19,6 +19,16 @@ import io.grpc.reflection.v1.ServerReflectionProto;
 final class ErrorDetailsReflection implements ProtoFileDescriptorSupplier {
     private ErrorDetailsReflection() {}
 
+    /** Returns false if the node is embedded in an application whose gRPC has only {@code v1alpha} reflection. */
+    static boolean isAvailable() {
+        try {
+            Class.forName("io.grpc.protobuf.services.ProtoReflectionServiceV1");
+            return true;
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
+    }
+
     /** Returns the {@code v1} reflection service. If it is added to a server, {@code v1alpha} describes the error details too. */
     static ServerServiceDefinition service() {
         ServerServiceDefinition standard =

@@ -69,7 +69,10 @@ public final class GrpcServer implements ProtocolServer {
                 .intercept(requestMemory)
                 .intercept(redirector)
                 .addService(ServerInterceptors.intercept(health.getHealthService(), streams))
-                .addService(ServerInterceptors.intercept(ErrorDetailsReflection.service(), streams))
+                .addServices(
+                        ErrorDetailsReflection.isAvailable()
+                                ? List.of(ServerInterceptors.intercept(ErrorDetailsReflection.service(), streams))
+                                : List.of())
                 .addService(ServerInterceptors.intercept(legacyReflection(), streams))
                 .build();
         this.streamingPaths = server.getServices().stream()

@@ -58,11 +58,12 @@ final class DiagnosticsGrpcService extends DiagnosticsServiceGrpc.DiagnosticsSer
                 .build();
     }
 
+    @SuppressWarnings("deprecation") // an embedded node may run on Protobuf 3, which lacks the replacement
     private static String json(StatusResponse status) {
         try {
             return JsonFormat.printer()
                             .preservingProtoFieldNames()
-                            .alwaysPrintFieldsWithNoPresence()
+                            .includingDefaultValueFields()
                             .print(status) + "\n";
         } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException(e);
