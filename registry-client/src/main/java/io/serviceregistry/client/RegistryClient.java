@@ -5,6 +5,7 @@ import static io.serviceregistry.client.internal.call.BlockingCalls.join;
 import io.serviceregistry.client.federation.RemoteLink;
 import io.serviceregistry.client.federation.RemoteLinks;
 import io.serviceregistry.client.internal.ClientRuntime;
+import io.serviceregistry.client.internal.DependencyCheck;
 import io.serviceregistry.client.internal.backup.BackupFileVerifier;
 import io.serviceregistry.client.internal.channel.BearerToken;
 import io.serviceregistry.client.internal.kv.RemoteKeyValueStore;
@@ -728,8 +729,10 @@ public final class RegistryClient implements AutoCloseable {
          * Builds the client. No connection is opened until the client is used.
          *
          * @throws IllegalArgumentException if an address or a duration is invalid, or if a TLS file cannot be read
+         * @throws IllegalStateException if the application's gRPC, Protobuf or Netty is too old
          */
         public RegistryClient build() {
+            DependencyCheck.run();
             Duration attempt = attemptTimeout == null ? ClientConfig.defaultAttempt(callDeadline) : attemptTimeout;
             return new RegistryClient(
                     new ClientConfig(name, addresses, callDeadline, attempt, closeTimeout, learnMembers, tls),

@@ -4,7 +4,6 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.ProxiedSocketAddress;
 import io.grpc.Status;
-import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,6 +13,7 @@ import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -96,11 +96,11 @@ public final class HostNameResolver extends NameResolver {
             resolving = true;
             try {
                 mayBlock.execute(() -> {
-                    StatusOr<List<EquivalentAddressGroup>> found = lookUp();
+                    Consumer<Listener2> found = lookUp();
                     syncContext.execute(() -> publish(found));
                 });
             } catch (RuntimeException | Error e) { // a pool that cannot start a thread throws an Error
-                StatusOr<List<EquivalentAddressGroup>> last = lastFound(e);
+                Consumer<Listener2> last = lastFound(e);
                 syncContext.execute(() -> publish(last));
             }
         }
@@ -111,19 +111,19 @@ public final class HostNameResolver extends NameResolver {
         listener = Optional.empty();
     }
 
-    private void publish(StatusOr<List<EquivalentAddressGroup>> found) {
+    private void publish(Consumer<Listener2> found) {
         resolving = false;
-        listener.ifPresent(channel -> channel.onResult2(
-                ResolutionResult.newBuilder().setAddressesOrError(found).build()));
+        listener.ifPresent(found);
     }
 
-    private StatusOr<List<EquivalentAddressGroup>> lookUp() {
+    /** Resolves the host, and returns the action that reports the result to the channel. */
+    private Consumer<Listener2> lookUp() {
         try {
             // Check for a proxy first, as gRPC's resolver does: only the proxy may be able to resolve the name.
             ProxiedSocketAddress proxied = node.mayUseProxy() && mayHaveProxy()
                     ? args.getProxyDetector().proxyFor(InetSocketAddress.createUnresolved(node.host(), node.port()))
                     : null;
-            return StatusOr.fromValue(
+            return resolved(
                     proxied == null
                             ? toAddressGroups(hosts.addresses(node.host()))
                             : List.of(new EquivalentAddressGroup(proxied)));
@@ -132,13 +132,19 @@ public final class HostNameResolver extends NameResolver {
         }
     }
 
-    private StatusOr<List<EquivalentAddressGroup>> lastFound(Throwable failure) {
+    private Consumer<Listener2> lastFound(Throwable failure) {
         InetAddress[] last = hosts.last(node.host());
-        return last.length == 0 ? unavailable(failure) : StatusOr.fromValue(toAddressGroups(last));
+        return last.length == 0 ? unavailable(failure) : resolved(toAddressGroups(last));
     }
 
-    private StatusOr<List<EquivalentAddressGroup>> unavailable(Throwable cause) {
-        return StatusOr.fromStatus(Status.UNAVAILABLE
+    @SuppressWarnings("deprecation") // the replacement is missing from the oldest supported gRPC
+    private static Consumer<Listener2> resolved(List<EquivalentAddressGroup> addresses) {
+        return channel -> channel.onResult(
+                ResolutionResult.newBuilder().setAddresses(addresses).build());
+    }
+
+    private Consumer<Listener2> unavailable(Throwable cause) {
+        return channel -> channel.onError(Status.UNAVAILABLE
                 .withDescription("the host of " + node + " cannot be resolved: " + cause.getMessage())
                 .withCause(cause));
     }

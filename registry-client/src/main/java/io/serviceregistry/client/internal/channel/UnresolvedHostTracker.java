@@ -3,7 +3,6 @@ package io.serviceregistry.client.internal.channel;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
-import io.grpc.StatusOr;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.channels.UnresolvedAddressException;
@@ -53,21 +52,19 @@ final class UnresolvedHostTracker {
                 : status;
     }
 
-    private StatusOr<List<EquivalentAddressGroup>> trackResult(
-            String node, StatusOr<List<EquivalentAddressGroup>> found) {
-        if (found.hasValue()) {
-            if (failures.remove(node) != null) {
-                log.info("The host of {} can be resolved again", node);
-            }
-            return found;
+    private void recordSuccess(String node) {
+        if (failures.remove(node) != null) {
+            log.info("The host of {} can be resolved again", node);
         }
+    }
+
+    private void recordFailure(String node, Status error) {
         if (failures.size() >= MAX_NAMES) {
             failures.clear();
         }
-        if (failures.put(node, found.getStatus()) == null) {
-            log.warn("{}; retrying on every call", found.getStatus().getDescription());
+        if (failures.put(node, error) == null) {
+            log.warn("{}; retrying on every call", error.getDescription());
         }
-        return StatusOr.fromValue(UNRESOLVED_ADDRESS);
     }
 
     private final class QuietResolver extends NameResolver {
@@ -83,21 +80,17 @@ final class UnresolvedHostTracker {
         public void start(Listener2 channel) {
             resolver.start(new Listener2() {
                 @Override
-                public Status onResult2(ResolutionResult result) {
-                    return channel.onResult2(result.toBuilder()
-                            .setAddressesOrError(trackResult(node, result.getAddressesOrError()))
-                            .build());
-                }
-
-                @Override
                 public void onResult(ResolutionResult result) {
-                    Status unused = onResult2(result);
+                    recordSuccess(node);
+                    channel.onResult(result);
                 }
 
                 @Override
+                @SuppressWarnings("deprecation") // the replacement is missing from the oldest supported gRPC
                 public void onError(Status error) {
-                    Status unused = onResult2(ResolutionResult.newBuilder()
-                            .setAddressesOrError(StatusOr.fromStatus(error))
+                    recordFailure(node, error);
+                    channel.onResult(ResolutionResult.newBuilder()
+                            .setAddresses(UNRESOLVED_ADDRESS)
                             .build());
                 }
             });
