@@ -86,6 +86,7 @@
     <swagger-parser.version>2.1.48</swagger-parser.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <playwright.version>1.62.0</playwright.version>
+    <protoc.version>${protobuf.version}</protoc.version>
     <!-- The newest generator with a published Linux binary. Its output also runs on later gRPC versions. -->
     <protoc-gen-grpc-java.version>1.83.0</protoc-gen-grpc-java.version>
 
@@ -488,7 +489,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.3</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protocVersion>${protoc.version}</protocVersion>
             <binaryMavenPlugins>
               <binaryMavenPlugin>
                 <groupId>io.grpc</groupId>
@@ -715,9 +716,19 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
+    <!-- Adds the shaded client to a quick build: `mvn -Dquick -Pshaded install`. -->
+    <profile>
+      <id>shaded</id>
+      <modules>
+        <module>registry-client/shaded</module>
+      </modules>
+    </profile>
     <!-- Adds the source and Javadoc jars that Maven repositories require: `mvn -Dquick -Prelease -pl … -am deploy`. -->
     <profile>
       <id>release</id>
+      <modules>
+        <module>registry-client/shaded</module>
+      </modules>
       <build>
         <plugins>
           <plugin>
@@ -761,6 +772,7 @@
         </property>
       </activation>
       <modules>
+        <module>registry-client/shaded</module>
         <module>registry-spring-boot-starter/boot4</module>
       </modules>
       <build>

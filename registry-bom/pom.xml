@@ -28,6 +28,11 @@
       </dependency>
       <dependency>
         <groupId>io.serviceregistry</groupId>
+        <artifactId>registry-client-shaded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.serviceregistry</groupId>
         <artifactId>registry-proto</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -52,7 +57,7 @@
         <artifactId>registry-node</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- The generated classes do not load on an older runtime. Equal to protobuf.version in the parent. -->
+      <!-- Equal to protobuf.version in the parent. A BOM that the application imports earlier takes precedence. -->
       <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>

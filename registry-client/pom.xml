@@ -23,6 +23,11 @@
       <groupId>io.serviceregistry</groupId>
       <artifactId>registry-proto</artifactId>
     </dependency>
+    <!-- An application that selects no version gets the current one, instead of that of registry-proto. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>

@@ -69,7 +69,7 @@ jobs:
       contents: write
       packages: write
     env:
-      MODULES: registry-bom,registry-client,registry-test,registry-spring-boot-starter
+      MODULES: registry-bom,registry-client,registry-client/shaded,registry-test,registry-spring-boot-starter
     steps:
       - uses: actions/checkout@v6
         with:

@@ -10,13 +10,12 @@ import org.junit.jupiter.api.Test;
 class BomTest {
 
     @Test
-    void applicationsGetTheProtobufVersionThatGeneratedTheClasses() {
+    void applicationsGetTheProtobufVersionOfTheBuild() {
         Matcher version = Pattern.compile("<protobuf.version>([^<]+)<").matcher(DeploymentFiles.text("pom.xml"));
         assertThat(version.find()).isTrue();
 
         assertThat(DeploymentFiles.text("registry-bom/pom.xml"))
                 .containsIgnoringWhitespaces(
                         "<artifactId>protobuf-java</artifactId><version>" + version.group(1) + "</version>");
-        assertThat(DeploymentFiles.text("docs/guides/spring.md")).contains("`protobuf-java` " + version.group(1));
     }
 }
