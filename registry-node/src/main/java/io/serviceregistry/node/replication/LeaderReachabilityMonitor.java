@@ -28,8 +28,11 @@ public final class LeaderReachabilityMonitor {
     /** Consecutive ticks with a response but without a call. Long enough for the follower to replace a dead connection. */
     static final int BLOCKED_TICKS = 4;
 
-    /** Ticks between two transfers, because the leader accepts no writes during one. */
+    /** Maximum ticks between two transfers. The interval grows, because the leader accepts no writes during a transfer. */
     static final int RETRY_TICKS = 30;
+
+    /** A transfer can lose its election, so the first retry comes before a lease of the default TTL expires. */
+    static final int FIRST_RETRY_TICKS = 5;
 
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
@@ -39,6 +42,7 @@ public final class LeaderReachabilityMonitor {
     private final BiFunction<Optional<String>, Duration, CompletableFuture<Void>> transfer;
     private final Map<String, Follower> followers = new ConcurrentHashMap<>();
     private int ticksUntilRetry;
+    private int retryTicks = FIRST_RETRY_TICKS;
     private int transfers;
 
     /** @param transfer see {@link ConsensusControl#transferLeadership} */
@@ -61,7 +65,8 @@ public final class LeaderReachabilityMonitor {
 
     /** Transfers leadership to a blocked follower if this leader and the followers that reach it are no majority. */
     public void tick() {
-        ticksUntilRetry = Math.max(0, ticksUntilRetry - 1);
+        ticksUntilRetry = Math.max(-RETRY_TICKS, ticksUntilRetry - 1);
+        retryTicks = ticksUntilRetry == -RETRY_TICKS ? FIRST_RETRY_TICKS : retryTicks;
         Set<String> voters =
                 consensus.isLeaderReady() ? consensus.committedVoters().orElse(Collections.emptySortedSet()) : Set.of();
         followers.keySet().retainAll(voters);
@@ -73,7 +78,7 @@ public final class LeaderReachabilityMonitor {
                 + followers.values().stream()
                         .filter(follower -> follower.silentTicks < BLOCKED_TICKS)
                         .count();
-        if (2 * reaching <= voters.size() && ticksUntilRetry == 0) {
+        if (2 * reaching <= voters.size() && ticksUntilRetry <= 0) {
             List<String> blocked = followers.values().stream()
                     .filter(follower -> follower.blockedTicks >= BLOCKED_TICKS)
                     .map(follower -> follower.id)
@@ -87,7 +92,8 @@ public final class LeaderReachabilityMonitor {
     }
 
     private void transferTo(String follower) {
-        ticksUntilRetry = RETRY_TICKS;
+        ticksUntilRetry = retryTicks;
+        retryTicks = Math.min(RETRY_TICKS, 2 * retryTicks);
         LOG.warn("The followers cannot reach this leader's peer port: transferring leadership to {}", follower);
         var unused = transfer.apply(Optional.of(follower), TRANSFER_TIMEOUT).whenComplete((done, failure) -> {
             if (failure != null) {

@@ -21,16 +21,18 @@ class LeaderReachabilityMonitorTest {
 
     @Test
     void transfersOnceToAFollowerThatRespondsButNeverCalls() {
-        tick(LeaderReachabilityMonitor.RETRY_TICKS, Set.of(), Set.of("n3"));
+        tick(10, Set.of(), Set.of("n3"));
 
         assertThat(transfers).containsExactly("n3");
     }
 
     @Test
-    void triesTheBlockedFollowersInTurn() {
-        tick(3 * LeaderReachabilityMonitor.RETRY_TICKS, Set.of(), Set.of("n2", "n3"));
+    void triesTheBlockedFollowersInTurnAtGrowingIntervals() {
+        tick(11, Set.of(), Set.of("n2", "n3"));
+        assertThat(transfers).containsExactly("n2", "n3");
 
-        assertThat(transfers).containsExactly("n2", "n3", "n2");
+        tick(10 + 20 + 30 + 29, Set.of(), Set.of("n2", "n3"));
+        assertThat(transfers).containsExactly("n2", "n3", "n2", "n3", "n2");
     }
 
     @Test
