@@ -303,8 +303,13 @@ func (r *Registration) renew(ctx context.Context) *Error {
 }
 
 func (r *Registration) scheduleRenewal(sent time.Time) {
+	delay := jitter(r.ttl/3, 0.8, 1) - time.Since(sent)
+	// Renewals that fall on the same half second of the wall clock share a log entry.
+	if delay > 2*time.Second {
+		delay = time.Until(time.Now().Add(delay).Truncate(500 * time.Millisecond))
+	}
 	// The minimum leaves a turn for an update, even if renewals take longer than their interval.
-	r.due = time.Now().Add(max(jitter(r.ttl/3, 0.8, 1)-time.Since(sent), 50*time.Millisecond))
+	r.due = time.Now().Add(max(delay, 50*time.Millisecond))
 }
 
 func (r *Registration) sendUpdate(ctx context.Context) *Error {

@@ -183,8 +183,11 @@ class Registration extends EventEmitter {
   }
 
   #scheduleRenewal(sent) {
+    let delay = sent + (this.#encoded.lease.ttl_millis / 3) * between(0.8, 1) - performance.now();
+    // Renewals that fall on the same half second of the wall clock share a log entry.
+    if (delay > 2000) delay -= (Date.now() + delay) % 500;
     // The minimum leaves a turn for an update, even if renewals take longer than their interval.
-    this.#due = Math.max(sent + (this.#encoded.lease.ttl_millis / 3) * between(0.8, 1), performance.now() + 50);
+    this.#due = performance.now() + Math.max(delay, 50);
   }
 
   async #sendUpdate() {

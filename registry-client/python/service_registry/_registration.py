@@ -195,8 +195,11 @@ class Registration(Resource):
         self._schedule_renewal(sent)
 
     def _schedule_renewal(self, sent: float) -> None:
+        delay = sent + self.spec.ttl / 3 * jitter.uniform(0.8, 1) - time.monotonic()
+        # Renewals that fall on the same half second of the wall clock share a log entry.
+        delay -= (time.time() + delay) % 0.5 if delay > 2 else 0
         # The minimum leaves a turn for an update, even if renewals take longer than their interval.
-        self._due = max(sent + self.spec.ttl / 3 * jitter.uniform(0.8, 1), time.monotonic() + 0.05)
+        self._due = time.monotonic() + max(delay, 0.05)
 
     def _send_update(self) -> None:
         changes = self._unconfirmed
