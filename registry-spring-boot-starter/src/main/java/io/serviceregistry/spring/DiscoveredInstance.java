@@ -3,6 +3,7 @@ package io.serviceregistry.spring;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.grpc.EndpointUri;
+import io.serviceregistry.internal.EndpointMetadata;
 import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,22 +47,16 @@ record DiscoveredInstance(String serviceId, String instanceId, EndpointUri addre
             metadata.putIfAbsent("zone", instance.spec().zone());
         }
         for (Endpoint endpoint : instance.spec().endpoints()) {
-            EndpointUri.read(endpoint.uri()).ifPresent(address -> addEndpointMetadata(endpoint, address, metadata));
+            EndpointUri.read(endpoint.uri())
+                    .ifPresent(address -> EndpointMetadata.derive(
+                            endpoint.name(),
+                            endpoint.uri(),
+                            address.scheme(),
+                            address.host(),
+                            address.port(),
+                            metadata::putIfAbsent));
         }
         return metadata;
-    }
-
-    /** Adds the metadata keys through which Spring Boot Admin finds the actuator, and net.devh's gRPC client finds the gRPC port. */
-    private static void addEndpointMetadata(Endpoint endpoint, EndpointUri address, Map<String, String> metadata) {
-        if (endpoint.name().equals("grpc")) {
-            metadata.putIfAbsent("gRPC_port", String.valueOf(address.port()));
-        } else if (endpoint.name().equals("management")) {
-            metadata.putIfAbsent("management.scheme", address.scheme());
-            metadata.putIfAbsent("management.address", LocalInstanceDescriptor.bracketed(address.host()));
-            metadata.putIfAbsent("management.port", String.valueOf(address.port()));
-            String path = endpoint.uri().replaceFirst("^[^/]*//[^/?#]*([^?#]*).*", "$1");
-            metadata.putIfAbsent("management.context-path", path.isEmpty() ? "/" : path);
-        }
     }
 
     static boolean isSecure(String scheme) {
