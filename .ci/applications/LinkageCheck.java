@@ -16,14 +16,18 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * Checks that the class path has every method and field that the client and the starter refer to. The JVM links lazily, so a small
+ * Checks that the class path has every method and field that our libraries refer to. The JVM links lazily, so a small
  * application would not notice a missing method on a path that it does not take.
  */
 public final class LinkageCheck {
-    private static final Pattern JARS = Pattern.compile("registry-(client|proto|spring|test).*");
+    private static final Pattern JARS = Pattern.compile("registry-.*");
 
-    /** Third-party classes in the shaded jar, and the stubs that are documented to need a current gRPC. */
-    private static final Pattern SKIPPED = Pattern.compile(".*/shaded/(io|com)/.*|.*BlockingV2Stub.*");
+    private static final Pattern SKIPPED = Pattern.compile(String.join(
+            "|",
+            ".*/shaded/(io|com)/.*", // third-party code
+            ".*BlockingV2Stub.*", // documented to need a current gRPC
+            ".*/ErrorDetailsReflection.*", // checks the version itself
+            ".*/node/(net/http|protocol/(rest|eureka)|migration)/.*|.*/JsonLogEncoder.*")); // unused in an embedded node
 
     /** Packages whose classes must exist. Other libraries are optional, and are checked if the application has them. */
     private static final Pattern REQUIRED = Pattern.compile("(io/(grpc|netty|serviceregistry)|com/google|org/slf4j)/.*");

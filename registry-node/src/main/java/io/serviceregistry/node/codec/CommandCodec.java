@@ -63,7 +63,7 @@ public final class CommandCodec {
 
     /** Reports a command written by a newer version. A well-formed unknown field in place of the command is unlikely to be corruption. */
     private static void requireKnown(io.serviceregistry.proto.log.v1.LoggedCommand proto) {
-        if (!proto.getUnknownFields().isEmpty()
+        if (proto.getUnknownFields().getSerializedSize() > 0
                 && proto.getCommandCase()
                         == io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase.COMMAND_NOT_SET) {
             throw new UnknownCommandException("LoggedCommand: unknown command number "

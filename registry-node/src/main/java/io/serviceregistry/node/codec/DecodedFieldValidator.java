@@ -14,7 +14,7 @@ final class DecodedFieldValidator {
 
     /** Rejects a message with unknown fields, because ignoring them could change the meaning that the writer intended. */
     static void rejectUnknown(Message message) {
-        if (!message.getUnknownFields().isEmpty()) {
+        if (message.getUnknownFields().getSerializedSize() > 0) { // Protobuf 3 has no isEmpty()
             throw corrupt(
                     message,
                     "unknown fields " + message.getUnknownFields().asMap().keySet() + " (expected: none)");

@@ -1,12 +1,12 @@
 package io.serviceregistry.node.protocol.rest;
 
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
+import io.serviceregistry.node.protocol.common.ImplicitPresenceFields;
 import io.serviceregistry.node.protocol.http.ResponseBody;
 import io.serviceregistry.proto.v1.Instance;
 import java.io.BufferedWriter;
@@ -26,30 +26,16 @@ final class ResponseJsonPrinter {
     private final JsonFormat.Printer full;
 
     ResponseJsonPrinter(List<ServiceDescriptor> services) {
-        Set<FieldDescriptor> always = new HashSet<>();
-        Set<Descriptor> seen = new HashSet<>();
-        services.forEach(
-                service -> service.getMethods().forEach(method -> collect(method.getOutputType(), seen, always)));
+        Set<FieldDescriptor> always = ImplicitPresenceFields.of(services.stream()
+                .flatMap(service -> service.getMethods().stream())
+                .map(MethodDescriptor::getOutputType)
+                .toList());
         JsonFormat.Printer plain =
                 JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
         this.full = plain.includingDefaultValueFields(always);
         Set<FieldDescriptor> stable = new HashSet<>(always);
         stable.remove(Instance.getDescriptor().findFieldByNumber(Instance.RENEWALS_FIELD_NUMBER));
         this.withoutLeaseState = plain.includingDefaultValueFields(stable);
-    }
-
-    private static void collect(Descriptor message, Set<Descriptor> seen, Set<FieldDescriptor> always) {
-        if (!seen.add(message)) {
-            return;
-        }
-        for (FieldDescriptor field : message.getFields()) {
-            if (!field.hasPresence()) {
-                always.add(field);
-            }
-            if (field.getJavaType() == JavaType.MESSAGE) {
-                collect(field.getMessageType(), seen, always);
-            }
-        }
     }
 
     /** Returns the JSON of a response whose instances, if any, have no lease state. */

@@ -9,6 +9,7 @@ import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.mapper.ResponseHeaderMapper;
+import io.serviceregistry.node.protocol.common.ImplicitPresenceFields;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.GetDiagnosticsRequest;
@@ -58,13 +59,14 @@ final class DiagnosticsGrpcService extends DiagnosticsServiceGrpc.DiagnosticsSer
                 .build();
     }
 
-    @SuppressWarnings("deprecation") // an embedded node may run on Protobuf 3, which lacks the replacement
     private static String json(StatusResponse status) {
         try {
             return JsonFormat.printer()
                             .preservingProtoFieldNames()
-                            .includingDefaultValueFields()
-                            .print(status) + "\n";
+                            .includingDefaultValueFields(
+                                    ImplicitPresenceFields.of(List.of(StatusResponse.getDescriptor())))
+                            .print(status)
+                    + "\n";
         } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException(e);
         }
