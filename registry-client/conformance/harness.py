@@ -90,6 +90,7 @@ def throughout(seconds: float, read: Callable[[], object], expected: object = Tr
     while time.monotonic() < deadline:
         equal(read(), expected)
         time.sleep(min(1, seconds / 5))
+    equal(read(), expected)
 
 
 def concurrently(action: Callable[[T], Any], items: Iterable[T]) -> list[Any]:

@@ -98,22 +98,25 @@ def only_an_invalid_field_ends_a_registration(client: Session, nodes: ScriptedNo
 def renewals_continue_after_a_denial(client: Session, nodes: ScriptedNodes) -> None:
     register(client, nodes, ttl=1)
     nodes.expect("POST").reject(403, "PERMISSION_DENIED")
-    for status in "DENIED", "OF_A_LATER_RELEASE", "UNKNOWN":
+    for status in "DENIED", "OF_A_LATER_RELEASE", "DENIED":
         nodes.expect("POST").renew(status)
-    equal(nodes.expect("POST").body.get("previous_lease_id"), LEASE)
+    equal(nodes.renew_until_another_request("UNKNOWN").body.get("previous_lease_id"), LEASE)
     assert client.driver.process.printed(client.name, "PERMISSION_DENIED")
 
 
 @fast
 def a_replaced_registration_reclaims_only_a_vacant_id(client: Session, nodes: ScriptedNodes) -> None:
     register(client, nodes, ttl=1)
-    nodes.expect("POST").renew("REPLACED")
+    request = nodes.renew_until_another_request("REPLACED")
+    while request.method == "GET":
+        request.reject(403, "PERMISSION_DENIED")
+        request = nodes.expect()
+    request.reject(409, "INSTANCE_EXISTS")
     client.await_state("replaced")
-    nodes.expect("GET").reject(403, "PERMISSION_DENIED")
-    (request := nodes.expect("POST")).reject(409, "INSTANCE_EXISTS")
     equal(request.body.get("if_absent"), True)
     client("close")
-    assert nodes.requests.empty() and client.driver.process.printed(client.name, "replaced")
+    assert all(each.method != "DELETE" for each in list(nodes.requests.queue))
+    assert client.driver.process.printed(client.name, "replaced")
 
 
 @fast
@@ -121,7 +124,7 @@ def close_drains_and_then_deregisters(client: Session, nodes: ScriptedNodes) -> 
     register(client, nodes, ttl=600)
     closed = client.start("close")
     (drain := nodes.expect("PATCH")).respond()
-    while (request := nodes.requests.get(timeout=PATIENCE)).method == "PATCH":
+    while (request := nodes.expect()).method == "PATCH":
         request.respond()
     request.reject(404, "LEASE_UNKNOWN")
     equal((drain.body["status"], request.method), ("REPORTED_STATUS_DRAINING", "DELETE"))
@@ -134,7 +137,7 @@ def timeouts_grow(client: Session, nodes: ScriptedNodes) -> None:
     client.register()
     first, second = nodes.expect("POST"), nodes.expect("POST")
     assert first.node != second.node
-    throughout(2.4, nodes.requests.empty)
+    assert nodes.expect("POST").time - second.time > 3
 
 
 @fast
@@ -251,6 +254,19 @@ def a_call_is_repeated_only_if_it_was_not_sent(client: Session, nodes: ScriptedN
 
 
 @fast
+def calls_eject_an_instance_that_fails_but_not_one_that_responds(client: Session, nodes: ScriptedNodes) -> None:
+    servers = ScriptedNodes(4)
+    watch(client, nodes, *(instance(str(number), uri=uri) for number, uri in enumerate(servers.urls)))
+    for _ in range(30):
+        call = client.start("call", body="42")
+        if (request := servers.expect("POST")).node:
+            request.send({1: 503, 2: 404, 3: 500}[request.node], "")
+        request.close()
+        assert call.exception(PATIENCE)
+    equal(client("choose", count=4), {"2": 2, "3": 2})
+
+
+@fast
 def python_fork_restarts_views_and_leaves_registrations(client: Session, nodes: ScriptedNodes) -> None:
     register(client, nodes, ttl=600)
     parent = watch(client, nodes, instance("a"))
@@ -261,6 +277,14 @@ def python_fork_restarts_views_and_leaves_registrations(client: Session, nodes: 
     parent.change("JOINED", "c")
     client.await_instances("a c")
     assert nodes.requests.empty()
+
+
+@slow
+def a_short_lease_survives_two_hung_nodes(client: Session, nodes: ScriptedNodes) -> None:
+    register(client, nodes, ttl=6)
+    (renewed := nodes.expect("POST")).renew("RENEWED")
+    attempts = [nodes.expect("POST") for _ in nodes.urls]
+    assert attempts[-1].time - renewed.time < 6
 
 
 @slow

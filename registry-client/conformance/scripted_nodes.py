@@ -94,13 +94,20 @@ class ScriptedNodes:
             self.urls.append(f"http://127.0.0.1:{listener.getsockname()[1]}")
             threading.Thread(target=self._accept, args=(node, listener), daemon=True).start()
 
-    def expect(self, method: str) -> Request:
+    def expect(self, method: str = "") -> Request:
         try:
             request = self.requests.get(timeout=PATIENCE)
         except queue.Empty:
             raise AssertionError(f"expected a {method} request, but got none") from None
-        equal(request.method, method)
+        equal(request.method, method or request.method)
         return request
+
+    def renew_until_another_request(self, status: str) -> Request:
+        for _ in range(20):
+            if "lease_ids" not in (request := self.expect()).body:
+                return request
+            request.renew(status)
+        raise AssertionError(f"the renewals continue after the status {status}")
 
     def _accept(self, node: int, listener: socket.socket) -> None:
         with contextlib.suppress(OSError):
@@ -109,4 +116,4 @@ class ScriptedNodes:
 
     def _read(self, node: int, connection: socket.socket) -> None:
         with contextlib.suppress(OSError, ValueError):
-            self.requests.put(Request(node, connection))
+            self.requests.put(Request(node, cleanup.enter_context(connection)))

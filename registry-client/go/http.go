@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -54,16 +55,27 @@ func (c *Client) Serve(ctx context.Context, server *http.Server, spec Spec) erro
 }
 
 // Transport returns a RoundTripper that sends requests for the host SERVICE, as in http://payments/charge, to a chosen
-// instance, and reports the results. Other requests pass unchanged. A nil base means [http.DefaultTransport].
+// instance, and reports the results. Other requests pass unchanged. A nil base means [http.DefaultTransport] with a
+// connect timeout of two seconds, which leaves time to fail over from a dead host.
 //
 // A request waits up to ten seconds for the first snapshot. If no connection was made, up to two other instances are
 // tried, unless the request has a body without GetBody.
 func (v *View) Transport(base http.RoundTripper) http.RoundTripper {
 	if base == nil {
-		base = http.DefaultTransport
+		base = defaultTransport()
 	}
 	return &balancedTransport{v, base}
 }
+
+var defaultTransport = sync.OnceValue(func() http.RoundTripper {
+	transport, ok := http.DefaultTransport.(*http.Transport)
+	if !ok {
+		return http.DefaultTransport // replaced by the application
+	}
+	transport = transport.Clone()
+	transport.DialContext = (&net.Dialer{Timeout: minTimeout}).DialContext
+	return transport
+})
 
 type balancedTransport struct {
 	view *View

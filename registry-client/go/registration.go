@@ -80,6 +80,8 @@ func (c *Client) Register(spec Spec) (*Registration, error) {
 		ttl: spec.TTL, spec: spec, state: StateRegistering, unconfirmed: object{},
 		retry: c.newRetry("registration", spec.Service+"/"+spec.ID),
 	}
+	// Two hung nodes must not use up a short TTL.
+	r.retry.minTimeout = min(minTimeout, max(500*time.Millisecond, spec.TTL*2/15))
 	r.retry.maxBackoff = min(maxBackoff, spec.TTL/6)
 	c.registrations[r] = true
 	go func() {

@@ -26,11 +26,11 @@ var errTimeout = errors.New("timed out")
 
 // retry chooses the node, timeout and delay for the attempts of one goroutine, and logs lasting failures.
 type retry struct {
-	client                          *Client
-	logger                          *slog.Logger
-	node, failures                  int
-	timeout, maxTimeout, maxBackoff time.Duration
-	failingSince, warnedAt          time.Time
+	client                                      *Client
+	logger                                      *slog.Logger
+	node, failures                              int
+	timeout, minTimeout, maxTimeout, maxBackoff time.Duration
+	failingSince, warnedAt                      time.Time
 }
 
 // response has the fields that the library uses from all unary responses.
@@ -43,7 +43,10 @@ type response struct {
 }
 
 func (c *Client) newRetry(task, name string) *retry {
-	return &retry{client: c, logger: c.logger.With(task, name), timeout: minTimeout, maxTimeout: maxTimeout, maxBackoff: maxBackoff}
+	return &retry{
+		client: c, logger: c.logger.With(task, name),
+		timeout: minTimeout, minTimeout: minTimeout, maxTimeout: maxTimeout, maxBackoff: maxBackoff,
+	}
 }
 
 // attempt calls try with the next node, and a timer that cancels the attempt.
@@ -85,7 +88,7 @@ func (r *retry) request(ctx context.Context, method, path string, body object) (
 		if json.Unmarshal(content, &result) != nil || result.Header == nil {
 			return errors.New("not a response of the registry")
 		}
-		r.timeout = max(minTimeout, 2*time.Since(start))
+		r.timeout = max(r.minTimeout, 2*time.Since(start))
 		return nil
 	})
 	return result, failure

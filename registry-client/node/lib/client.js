@@ -27,7 +27,11 @@ function parseNodes(urls, hasTls, hasToken) {
 
 async function closeServer(server) {
   const timer = setTimeout(() => server.closeAllConnections(), MAX_SHUTDOWN_MS);
+  // close() leaves a busy keep-alive connection open, and lets it send further requests.
+  server.prependListener('request', (request, response) => response.setHeader('connection', 'close'));
+  const sweeper = setInterval(() => server.closeIdleConnections(), 100);
   await new Promise((resolve) => server.close(resolve));
+  clearInterval(sweeper);
   clearTimeout(timer);
 }
 

@@ -3,7 +3,6 @@
 // Reads tokens and certificates. Error messages never quote their content.
 const {X509Certificate, createPrivateKey} = require('node:crypto');
 const {readFileSync, statSync} = require('node:fs');
-const {readFile} = require('node:fs/promises');
 const {resolve} = require('node:path');
 const {isWord} = require('./model');
 
@@ -31,9 +30,10 @@ function reloading(paths, parse, logger) {
   let texts = files.map((file) => file.text);
   let value = parse(texts.map(normalize));
   let warned = false;
-  return async () => {
+  // Synchronous, because a renewal must not wait behind the application's work in the thread pool.
+  return () => {
     try {
-      const current = await Promise.all(files.map((file) => (file.mayChange ? readFile(file.path, 'latin1') : file.text)));
+      const current = files.map((file) => (file.mayChange ? readFileSync(file.path, 'latin1') : file.text));
       if (current.some((text, i) => text !== texts[i])) value = parse(current.map(normalize));
       texts = current;
       warned = false;

@@ -4,7 +4,7 @@ const {randomUUID} = require('node:crypto');
 const {EventEmitter} = require('node:events');
 const {Condition, emitChange} = require('./condition');
 const {RegistryError, checkKeys, encodeSpec} = require('./model');
-const {MAX_BACKOFF_MS, MAX_TIMEOUT_MS, Retry, between, segment} = require('./transport');
+const {MAX_BACKOFF_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, between, segment} = require('./transport');
 
 const DRAIN_MS = 2000; // for callers to learn of the drain
 const MAX_DRAIN_MS = 5000; // if the registry does not confirm it
@@ -47,6 +47,8 @@ class Registration extends EventEmitter {
     this.#name = `The registration of ${spec.service}/${this.#encoded.key.instance_id}`;
     this.#logger = transport.logger;
     this.#retry = new Retry(transport, this.#name, this.#abandon.signal);
+    // Two hung nodes must not use up a short TTL.
+    this.#retry.minTimeoutMs = Math.min(MIN_TIMEOUT_MS, Math.max(500, this.#encoded.lease.ttl_millis / 7.5));
     this.#retry.maxBackoffMs = Math.min(MAX_BACKOFF_MS, this.#encoded.lease.ttl_millis / 6);
     this.#finished = this.#run().finally(onFinished);
   }

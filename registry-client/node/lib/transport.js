@@ -57,13 +57,12 @@ class Transport {
 
   /** Returns a response with the status 200. */
   async send(url, {method, headers, signal}, body) {
-    const [token, tls] = await Promise.all([this.#token(), this.#tls()]);
+    const token = this.#token();
     if (token) headers.authorization = `Bearer ${token}`;
     if (body) headers['content-type'] = 'application/json';
-    signal.throwIfAborted();
     const response = await new Promise((resolve, reject) => {
       const request = url.startsWith('https:')
-        ? https.request(url, {method, headers, agent: this.#tlsAgent, ...tls}, resolve)
+        ? https.request(url, {method, headers, agent: this.#tlsAgent, ...this.#tls()}, resolve)
         : http.request(url, {method, headers, agent: this.#plainAgent}, resolve);
       signal.addEventListener('abort', () => request.destroy());
       request.on('error', reject).end(body && JSON.stringify(body));
@@ -83,6 +82,7 @@ class Transport {
 class Retry {
   failures = 0;
   timeoutMs = MIN_TIMEOUT_MS;
+  minTimeoutMs = MIN_TIMEOUT_MS;
   maxTimeoutMs = MAX_TIMEOUT_MS;
   maxBackoffMs = MAX_BACKOFF_MS;
   #transport;
@@ -134,7 +134,7 @@ class Retry {
       if (!json.header) throw new Error('not a response of the registry');
       return decode(json);
     });
-    this.timeoutMs = Math.max(MIN_TIMEOUT_MS, 2 * (performance.now() - start));
+    this.timeoutMs = Math.max(this.minTimeoutMs, 2 * (performance.now() - start));
     return result;
   }
 

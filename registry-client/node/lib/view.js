@@ -19,11 +19,17 @@ function isConnectFailure(error, depth = 0) {
   return causes.every((cause) => isConnectFailure(cause, depth + 1));
 }
 
+function isNetworkFailure(error, depth = 0) {
+  if (!error || depth > 8) return false;
+  if (error.name === 'TimeoutError' || error.message === 'fetch failed') return true;
+  return /^(E[A-Z]+$|EAI_|UND_ERR_|HPE_)/.test(error.code) || isNetworkFailure(error.cause, depth + 1);
+}
+
 /** Reports a response or an error, by its HTTP status if it has one. */
 function report(choice, outcome, thrown) {
   const response = outcome?.response ?? outcome;
   const status = response?.status ?? response?.statusCode;
-  if ([502, 503, 504].includes(status) || (thrown && !status)) choice.failed();
+  if ([502, 503, 504].includes(status) || (thrown && isNetworkFailure(outcome))) choice.failed();
   else choice.succeeded();
 }
 
@@ -106,8 +112,8 @@ class View extends EventEmitter {
         report(choice, result, false);
         return result;
       } catch (error) {
-        const aborted = signal?.aborted || error?.name === 'AbortError';
-        if (!aborted || (signal?.reason ?? error.cause)?.name === 'TimeoutError') report(choice, error, true);
+        if (!signal?.aborted && error?.name !== 'AbortError') report(choice, error, true);
+        else if ((signal?.reason ?? error.cause)?.name === 'TimeoutError') choice.failed();
         tried.push(choice.instance.id);
         const other = tried.length < attempts && isConnectFailure(error) && this.#balancer.choose(tried);
         if (!other) throw error;

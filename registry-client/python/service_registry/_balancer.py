@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import errno
 import math
-import socket
 import threading
 import time
 from bisect import bisect
@@ -30,22 +28,6 @@ def traffic_rule(instances: Iterable[Instance]) -> list[Instance]:
     return live if len(live) * MAX_LOAD_FACTOR >= len(healthy) else healthy
 
 
-def is_connect_failure(error: BaseException | None, outer: BaseException | None) -> bool:
-    """Returns true if no connection was made. `outer` was already being handled before the call, so it is no cause."""
-    seen = {id(outer)}
-    while error is not None and id(error) not in seen:
-        seen.add(id(error))
-        # The names are those of requests, urllib3, HTTPX and aiohttp.
-        names = "ConnectTimeout ConnectTimeoutError NewConnectionError ConnectError ClientConnectorError".split()
-        if isinstance(error, (ConnectionRefusedError, socket.gaierror)) or type(error).__name__ in names:
-            return True
-        # urllib sets `reason` only if the request could not be sent.
-        if getattr(getattr(error, "reason", None), "errno", None) in (errno.EHOSTUNREACH, errno.ENETUNREACH):
-            return True
-        error = error.__cause__ or error.__context__
-    return False
-
-
 class Choice:
     """The instance for one call. Report the result, so that failing instances are ejected."""
 
@@ -58,15 +40,6 @@ class Choice:
 
     def failed(self) -> None:
         self._balancer.failed(self.instance)
-
-    def _report(self, outcome: object) -> None:
-        """Reports a response or an exception, by its HTTP status if it has one."""
-        response = getattr(outcome, "response", outcome)
-        status = getattr(response, "status_code", None) or getattr(response, "status", None)
-        if status in (502, 503, 504) or (isinstance(outcome, Exception) and not isinstance(status, int)):
-            self.failed()
-        else:
-            self.succeeded()
 
 
 @dataclass

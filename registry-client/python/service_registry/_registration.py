@@ -13,7 +13,7 @@ from typing import Literal
 from . import _fork
 from ._model import InstanceSpec, Json, RegistryError, Status, encode_spec, log
 from ._resource import Resource, notify
-from ._transport import MAX_BACKOFF, MAX_TIMEOUT, Retry, Transport, jitter, segment
+from ._transport import MAX_BACKOFF, MAX_TIMEOUT, MIN_TIMEOUT, Retry, Transport, jitter, segment
 
 RegistrationState = Literal["registering", "registered", "replaced", "rejected", "closed"]
 
@@ -45,6 +45,8 @@ class Registration(Resource):
         self._drained_at = self._close_by = math.inf
         # Only the thread uses the remaining fields.
         self._retry = Retry(transport, self._name)
+        # Two hung nodes must not use up a short TTL.
+        self._retry.min_timeout = min(MIN_TIMEOUT, max(0.5, spec.ttl / 7.5))
         self._retry.max_backoff = min(MAX_BACKOFF, spec.ttl / 6)
         self._client_id, self._sequence = str(uuid.uuid4()), 0
         self._pending: Json | None = None  # the Register request, which must not change between attempts

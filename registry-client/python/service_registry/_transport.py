@@ -34,6 +34,14 @@ def segment(name: str) -> str:
     return quote(name + " " if name in (".", "..") else name, safe="")
 
 
+def read_body(response: HTTPResponse) -> bytes:
+    body = bytearray()
+    # In small parts, because read() may allocate as much memory as it is asked for.
+    while len(body) < MAX_MESSAGE_BYTES and (part := response.read(1 << 16)):
+        body += part
+    return bytes(body)
+
+
 def decode_error(node: SplitResult, status: int, body: bytes) -> RegistryError:
     try:
         problem = json.loads(body)
@@ -63,7 +71,7 @@ class Transport:
         try:
             connection.sock.settimeout(timeout)
             with self.send(connection, node, method, path, body, {}) as response:
-                result: Json = json.loads(response.read(MAX_MESSAGE_BYTES))
+                result: Json = json.loads(read_body(response))
         except BaseException:
             connection.close()
             self.close_idle()
@@ -94,7 +102,7 @@ class Transport:
         response = connection.getresponse()
         if response.status != 200:
             with response:
-                raise decode_error(node, response.status, response.read(MAX_MESSAGE_BYTES))
+                raise decode_error(node, response.status, read_body(response))
         return response
 
     def close_idle(self) -> None:
@@ -115,7 +123,7 @@ class Retry:
 
     def __init__(self, transport: Transport, task: str) -> None:
         self.failures = 0
-        self.timeout = MIN_TIMEOUT
+        self.timeout = self.min_timeout = MIN_TIMEOUT
         self.max_timeout = MAX_TIMEOUT
         self.max_backoff = MAX_BACKOFF
         self._transport = transport
@@ -143,7 +151,7 @@ class Retry:
         start = time.monotonic()
         with self.attempt() as node:
             yield self._transport.request(node, self.timeout, method, path, body)
-        self.timeout = max(MIN_TIMEOUT, 2 * (time.monotonic() - start))
+        self.timeout = max(self.min_timeout, 2 * (time.monotonic() - start))
 
     def succeeded(self) -> None:
         if self.failures:

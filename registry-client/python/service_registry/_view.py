@@ -15,8 +15,9 @@ from typing import TypeVar
 from urllib.parse import SplitResult
 
 from . import _fork
-from ._balancer import Balancer, Choice, is_connect_failure, traffic_rule
+from ._balancer import Balancer, Choice, traffic_rule
 from ._model import Instance, NoInstanceError, RegistryError, log
+from ._outcomes import causes, is_connect_failure, is_failure
 from ._resource import Resource, notify
 from ._transport import MIN_TIMEOUT, Retry, Transport, decode_error, jitter
 from ._watch import Replica, read_events
@@ -26,6 +27,7 @@ T = TypeVar("T")
 MAX_SILENCE = 15  # nodes send a message at least every five seconds
 MAX_AGE = 10  # a node whose data is older may be partitioned
 MAX_CATCH_UP = 1  # after a fork, the wait for current instances before the inherited ones are used
+MAX_FIRST_WAIT = 10
 MAX_ATTEMPTS = 3
 
 
@@ -60,13 +62,11 @@ class View(Resource):
         self._catch_up()
         return traffic_rule(self._balancer.instances)
 
-    def wait(self, timeout: float | None = 10) -> None:
+    def wait(self, timeout: float | None = MAX_FIRST_WAIT) -> None:
         """Blocks until the first snapshot. Raises RegistryError after the timeout, or at once if it is rejected."""
         self._catch_up()
         with self._changed:
-            self._changed.wait_for(
-                lambda: self._synced or self._closed or (self.error and not self.error.transient), timeout
-            )
+            self._changed.wait_for(self._is_settled, timeout)
             if not self._synced:
                 reason = "CANCELLED" if self._closed else "UNREACHABLE"
                 error = self.error or RegistryError(reason, f"the view of {self.service} has no snapshot")
@@ -96,13 +96,17 @@ class View(Resource):
             except Exception as error:
                 choice = self._fail_over(choice, tried, error, outer)
             else:
-                choice._report(result)
+                _report(choice, result)
                 return result
 
     async def acall(self, request: Callable[[Instance], Awaitable[T]]) -> T:
         """Like `call`, for a coroutine. Never blocks the event loop."""
-        if not self._synced or not self._running or time.monotonic() < self._catch_up_by:
-            await asyncio.to_thread(self.wait)
+        self._start()
+        deadline = time.monotonic() + MAX_FIRST_WAIT
+        # Polls, because a thread for each waiting call would exhaust the executor of the event loop.
+        while time.monotonic() < (self._catch_up_by if self._is_settled() else deadline):
+            await asyncio.sleep(0.02)
+        self.wait(0)
         tried: list[str] = []
         choice, outer = self.choose(), sys.exc_info()[1]
         while True:
@@ -111,7 +115,7 @@ class View(Resource):
             except Exception as error:
                 choice = self._fail_over(choice, tried, error, outer)
             else:
-                choice._report(result)
+                _report(choice, result)
                 return result
 
     def close(self) -> None:
@@ -124,25 +128,32 @@ class View(Resource):
                 socket.socket.shutdown(self._socket, socket.SHUT_RDWR)  # leaves the TLS state to the reading thread
 
     def _fail_over(self, choice: Choice, tried: list[str], error: Exception, outer: BaseException | None) -> Choice:
-        choice._report(error)
+        chain = causes(error, outer)
+        _report(choice, *chain)
         tried.append(choice.instance.id)
-        if len(tried) < MAX_ATTEMPTS and is_connect_failure(error, outer) and (other := self._balancer.choose(tried)):
+        repeatable = len(tried) < MAX_ATTEMPTS and any(map(is_connect_failure, chain))
+        if repeatable and (other := self._balancer.choose(tried)):
             return other
         raise error
 
+    def _is_settled(self) -> bool:
+        error = self.error
+        return self._synced or self._closed or (error is not None and not error.transient)
+
     def _start(self) -> None:
-        threading.Thread(target=self._run, name="registry-view", daemon=True).start()
-        self._running = True
+        with self._changed:
+            if self._running or self._closed:
+                return
+            if self._synced and time.monotonic() - self._forked_at > MAX_CATCH_UP:
+                self._replica.position, self._catch_up_by = "", time.monotonic() + MAX_CATCH_UP
+            threading.Thread(target=self._run, name="registry-view", daemon=True).start()
+            self._running = True
 
     def _catch_up(self) -> None:
-        if self._running and not self.stale:
-            return
-        with self._changed:
-            if not self._running and not self._closed:
-                if self._synced and time.monotonic() - self._forked_at > MAX_CATCH_UP:
-                    self._replica.position, self._catch_up_by = "", time.monotonic() + MAX_CATCH_UP
-                self._start()
-            self._changed.wait_for(lambda: not self.stale, self._catch_up_by - time.monotonic())
+        if self.stale:
+            self._start()
+            with self._changed:
+                self._changed.wait_for(lambda: not self.stale, self._catch_up_by - time.monotonic())
 
     def _run(self) -> None:
         retry = Retry(self._transport, f"The view of {self.service}")
@@ -206,6 +217,7 @@ class View(Resource):
         with self._changed:
             if not self._closed:
                 self.stale, self.error = stale, error
+                self._catch_up_by = self._catch_up_by if stale else 0
                 self._changed.notify_all()
 
     def _after_fork(self) -> None:
@@ -214,3 +226,10 @@ class View(Resource):
         if self._running:
             self._forked_at = time.monotonic()
         self._running, self.stale, self._socket = False, True, None
+
+
+def _report(choice: Choice, *outcomes: object) -> None:
+    if any(map(is_failure, outcomes)):
+        choice.failed()
+    else:
+        choice.succeeded()
