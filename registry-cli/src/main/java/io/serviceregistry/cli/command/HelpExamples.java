@@ -48,6 +48,10 @@ final class HelpExamples {
         override list
         drain --zone eu-1 --for 1h
         undrain --zone eu-1
+        weight set payments -l version=2 --share 5
+        weight clear payments -l version=2
+        weight show payments
+        weight list
         hold release payments
         members list
         members add n4 --grpc n4:7401 --peer n4:7701 --raft n4:7601

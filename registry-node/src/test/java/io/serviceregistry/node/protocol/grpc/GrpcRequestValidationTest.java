@@ -74,6 +74,8 @@ class GrpcRequestValidationTest {
             "FinalizeUpgradeRequest",
             "SetOverrideRequest",
             "ClearOverrideRequest",
+            "SetWeightOverrideRequest",
+            "ClearWeightOverrideRequest",
             "ReleaseHoldRequest",
             "SetGrantRequest",
             "RevokeGrantRequest",

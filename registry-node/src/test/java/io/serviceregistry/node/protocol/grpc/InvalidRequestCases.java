@@ -83,6 +83,11 @@ final class InvalidRequestCases {
                     "request_id { client_id: 'c' sequence: 1 } status: EFFECTIVE_STATUS_DOWN " + key()),
             Map.entry("ClearOverrideRequest", "request_id { client_id: 'c' sequence: 1 } " + key()),
             Map.entry("ListOverridesRequest", ""),
+            Map.entry(
+                    "SetWeightOverrideRequest",
+                    "request_id { client_id: 'c' sequence: 1 } service: 'payments' weight: 5"),
+            Map.entry("ClearWeightOverrideRequest", "request_id { client_id: 'c' sequence: 1 } service: 'payments'"),
+            Map.entry("ListWeightOverridesRequest", ""),
             Map.entry("WhoAmIRequest", ""),
             Map.entry("SetGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
             Map.entry("RevokeGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
@@ -250,6 +255,22 @@ final class InvalidRequestCases {
             ListOverridesRequest | page_size | page_size: 1001 | page_size
             ListOverridesRequest | page_size | page_size: 4294967295 | page_size
             ListOverridesRequest | page_token | page_token: 'payments' | page token
+            SetWeightOverrideRequest | namespace | namespace: 'a b' | namespace
+            SetWeightOverrideRequest | service | !service | service
+            SetWeightOverrideRequest | instance_id | instance_id: 'a b' | instance_id
+            SetWeightOverrideRequest | selector | selector: 'a=' | selector
+            SetWeightOverrideRequest | weight | !weight | weight
+            SetWeightOverrideRequest | weight | weight: 1000001 | weight
+            SetWeightOverrideRequest | reason | reason: '@256@' | reason
+            SetWeightOverrideRequest | owner | owner: '@129@' | owner
+            SetWeightOverrideRequest | expires_after_millis | expires_after_millis: 2592000001 | expires_after_millis
+            ClearWeightOverrideRequest | namespace | namespace: 'a b' | namespace
+            ClearWeightOverrideRequest | service | !service | service
+            ClearWeightOverrideRequest | instance_id | instance_id: 'a b' | instance_id
+            ClearWeightOverrideRequest | selector | selector: 'a=' | selector
+            ListWeightOverridesRequest | namespace | namespace: 'a b' | namespace
+            ListWeightOverridesRequest | page_size | page_size: 1001 | page_size
+            ListWeightOverridesRequest | page_token | page_token: 'payments' | page token
             ReleaseHoldRequest | namespace | namespace: 'a b' | namespace
             ReleaseHoldRequest | service | !service | service
             SetGrantRequest | who | who: '' | who
