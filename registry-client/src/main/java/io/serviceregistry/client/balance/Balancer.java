@@ -94,7 +94,7 @@ public final class Balancer {
                 if (ConnectFailures.isTransportFailure(failure)) {
                     choice.failed();
                 }
-                if (attempt == MAX_ATTEMPTS || !ConnectFailures.isConnectFailure(failure)) {
+                if (attempt == MAX_ATTEMPTS || !ConnectFailures.wasNotSent(failure)) {
                     throw failure;
                 }
                 try {

@@ -1,6 +1,7 @@
 package io.serviceregistry.client.grpc;
 
 import io.grpc.ClientStreamTracer;
+import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.PickSubchannelArgs;
@@ -20,6 +21,7 @@ import io.serviceregistry.client.balance.ZonePreference;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Picks one of the connected instances for each gRPC call, and reports the result of the call for outlier ejection. Thread-safe. */
@@ -50,18 +52,26 @@ final class BalancedSubchannelPicker extends SubchannelPicker {
                     @Override
                     public ClientStreamTracer newClientStreamTracer(
                             ClientStreamTracer.StreamInfo info, Metadata headers) {
-                        return new ResultTracer(choice, info.getCallOptions().getDeadline());
+                        return new ResultTracer(
+                                choice,
+                                info.getCallOptions().getDeadline(),
+                                Context.current().getDeadline());
                     }
                 });
     }
 
     private static final class ResultTracer extends ClientStreamTracer {
-        private final Choice choice;
-        private final @Nullable Deadline deadline;
+        /** A server or an upstream caller with the same deadline may cancel the call just before it expires here. */
+        private static final long DEADLINE_SLACK_MILLIS = 20;
 
-        ResultTracer(Choice choice, @Nullable Deadline deadline) {
+        private final Choice choice;
+        private final @Nullable Deadline ownDeadline;
+        private final @Nullable Deadline inheritedDeadline;
+
+        ResultTracer(Choice choice, @Nullable Deadline ownDeadline, @Nullable Deadline inheritedDeadline) {
             this.choice = choice;
-            this.deadline = deadline;
+            this.ownDeadline = ownDeadline;
+            this.inheritedDeadline = inheritedDeadline;
         }
 
         /** Reports success at the first message, because a healthy stream may last for hours and end at its deadline. */
@@ -75,14 +85,18 @@ final class BalancedSubchannelPicker extends SubchannelPicker {
             switch (status.getCode()) {
                 case UNAVAILABLE, DEADLINE_EXCEEDED -> choice.failed();
                 case CANCELLED -> {
-                    // A server resets the stream at the deadline, possibly before the client's timer fires.
-                    if (deadline != null && deadline.isExpired()) {
+                    // gRPC's retry layer reports a timeout to the tracer as a cancellation.
+                    if (isDue(ownDeadline) || isDue(inheritedDeadline)) {
                         choice.failed();
                     }
                     choice.close();
                 }
                 default -> choice.succeeded();
             }
+        }
+
+        private static boolean isDue(@Nullable Deadline deadline) {
+            return deadline != null && deadline.timeRemaining(TimeUnit.MILLISECONDS) < DEADLINE_SLACK_MILLIS;
         }
     }
 }

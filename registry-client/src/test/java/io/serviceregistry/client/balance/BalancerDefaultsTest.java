@@ -9,12 +9,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.Warmup;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -89,6 +96,31 @@ class BalancerDefaultsTest {
                 }))
                 .isInstanceOf(ConnectException.class);
         assertThat(called).hasSize(Math.min(3, instances)).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aPostIsNotRepeatedIfTheHttpClientFailsToResendIt() throws IOException {
+        ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        URI uri = URI.create("http://127.0.0.1:" + server.getLocalPort());
+        CompletableFuture<Void> crash = CompletableFuture.runAsync(() -> {
+            try (Socket accepted = server.accept();
+                    server) {
+                assertThat(accepted.getInputStream().read()).isEqualTo('P');
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+
+        assertThatThrownBy(() -> balancer.call(choice -> {
+                    called.add(id(choice));
+                    HttpURLConnection post = (HttpURLConnection) uri.toURL().openConnection();
+                    post.setRequestMethod("POST");
+                    return post.getInputStream();
+                }))
+                .isInstanceOf(IOException.class);
+
+        crash.join();
+        assertThat(called).hasSize(1);
     }
 
     @Test

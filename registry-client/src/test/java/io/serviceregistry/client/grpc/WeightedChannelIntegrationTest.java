@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolverRegistry;
 import io.grpc.netty.NettyChannelBuilder;
@@ -27,6 +28,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -115,8 +119,8 @@ class WeightedChannelIntegrationTest {
         servers.get("bad").hang();
 
         for (int i = 0; i < 5; i++) {
-            assertThatThrownBy(() -> NameEchoServer.fetchName(channel, Duration.ofMillis(300)))
-                    .hasMessageStartingWith("DEADLINE_EXCEEDED");
+            boolean inherited = i % 2 == 0;
+            assertThatThrownBy(() -> callWithDeadline(channel, inherited)).hasMessageStartingWith("DEADLINE_EXCEEDED");
             assertThat(NameEchoServer.fetchName(channel)).isEqualTo("good");
         }
 
@@ -161,6 +165,20 @@ class WeightedChannelIntegrationTest {
             return channel;
         } finally {
             NameResolverRegistry.getDefaultRegistry().deregister(provider);
+        }
+    }
+
+    /** Makes a call with its own deadline, or with one from the context, as inside a server's handler. */
+    private static String callWithDeadline(ManagedChannel channel, boolean inherited) throws Exception {
+        if (!inherited) {
+            return NameEchoServer.fetchName(channel, Duration.ofMillis(300));
+        }
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try (Context.CancellableContext context =
+                Context.current().withDeadlineAfter(300, TimeUnit.MILLISECONDS, timer)) {
+            return context.call(() -> NameEchoServer.fetchName(channel));
+        } finally {
+            timer.shutdownNow();
         }
     }
 
