@@ -24,6 +24,7 @@ record RegistrationModel(
         HealthCheckModel checks,
         WeightModel weights) {
     private static final int MAX_REPLACED = 100_000;
+    private static final int DEFAULT_WEIGHT = 100;
 
     Outcome register(RegisterInstance command) {
         InstanceSpec spec = command.getSpec();
@@ -44,15 +45,19 @@ record RegistrationModel(
         changes.touch(name, reason);
         previous.ifPresent(instance -> replace(name, instance.getLeaseId()));
         long leaseId = state.grantLease(LeaseRecord.newBuilder().setKey(spec.getKey()), spec.getTtlMillis());
+        boolean conditional = command.hasPreviousLeaseId() || command.getExpectedRevision() != 0;
+        InstanceSpec declared = previous.filter(
+                        old -> !old.hasLapsedAtMillis() && (conditional || spec.getWeight() != DEFAULT_WEIGHT))
+                .map(old -> WeightModel.withoutEcho(old, kept.get()))
+                .orElse(kept.get());
         InstanceRecord.Builder registered = InstanceRecord.newBuilder()
-                .setSpec(WeightModel.withoutEcho(previous.orElse(InstanceRecord.getDefaultInstance()), kept.get()))
+                .setSpec(declared)
                 .setLeaseId(leaseId)
                 .setRegisteredRevision(changes.revisionAfter())
                 .setModifiedRevision(changes.revisionAfter())
                 .setRegisteredAtMillis(state.nowMillis)
                 .setModifiedAtMillis(state.nowMillis)
                 .setReason(reason.getNumber());
-        boolean conditional = command.hasPreviousLeaseId() || command.getExpectedRevision() != 0;
         Optional<InstanceRecord> ready =
                 previous.filter(old -> conditional && !old.hasLapsedAtMillis() && weights.isReady(old));
         state.put(weights.derive(ready, registered).build());

@@ -66,7 +66,10 @@ final class InstanceCommandHandler {
             leases.replace(previous.leaseId(), key);
             preservation.recovered(previous.leaseId());
         }
-        InstanceSpec spec = InstanceWeightHandler.ignoringEchoedWeight(previous, requested).toBuilder()
+        if (previous != null && mayBeWrittenBack(previous, command)) {
+            requested = InstanceWeightHandler.ignoringEchoedWeight(previous, requested);
+        }
+        InstanceSpec spec = requested.toBuilder()
                 .key(previous == null ? catalog.internKey(key) : previous.key())
                 .build();
         Lease lease = leases.grant(spec.key(), spec.ttlMillis(), context.timeMillis());
@@ -81,6 +84,12 @@ final class InstanceCommandHandler {
     private static boolean isSameProcess(Instance previous, RegisterInstance command) {
         return !previous.expired()
                 && (command.expectedRevision() != 0 || command.condition() == Condition.PREVIOUS_LEASE);
+    }
+
+    /** A new process that follows an expired one, or that has the default weight, matches an override only by coincidence. */
+    private static boolean mayBeWrittenBack(Instance previous, RegisterInstance command) {
+        return isSameProcess(previous, command)
+                || (!previous.expired() && command.spec().weight() != InstanceSpec.DEFAULT_WEIGHT);
     }
 
     private @Nullable CommandOutcome checkExisting(Instance previous, RegisterInstance command) {

@@ -57,8 +57,8 @@ record InstanceWeightHandler(
     }
 
     /** Keeps the declared weight if a write repeats that of the override, which a read-modify-write would otherwise make permanent. */
-    static InstanceSpec ignoringEchoedWeight(@Nullable Instance previous, InstanceSpec requested) {
-        return previous != null && Objects.equals(previous.overriddenWeight(), requested.weight())
+    static InstanceSpec ignoringEchoedWeight(Instance previous, InstanceSpec requested) {
+        return Objects.equals(previous.overriddenWeight(), requested.weight())
                 ? requested.withWeight(previous.declaredSpec().weight())
                 : requested;
     }

@@ -92,6 +92,17 @@ class InstanceWeightHandlerTest {
     }
 
     @Test
+    void aRedeployedCanaryKeepsTheWeightThatItWasPromotedTo() {
+        registry.apply(register(SPEC.withWeight(5)));
+        set("c", "", 100);
+
+        registry.apply(register(SPEC));
+        set("c", "", SetWeightOverride.CLEAR);
+
+        assertThat(weight()).isEqualTo(100);
+    }
+
+    @Test
     void theLeaderEndsAnExpiredOverride() {
         registry.apply(register(SPEC));
         registry.apply(new SetWeightOverride(scope("c", ""), 5, "", "", 2_000));
