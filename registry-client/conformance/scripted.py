@@ -86,8 +86,9 @@ def a_registration_is_repeated_unchanged_on_the_next_node(client: Session, nodes
 
 @fast
 def only_an_invalid_field_ends_a_registration(client: Session, nodes: ScriptedNodes) -> None:
-    client.register()
+    client("register", service="orders", uri="http://[::1]:80/")
     (first := nodes.expect("POST")).reject(429, "REGISTRY_FULL")
+    equal(first.body["instance"]["key"], {"instance_id": "[::1]:80"})
     (second := nodes.expect("POST")).reject(400, "INVALID_FIELD")
     assert first.body["request_id"] != second.body["request_id"]
     client.await_state("rejected")
@@ -130,6 +131,7 @@ def close_drains_and_then_deregisters(client: Session, nodes: ScriptedNodes) -> 
     equal((drain.body["status"], request.method), ("REPORTED_STATUS_DRAINING", "DELETE"))
     assert request.path.endswith(f"?lease_id={LEASE}") and request.time - drain.time > 1.9
     closed.result(PATIENCE)
+    assert "closed" in client.error("update", weight=1)
 
 
 @fast
@@ -285,6 +287,18 @@ def a_short_lease_survives_two_hung_nodes(client: Session, nodes: ScriptedNodes)
     (renewed := nodes.expect("POST")).renew("RENEWED")
     attempts = [nodes.expect("POST") for _ in nodes.urls]
     assert attempts[-1].time - renewed.time < 6
+
+
+@slow
+def the_grpc_port_is_named_as_a_cause(client: Session, nodes: ScriptedNodes) -> None:
+    def answer_with_a_settings_frame() -> bool:
+        while not nodes.requests.empty():
+            with nodes.expect().connection as connection:
+                connection.sendall(bytes.fromhex("000000040000000000"))
+        return client.driver.process.printed(client.name, "gRPC port")
+
+    client.register(id=client.name)
+    eventually(answer_with_a_settings_frame)
 
 
 @slow

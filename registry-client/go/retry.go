@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"net/http"
+	"strings"
 	"time"
 )
 
@@ -68,6 +69,8 @@ func (r *retry) attempt(ctx context.Context, try func(context.Context, string, *
 	if errors.Is(context.Cause(ctx), errTimeout) {
 		r.timeout *= 2
 		err = errTimeout
+	} else if strings.Contains(err.Error(), "malformed HTTP") { // net/http exports no type for it
+		err = errors.New("no HTTP/1.1 response (expected: the HTTP port of a node, not its gRPC port)")
 	}
 	return &Error{Reason: "UNREACHABLE", Detail: r.client.nodes[r.node] + ": " + err.Error(), cause: err}
 }

@@ -53,7 +53,9 @@ function encodeSpec(spec) {
   checkName('service', spec.service);
   const url = parseUrl('uri', spec.uri);
   check(!['0.0.0.0', '[::]', 'undefined'].includes(url.hostname), 'uri', spec.uri, 'an address that callers can reach');
-  const {id = url.host, status = 'UP', weight = 100, zone = '', tags = [], metadata = {}, endpoints = {}} = spec;
+  const address = /\/\/(?:[^/?#]*@)?([^/?#]+)/.exec(spec.uri)?.[1]; // url.host omits a default port
+  check(address, 'uri', spec.uri, 'SCHEME://HOST:PORT');
+  const {id = address, status = 'UP', weight = 100, zone = '', tags = [], metadata = {}, endpoints = {}} = spec;
   const {ttlMs = 15_000, warmupMs = 0} = spec;
   check(isWord(id, 255), 'id', id, '1 to 255 visible ASCII characters');
   check(STATUSES.includes(status), 'status', status, STATUSES.join(', '));

@@ -13,6 +13,7 @@ const WARN_AFTER_MS = 5000; // longer than a leader election
 const WARN_INTERVAL_MS = 60_000;
 const MAX_IDLE_CONNECTIONS = 4;
 const MAX_MESSAGE_LENGTH = 256 << 20; // enough for a lookup of 100,000 instances
+const NOT_HTTP = 'no HTTP/1.1 response (expected: the HTTP port of a node, not its gRPC port)';
 
 const between = (min, max) => min + Math.random() * (max - min);
 
@@ -118,7 +119,8 @@ class Retry {
     } catch (error) {
       if (error instanceof RegistryError) throw error;
       if (controller.signal.aborted) this.timeoutMs *= 2;
-      const cause = controller.signal.aborted ? 'timed out' : error.message || error.code;
+      const message = error.code === 'HPE_INVALID_CONSTANT' ? NOT_HTTP : error.message || error.code;
+      const cause = controller.signal.aborted ? 'timed out' : message;
       throw new RegistryError('UNREACHABLE', `${nodes[this.#index]}: ${cause}`);
     } finally {
       clearTimeout(timer);

@@ -121,7 +121,7 @@ class Client(Resource):
         # Each step starts for all registrations before the next one, so that their waiting times overlap.
         registrations = [each for each in resources if isinstance(each, Registration)]
         for registration in registrations:
-            registration.update(status="DRAINING")
+            registration._change({"status": "DRAINING"})
         for registration in registrations:
             registration._start_closing()
         for resource in resources:

@@ -76,21 +76,15 @@ class Registration(Resource):
         self, *, status: Status | None = None, weight: int | None = None, metadata: Mapping[str, str] | None = None
     ) -> None:
         """Changes the given fields in the background. `metadata` replaces all entries."""
+        if self.state in ("closed", "rejected"):
+            raise RuntimeError(f"{self._name} is {self.state} in this process")
         given = {"status": status, "weight": weight, "metadata": metadata}
-        changes: Json = {name: value for name, value in given.items() if value is not None}
-        with self._changed:
-            self.spec = dataclasses.replace(self.spec, **changes)
-            encoded = encode_spec(self.spec)
-            encoded["metadata"] = {"entries": encoded["metadata"]}
-            self._unconfirmed = {**self._unconfirmed, **{name: encoded[name] for name in changes}}
-            draining = self.spec.status == "DRAINING"
-            self._drained_at = min(self._drained_at, time.monotonic() + MAX_DRAIN_TIME) if draining else math.inf
-            self._changed.notify_all()
+        self._change({name: value for name, value in given.items() if value is not None})
 
     def drain(self) -> None:
         """Sets the status DRAINING, and blocks until callers have had time to notice: two to five seconds."""
         with self._changed:
-            self.update(status="DRAINING")
+            self._change({"status": "DRAINING"})
             while self.state == "registered" and 0 < (left := self._drained_at - time.monotonic()) < math.inf:
                 self._changed.wait(left)
 
@@ -102,6 +96,16 @@ class Registration(Resource):
             if self.state == "registered":
                 log.warning("%s was not removed, and will expire: %s", self._name, self.error or "no response")
         self._transition("closed")
+
+    def _change(self, changes: Json) -> None:
+        with self._changed:
+            self.spec = dataclasses.replace(self.spec, **changes)
+            encoded = encode_spec(self.spec)
+            encoded["metadata"] = {"entries": encoded["metadata"]}
+            self._unconfirmed = {**self._unconfirmed, **{name: encoded[name] for name in changes}}
+            draining = self.spec.status == "DRAINING"
+            self._drained_at = min(self._drained_at, time.monotonic() + MAX_DRAIN_TIME) if draining else math.inf
+            self._changed.notify_all()
 
     def _start_closing(self) -> None:
         self.drain()

@@ -12,7 +12,7 @@ import time
 import weakref
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
+from http.client import BadStatusLine, HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
 from urllib.parse import SplitResult, quote
 
 from . import _fork
@@ -25,6 +25,8 @@ WARN_AFTER = 5  # longer than a leader election
 WARN_INTERVAL = 60
 MAX_IDLE_CONNECTIONS = 4
 MAX_MESSAGE_BYTES = 256 << 20  # enough for a lookup of 100,000 instances
+
+NOT_HTTP = "no HTTP/1.1 response (expected: the HTTP port of a node, not its gRPC port)"
 
 jitter = random.SystemRandom()  # differs between processes, even if the application sets a seed
 
@@ -143,7 +145,8 @@ class Retry:
         except (OSError, HTTPException, ValueError, LookupError, TypeError, AttributeError) as error:
             if isinstance(error, socket.timeout):
                 self.timeout *= 2
-            raise RegistryError("UNREACHABLE", f"{nodes[self._index].geturl()}: {error!r}") from error
+            cause = NOT_HTTP if type(error) is BadStatusLine else repr(error)
+            raise RegistryError("UNREACHABLE", f"{nodes[self._index].geturl()}: {cause}") from error
 
     @contextmanager
     def request(self, method: str, path: str, body: Json | None = None) -> Iterator[Json]:
