@@ -98,6 +98,7 @@ public final class MemberIdTransport implements GrpcServices {
     public void checkFollowers(RaftServer.Division division) {
         if (division.getInfo().isLeader()) {
             silent.checkFollowers(
+                    division.getInfo().getCurrentTerm(),
                     division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList());
         }
     }

@@ -31,6 +31,8 @@ final class UnresponsiveMemberMonitor {
     /** The times of the first and the last vote request that a member has not responded to. */
     private record VoteRequests(long firstNanos, long lastNanos) {}
 
+    private record Leadership(long term, long sinceNanos) {}
+
     private final Clock clock;
     private final long voterTimeoutNanos;
     private final long followerTimeoutNanos;
@@ -38,6 +40,7 @@ final class UnresponsiveMemberMonitor {
     private final Map<RaftPeerId, VoteRequests> voters = new ConcurrentHashMap<>();
     private final Map<RaftPeerId, Long> failingSinceNanos = new ConcurrentHashMap<>();
     private final Map<RaftPeerId, Long> disconnectedAtNanos = new ConcurrentHashMap<>();
+    private volatile Leadership leadership = new Leadership(-1, 0);
 
     /**
      * @param requestTimeout how long a voter may be unresponsive
@@ -85,11 +88,21 @@ final class UnresponsiveMemberMonitor {
     }
 
     /** Disconnects the followers that have been unresponsive for too long. Called on the leader. */
-    void checkFollowers(Iterable<ServerRpcProto> followers) {
+    void checkFollowers(long term, Iterable<ServerRpcProto> followers) {
+        long now = clock.monotonicNanos();
+        if (leadership.term() != term) {
+            leadership = new Leadership(term, now);
+        }
+        // A new leader backdates each follower's last response by the maximum election timeout, which grows on slow
+        // disks.
+        long leadingNanos = now - leadership.sinceNanos();
         for (ServerRpcProto follower : followers) {
             checkIdleTime(
                     RaftPeerId.valueOf(follower.getId().getId()),
-                    Duration.ofMillis(follower.getLastRpcElapsedTimeMs()).toNanos(),
+                    Math.min(
+                            leadingNanos,
+                            Duration.ofMillis(follower.getLastRpcElapsedTimeMs())
+                                    .toNanos()),
                     followerTimeoutNanos);
         }
     }

@@ -72,7 +72,7 @@ class UnresponsiveMemberMonitorTest {
     void disconnectsAnUnresponsiveFollowerEveryFiveSeconds() {
         for (int second = 1; second <= 16; second++) {
             clock.advance(Duration.ofSeconds(1));
-            members.checkFollowers(List.of(unresponsiveFor(Duration.ofSeconds(second))));
+            members.checkFollowers(1, List.of(unresponsiveFor(Duration.ofSeconds(second))));
         }
         assertThat(disconnected).hasSize(3);
     }
@@ -81,8 +81,18 @@ class UnresponsiveMemberMonitorTest {
     void keepsAResponsiveFollowerConnected() {
         for (int second = 1; second <= 60; second++) {
             clock.advance(Duration.ofSeconds(1));
-            members.checkFollowers(List.of(unresponsiveFor(Duration.ofMillis(700))));
+            members.checkFollowers(1, List.of(unresponsiveFor(Duration.ofMillis(700))));
         }
+        assertThat(disconnected).isEmpty();
+    }
+
+    @Test
+    void aNewLeaderCountsOnlyTheSilenceSinceItsElection() {
+        members.checkFollowers(1, List.of());
+        clock.advance(Duration.ofMinutes(1));
+
+        members.checkFollowers(2, List.of(unresponsiveFor(Duration.ofSeconds(7))));
+
         assertThat(disconnected).isEmpty();
     }
 
