@@ -95,7 +95,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
     }
 
     private @Nullable NodeStream open(String node) {
-        ManagedChannel channel = channels.channelTo(node);
+        ManagedChannel channel = channels.channelTo(RenewalStreams.addressOf(node));
         if (channel == null) {
             return null;
         }
@@ -109,19 +109,19 @@ public final class GrpcRenewalStreams implements RenewalStreams {
      * Detects a GOAWAY, which gRPC exposes only as the channel leaving READY while its streams continue. Registers one listener per
      * channel, because gRPC retains listeners until the state changes.
      */
-    private void watchForGoAway(String node, ManagedChannel channel) {
+    private void watchForGoAway(ManagedChannel channel) {
         if (monitored.add(channel)) {
-            channel.notifyWhenStateChanged(
-                    ConnectivityState.READY, () -> scheduler.execute(() -> retire(node, channel)));
+            channel.notifyWhenStateChanged(ConnectivityState.READY, () -> scheduler.execute(() -> retire(channel)));
         }
     }
 
-    private void retire(String node, ManagedChannel channel) {
+    private void retire(ManagedChannel channel) {
         monitored.remove(channel);
-        NodeStream stream = streams.get(node);
-        if (stream != null && stream.hasResponse) {
-            stream.retired = true;
-            channel.getState(true); // starts a new connection
+        for (NodeStream stream : streams.values()) {
+            if (stream.channel.equals(channel) && stream.hasResponse) {
+                stream.retired = true;
+                channel.getState(true); // starts a new connection
+            }
         }
     }
 
@@ -131,6 +131,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
 
     private final class NodeStream implements ClientResponseObserver<KeepAliveRequest, KeepAliveResponse> {
         private final String node;
+        private final String address;
         private final ManagedChannel channel;
         private @Nullable ClientCallStreamObserver<KeepAliveRequest> requests;
         private final Set<Long> pendingIds = new LinkedHashSet<>();
@@ -141,6 +142,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
 
         NodeStream(String node, ManagedChannel channel) {
             this.node = node;
+            this.address = RenewalStreams.addressOf(node);
             this.channel = channel;
         }
 
@@ -190,7 +192,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
                 }
                 if (streams.get(node) == this && !hasResponse) {
                     hasResponse = true;
-                    watchForGoAway(node, channel);
+                    watchForGoAway(channel);
                 }
                 if ((replaced || streams.get(node) == this) && renewer != null) {
                     deliver(renewer, response);
@@ -214,7 +216,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
                     AttemptFailure failure =
                             new AttemptFailure(Status.fromThrowable(error), Status.trailersFromThrowable(error), true);
                     RegistryException cause =
-                            GrpcExceptionMapper.toException(failure, CallRetrySafety.READ, "KeepAlive at " + node);
+                            GrpcExceptionMapper.toException(failure, CallRetrySafety.READ, "KeepAlive at " + address);
                     lastError = cause.getMessage();
                     if (cause instanceof AccessRefusedException denial) {
                         renewer.onAccessDenied(node, denial);
@@ -233,19 +235,19 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         private void deliver(LeaseRenewer to, KeepAliveResponse response) {
             long id = response.getCorrelationId();
             if (response.hasHeader()) {
-                headers.accept(node, response.getHeader());
+                headers.accept(address, response.getHeader());
             }
             if (isRenewal(response)) {
                 lastError = null;
                 ClusterIdentity cluster = ClusterIdentity.of(response.getHeader());
                 to.onResponse(node, id, cluster, ClientResponseMapper.outcomes(response.getExceptionsList()));
             } else if (response.getError() == ErrorReason.ERROR_REASON_UNAUTHENTICATED) {
-                to.onAccessDenied(node, id, GrpcExceptionMapper.renewalDenied(node, UNAUTHENTICATED));
+                to.onAccessDenied(node, id, GrpcExceptionMapper.renewalDenied(address, UNAUTHENTICATED));
             } else if (response.getError() == ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
-                to.onAccessDenied(node, id, GrpcExceptionMapper.renewalDenied(node, PERMISSION_DENIED));
+                to.onAccessDenied(node, id, GrpcExceptionMapper.renewalDenied(address, PERMISSION_DENIED));
             } else {
                 log.debug("{} did not renew: {}", node, response.getError());
-                lastError = node + " responded with " + response.getError();
+                lastError = address + " responded with " + response.getError();
                 to.onRejected(node, id);
             }
         }

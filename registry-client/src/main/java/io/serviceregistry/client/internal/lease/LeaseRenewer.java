@@ -331,7 +331,7 @@ public final class LeaseRenewer {
     private void send(List<TrackedLease> requested, String node, int turn) {
         long now = loop.nowNanos();
         if (requested.stream().allMatch(lease -> outstanding.isOverdueAt(node, lease, now))) {
-            continueRound(requested, node, turn);
+            continueRound(requested, node, turn, true);
             return;
         }
         long timeout = Long.MAX_VALUE;
@@ -358,13 +358,13 @@ public final class LeaseRenewer {
     private void tryNext(RenewalAttempt attempt) {
         List<TrackedLease> waiting = attempt.currentLeases();
         if (!waiting.isEmpty()) {
-            continueRound(waiting, attempt.node, attempt.turn);
+            continueRound(waiting, attempt.node, attempt.turn, attempt.timedOut);
         }
     }
 
-    private void continueRound(List<TrackedLease> waiting, String failedNode, int turn) {
+    private void continueRound(List<TrackedLease> waiting, String failedNode, int turn, boolean timedOut) {
         nodes.onFailure(failedNode);
-        if (turn < nodes.all().size()) {
+        if (turn < (timedOut ? nodes.streams() : nodes.all()).size()) {
             send(waiting, nodes.after(failedNode), turn + 1);
             return;
         }
@@ -402,7 +402,8 @@ public final class LeaseRenewer {
                 deny(
                         lease,
                         attempt,
-                        GrpcExceptionMapper.renewalDenied(attempt.node, ErrorReason.PERMISSION_DENIED),
+                        GrpcExceptionMapper.renewalDenied(
+                                RenewalStreams.addressOf(attempt.node), ErrorReason.PERMISSION_DENIED),
                         jitter);
             case UNRECOGNIZED -> {
                 if (lease.attempt == attempt) {

@@ -10,6 +10,15 @@ import java.util.List;
  */
 public interface RenewalStreams {
 
+    /** Separates an address from the number of a further stream to it. Each such name counts as a node of its own. */
+    char STREAM_SEPARATOR = '#';
+
+    /** Returns the address of a node name. */
+    static String addressOf(String node) {
+        int separator = node.indexOf(STREAM_SEPARATOR);
+        return separator < 0 ? node : node.substring(0, separator);
+    }
+
     /** Sends a renewal request on the stream to a node, and opens the stream if needed. Never blocks. */
     void send(String node, long correlationId, List<Long> leaseIds);
 

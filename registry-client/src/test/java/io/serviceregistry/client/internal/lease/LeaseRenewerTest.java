@@ -45,6 +45,18 @@ class LeaseRenewerTest {
         assertThat(listener.unknown).containsExactly(1L);
     }
 
+    @Test
+    void aLateRenewalAtTheOnlyAddressIsRepeatedOnAnotherStream() {
+        ring = List.of("proxy");
+        nodes.delay("proxy", Duration.ofHours(1));
+        addLease(1);
+
+        scheduler.advance(TTL);
+
+        assertThat(listener.renewals).isEqualTo(2);
+        assertThat(nodes.sent()).extracting(request -> request.node()).containsExactly("proxy", "proxy#1", "proxy#1");
+    }
+
     @Nested
     class Schedule {
 
