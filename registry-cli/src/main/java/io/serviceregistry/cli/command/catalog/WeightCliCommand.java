@@ -30,9 +30,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** The {@code weight} commands, with which an operator shifts traffic between the instances of a service. */
 @Command(
@@ -58,6 +60,7 @@ public final class WeightCliCommand extends CommandGroup {
         @Option(
                 names = "--share",
                 paramLabel = "PERCENT",
+                converter = Percent.class,
                 description =
                         "Set the weight that now gives the selected instances this share of the calls in total, such as 5.")
         private @Nullable Double share;
@@ -157,6 +160,17 @@ public final class WeightCliCommand extends CommandGroup {
                     json,
                     overrides -> StatusOverrideFormatter.weightTable(overrides, now),
                     "No weight overrides.");
+        }
+    }
+
+    /** Parses a number with an optional percent sign. */
+    static final class Percent implements ITypeConverter<Double> {
+        @Override
+        public Double convert(String text) {
+            if (!text.matches("[0-9]*\\.?[0-9]+%?")) {
+                throw new TypeConversionException(text + " (expected: a percentage, such as 5 or 0.5%)");
+            }
+            return Double.valueOf(text.replace("%", ""));
         }
     }
 

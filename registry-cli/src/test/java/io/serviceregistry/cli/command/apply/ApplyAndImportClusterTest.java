@@ -339,7 +339,7 @@ class ApplyAndImportClusterTest {
         String files =
                 "services: [{service: web, id: a, namespace: w}, {service: web, id: b, namespace: w, tags: [canary]}]";
         apply(0, "weights", files, "");
-        assertThat(run(0, "weight set web -n w -l canary --share 20 --for 1h")).contains(": 25,", "80.0%", "20.0%");
+        assertThat(run(0, "weight set web -n w -l canary --share 20% --for 1h")).contains(": 25,", "80.0%", "20.0%");
         assertThat(run(2, "weight set web -n w --weight 5")).contains("exactly one of ID");
         assertThat(run(2, "weight set web b -n w --share 0.01")).contains("nearest possible share is 1.0%");
         assertThat(apply(0, "weights", files, "")).isEqualTo("2 unchanged.\n");
