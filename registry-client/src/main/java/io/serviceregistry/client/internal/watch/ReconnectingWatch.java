@@ -266,9 +266,10 @@ public final class ReconnectingWatch {
         scheduleLivenessCheck(number, placement);
     }
 
-    /** Returns the requested read options, or a local read if stale data is allowed and every node has failed to guarantee freshness. */
+    /** Returns the requested read options, or a local read if stale data is allowed and every node is down or cannot guarantee freshness. */
     private ReadOptions read() {
-        boolean allRejected = freshnessErrors >= env.nodes().ring().size();
+        boolean allRejected =
+                freshnessErrors > 0 && failures >= env.nodes().ring().size();
         return allowStale && allRejected ? ReadOptions.local() : ClientRequestMapper.adapt(query.read(), cluster);
     }
 
