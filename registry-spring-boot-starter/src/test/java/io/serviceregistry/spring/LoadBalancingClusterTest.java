@@ -48,6 +48,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 
 /** Tests where the calls of an application go. The interoperability trial {@code starter} covers OpenFeign and Gateway. */
 @ServiceRegistryTest
+@SuppressWarnings("removal") // RestTemplate in Spring 7.1
 class LoadBalancingClusterTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static ConfigurableApplicationContext application;

@@ -23,6 +23,7 @@ class BlockingFailover extends BlockingLoadBalancerClient {
     @Override
     public <T> @Nullable ServiceInstance choose(String service, Request<T> request) {
         CallAttempts call = Objects.requireNonNullElseGet(CallAttempts.ofThread(), CallAttempts::new);
+        call.leaveChosen();
         try (var scope = call.bindToThread()) {
             call.setChosen(super.choose(service, request));
             return call.chosen();

@@ -2,6 +2,7 @@ package io.serviceregistry.spring.internal;
 
 import io.serviceregistry.client.balance.Balancer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,11 @@ public final class CallAttempts {
         chosen = instance;
     }
 
+    /** Counts the current instance, if any, as tried. Spring Retry chooses again without reporting the failure here. */
+    void leaveChosen() {
+        Optional.ofNullable(chosen).map(BalancedService::address).ifPresent(tried::add);
+    }
+
     boolean avoidsEjected() {
         return avoidsEjected;
     }
@@ -83,7 +89,7 @@ public final class CallAttempts {
         boolean hasOther = services.findOwner(failed)
                 .filter(service -> !untried(service.instances(null)).isEmpty())
                 .isPresent();
-        if (!hasOther || !HttpFailures.wasNotSent(method, failure, failed)) {
+        if (!hasOther || !HttpFailures.isRepeatable(method, failure, failed)) {
             return false;
         }
         LOG.debug(

@@ -33,8 +33,11 @@ final class HttpFailures {
                         || cause.getClass().getName().endsWith("TimeoutException"));
     }
 
-    /** Returns true if a failed request did not reach the instance. May block for a second. */
-    static boolean wasNotSent(String method, Throwable failure, ServiceInstance instance) {
+    /**
+     * Returns true if a failed request did not reach the instance, or if it is a read that the HTTP client was already resending. That happens
+     * to every read on a pooled connection to a crashed instance. May block for a second.
+     */
+    static boolean isRepeatable(String method, Throwable failure, ServiceInstance instance) {
         boolean readOnly = method.equals("GET") || method.equals("HEAD");
         return ConnectFailures.isConnectFailure(failure)
                 && (readOnly || causes(failure).noneMatch(HttpFailures::followsLostConnection))

@@ -1,7 +1,5 @@
 package io.serviceregistry.spring.internal;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
@@ -54,12 +52,16 @@ final class ServletGatewayFailover implements LoadBalancerLifecycle<Object, Obje
 
     private ServerResponse exchange(ProxyExchange proxy, ProxyExchange.Request original, FirstChoice first) {
         CallAttempts call = new CallAttempts();
-        boolean hadBody = hasUnreadBody(original);
+        RewindableServletRequest body = new RewindableServletRequest(original.getServerRequest());
         ServiceInstance instance = first.instance();
-        ProxyExchange.Request request = original;
+        ProxyExchange.RequestBuilder request = proxy.request(body.asServerRequest())
+                .method(original.getMethod())
+                .headers(original.getHeaders())
+                .uri(original.getUri());
+        original.getResponseConsumers().forEach(request::responseConsumer);
         while (true) {
             try {
-                ServerResponse response = proxy.exchange(request);
+                ServerResponse response = proxy.exchange(request.build());
                 services.report(instance, HttpFailures.isUnavailable(response.statusCode()));
                 return response;
             } catch (RuntimeException failure) {
@@ -67,9 +69,7 @@ final class ServletGatewayFailover implements LoadBalancerLifecycle<Object, Obje
                     services.report(instance, true);
                 }
                 call.setChosen(instance);
-                // An HTTP client with interceptors consumes the body before it connects.
-                if (hadBody != hasUnreadBody(original)
-                        || !call.failOver(services, original.getMethod().name(), failure)) {
+                if (!call.failOver(services, original.getMethod().name(), failure) || !body.rewind()) {
                     throw failure;
                 }
                 try (var scope = call.bindToThread()) {
@@ -78,26 +78,8 @@ final class ServletGatewayFailover implements LoadBalancerLifecycle<Object, Obje
                 if (instance == null) {
                     throw failure;
                 }
-                request = copyFor(instance, original, proxy);
+                request.uri(balancer.reconstructURI(instance, original.getUri()));
             }
-        }
-    }
-
-    private ProxyExchange.Request copyFor(
-            ServiceInstance instance, ProxyExchange.Request original, ProxyExchange proxy) {
-        ProxyExchange.RequestBuilder copy = proxy.request(original.getServerRequest())
-                .method(original.getMethod())
-                .headers(original.getHeaders())
-                .uri(balancer.reconstructURI(instance, original.getUri()));
-        original.getResponseConsumers().forEach(copy::responseConsumer);
-        return copy.build();
-    }
-
-    private static boolean hasUnreadBody(ProxyExchange.Request request) {
-        try {
-            return !request.getServerRequest().servletRequest().getInputStream().isFinished();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }
