@@ -11,6 +11,8 @@
   <properties>
     <boot.version>4.2.0</boot.version>
     <cloud.version>2026.0.0</cloud.version>
+    <reactive-gateway>spring-cloud-starter-gateway-server-webflux</reactive-gateway>
+    <servlet-gateway>spring-cloud-starter-gateway-server-webmvc</servlet-gateway>
   </properties>
 
   <build>
@@ -88,6 +90,74 @@
         <dependency>
           <groupId>org.springframework.boot</groupId>
           <artifactId>spring-boot-starter-json</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- The oldest generation that the starter supports. It also covers Spring Retry, which changes the blocking clients. -->
+    <profile>
+      <id>boot-3.2</id>
+      <properties>
+        <boot.version>3.2.12</boot.version>
+        <cloud.version>2023.0.3</cloud.version>
+        <reactive-gateway>spring-cloud-starter-gateway</reactive-gateway>
+        <servlet-gateway>spring-cloud-gateway-server-mvc</servlet-gateway>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.retry</groupId>
+          <artifactId>spring-retry</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>web</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-web</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-actuator</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>netflix</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-netflix-eureka-client</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>servlet</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-openfeign</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>${servlet-gateway}</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>reactive</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>${reactive-gateway}</artifactId>
         </dependency>
       </dependencies>
     </profile>
