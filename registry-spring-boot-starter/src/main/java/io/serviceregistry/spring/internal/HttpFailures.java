@@ -39,21 +39,8 @@ final class HttpFailures {
      */
     static boolean isRepeatable(String method, Throwable failure, ServiceInstance instance) {
         boolean readOnly = method.equals("GET") || method.equals("HEAD");
-        return ConnectFailures.isConnectFailure(failure)
-                && (readOnly || causes(failure).noneMatch(HttpFailures::followsLostConnection))
+        return (readOnly ? ConnectFailures.isConnectFailure(failure) : ConnectFailures.wasNotSent(failure))
                 && !acceptsConnections(instance);
-    }
-
-    /**
-     * Returns true if the HTTP client was itself resending the request. HttpURLConnection does so while it reads the response, and OkHttp
-     * attaches the earlier failure.
-     */
-    private static boolean followsLostConnection(Throwable failure) {
-        return Stream.of(failure.getStackTrace())
-                        .anyMatch(frame -> frame.getMethodName().equals("parseHTTP"))
-                || Stream.of(failure.getSuppressed())
-                        .anyMatch(earlier ->
-                                earlier instanceof IOException && !ConnectFailures.isConnectFailure(earlier));
     }
 
     /**
