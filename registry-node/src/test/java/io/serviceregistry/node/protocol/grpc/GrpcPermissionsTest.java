@@ -125,7 +125,7 @@ class GrpcPermissionsTest {
                 .extracting(NamespaceSummary::getNamespace, NamespaceSummary::getTotal)
                 .containsExactly(tuple("default", 2));
         assertThat(namespaces.getNextPageToken()).isEmpty();
-        assertThat(List.of(
+        assertThat(List.<Object>of(
                         discovery.listChanges(ListChangesRequest.getDefaultInstance()),
                         AdminServiceGrpc.newBlockingStub(fixture.channel(PAY))
                                 .listOverrides(ListOverridesRequest.getDefaultInstance())))
