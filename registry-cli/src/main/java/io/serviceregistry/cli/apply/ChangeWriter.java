@@ -179,14 +179,6 @@ public final class ChangeWriter {
                     ? new PlannedChange(Action.UNCHANGED, desired, stored, "")
                     : new PlannedChange(Action.UPDATE, desired, stored, "header values");
         }
-        if (spec.weight() == latest.spec().weight()
-                && spec.weight() != stored.spec().weight()) {
-            // Beside other fields, the registry ignores a weight that equals that of an override.
-            InstanceUpdate weight = InstanceUpdate.of(latest.key(), latest.leaseId())
-                    .ifRevision(latest.modifiedRevision())
-                    .withWeight(spec.weight());
-            update = update.ifRevision(client.update(weight).modifiedRevision());
-        }
         if (desired.canUpdate(stored)) {
             client.update(update.withMetadata(spec.metadata()).withWeight(spec.weight()));
         } else {

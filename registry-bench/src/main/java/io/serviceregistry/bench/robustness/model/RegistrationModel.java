@@ -24,7 +24,6 @@ record RegistrationModel(
         HealthCheckModel checks,
         WeightModel weights) {
     private static final int MAX_REPLACED = 100_000;
-    private static final int DEFAULT_WEIGHT = 100;
 
     Outcome register(RegisterInstance command) {
         InstanceSpec spec = command.getSpec();
@@ -46,12 +45,8 @@ record RegistrationModel(
         previous.ifPresent(instance -> replace(name, instance.getLeaseId()));
         long leaseId = state.grantLease(LeaseRecord.newBuilder().setKey(spec.getKey()), spec.getTtlMillis());
         boolean conditional = command.hasPreviousLeaseId() || command.getExpectedRevision() != 0;
-        InstanceSpec declared = previous.filter(
-                        old -> !old.hasLapsedAtMillis() && (conditional || spec.getWeight() != DEFAULT_WEIGHT))
-                .map(old -> WeightModel.withoutEcho(old, kept.get()))
-                .orElse(kept.get());
         InstanceRecord.Builder registered = InstanceRecord.newBuilder()
-                .setSpec(declared)
+                .setSpec(kept.get())
                 .setLeaseId(leaseId)
                 .setRegisteredRevision(changes.revisionAfter())
                 .setModifiedRevision(changes.revisionAfter())
@@ -115,9 +110,6 @@ record RegistrationModel(
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_REVISION_MISMATCH, present);
         }
         InstanceSpec requested = updated(instance.getSpec(), command);
-        if (command.getStatusValue() != 0 || command.hasMetadata() || command.hasChecks() || command.hasOrigin()) {
-            requested = WeightModel.withoutEcho(instance, requested);
-        }
         Optional<InstanceSpec> kept =
                 command.hasChecks() ? checks.merge(instance.getSpec(), requested, true) : Optional.of(requested);
         return kept.map(spec -> setSpec(name, spec))

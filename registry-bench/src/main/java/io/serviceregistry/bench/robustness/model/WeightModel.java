@@ -62,12 +62,6 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
         }
     }
 
-    static InstanceSpec withoutEcho(InstanceRecord previous, InstanceSpec spec) {
-        return previous.hasOverriddenWeight() && previous.getOverriddenWeight() == spec.getWeight()
-                ? spec.toBuilder().setWeight(previous.getSpec().getWeight()).build()
-                : spec;
-    }
-
     /** Sets the weight and the warm-up of a changed instance. {@code ready} is its previous state, if that process was ready. */
     InstanceRecord.Builder derive(Optional<InstanceRecord> ready, InstanceRecord.Builder instance) {
         instance.clearWarmupMillis().clearWarmupStartedAtMillis();

@@ -125,12 +125,10 @@ public final class ImportedInstanceWriter
                         .withMetadata(spec.metadata())
                         .withWeight(spec.weight())
                         .equals(spec)) {
-            InstanceUpdate update =
-                    InstanceUpdate.of(spec.key(), copy.leaseId()).withWeight(spec.weight());
-            // Beside other fields, the registry ignores a weight that equals that of an override.
-            if (!copy.spec().withWeight(spec.weight()).equals(spec)) {
-                update = update.withStatus(spec.status()).withMetadata(spec.metadata());
-            }
+            InstanceUpdate update = InstanceUpdate.of(spec.key(), copy.leaseId())
+                    .withStatus(spec.status())
+                    .withMetadata(spec.metadata())
+                    .withWeight(spec.weight());
             return registry.update(update)
                     .thenApply(response -> new Written(new Copy(spec, copy.leaseId()), response.modifiedRevision()));
         }

@@ -45,11 +45,6 @@ public record UpdateInstance(
         this(key, leaseId, expectedRevision, status, metadata, checks, weight, null);
     }
 
-    /** Returns true if the update has no field other than the weight. */
-    public boolean setsOnlyWeight() {
-        return status == null && metadata == null && checks == null && origin == null;
-    }
-
     /** Returns the given spec with this update applied. */
     public InstanceSpec appliedTo(InstanceSpec spec) {
         InstanceSpec result = spec;

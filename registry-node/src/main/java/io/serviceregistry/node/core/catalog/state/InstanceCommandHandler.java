@@ -66,9 +66,6 @@ final class InstanceCommandHandler {
             leases.replace(previous.leaseId(), key);
             preservation.recovered(previous.leaseId());
         }
-        if (previous != null && mayBeWrittenBack(previous, command)) {
-            requested = InstanceWeightHandler.ignoringEchoedWeight(previous, requested);
-        }
         InstanceSpec spec = requested.toBuilder()
                 .key(previous == null ? catalog.internKey(key) : previous.key())
                 .build();
@@ -84,12 +81,6 @@ final class InstanceCommandHandler {
     private static boolean isSameProcess(Instance previous, RegisterInstance command) {
         return !previous.expired()
                 && (command.expectedRevision() != 0 || command.condition() == Condition.PREVIOUS_LEASE);
-    }
-
-    /** A new process that follows an expired one, or that has the default weight, matches an override only by coincidence. */
-    private static boolean mayBeWrittenBack(Instance previous, RegisterInstance command) {
-        return isSameProcess(previous, command)
-                || (!previous.expired() && command.spec().weight() != InstanceSpec.DEFAULT_WEIGHT);
     }
 
     private @Nullable CommandOutcome checkExisting(Instance previous, RegisterInstance command) {
@@ -132,9 +123,6 @@ final class InstanceCommandHandler {
             return new CommandOutcome.Rejected(RejectionReason.REVISION_MISMATCH, instance.modifiedRevision());
         }
         InstanceSpec updated = command.appliedTo(instance.declaredSpec());
-        if (!command.setsOnlyWeight()) {
-            updated = InstanceWeightHandler.ignoringEchoedWeight(instance, updated);
-        }
         if (supportsProbes() && command.checks() != null) {
             updated = CheckResultMerger.afterUpdate(instance.spec(), updated, context.timeMillis());
         }

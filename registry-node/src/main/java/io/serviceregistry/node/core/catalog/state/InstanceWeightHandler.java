@@ -4,7 +4,6 @@ import io.serviceregistry.internal.WarmupSyntax;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
-import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightOverride;
@@ -54,13 +53,6 @@ record InstanceWeightHandler(
                 .toList();
         due.forEach(overrides::remove);
         updateInstances(due);
-    }
-
-    /** Keeps the declared weight if a write repeats that of the override, which a read-modify-write would otherwise make permanent. */
-    static InstanceSpec ignoringEchoedWeight(Instance previous, InstanceSpec requested) {
-        return Objects.equals(previous.overriddenWeight(), requested.weight())
-                ? requested.withWeight(previous.declaredSpec().weight())
-                : requested;
     }
 
     /**

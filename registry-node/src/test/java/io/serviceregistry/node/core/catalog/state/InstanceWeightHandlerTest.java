@@ -78,16 +78,13 @@ class InstanceWeightHandlerTest {
     }
 
     @Test
-    void onlyAnUpdateOfTheWeightAloneDeclaresTheOverriddenWeight() {
+    void aWriteDeclaresItsWeightEvenIfAnOverrideHasTheSame() {
         registry.apply(register(SPEC));
         set("c", "", 5);
 
-        registry.apply(register(instance().spec()));
-        registry.apply(new UpdateInstance(key(CANARY), 0, 0, null, metadata("a", "b"), null, 5));
+        registry.apply(updateMetadata(CANARY, 0, "a", "c"));
         assertThat(instance().declaredSpec().weight()).isEqualTo(100);
-        registry.apply(register(SPEC.withWeight(70)));
-        assertThat(instance().declaredSpec().weight()).isEqualTo(70);
-        registry.apply(updateWeight(CANARY, 0, 5));
+        registry.apply(new UpdateInstance(key(CANARY), 0, 0, null, metadata("a", "b"), null, 5));
         assertThat(instance().declaredSpec().weight()).isEqualTo(5);
     }
 
