@@ -366,14 +366,16 @@ public final class LeaseRenewer {
         nodes.onFailure(failedNode);
         if (turn < (timedOut ? nodes.streams() : nodes.all()).size()) {
             send(waiting, nodes.after(failedNode), turn + 1);
-            return;
+        } else {
+            nodes.clear();
+            double jitter = random.nextDouble();
+            waiting.forEach(lease -> backOff(lease, jitter));
         }
-        nodes.clear();
-        retries.onFailure(loop.nowNanos(), streams.describeFailure());
-        double jitter = random.nextDouble();
-        for (TrackedLease lease : waiting) {
-            backOff(lease, jitter);
-            lease.notifyListener(listener -> listener.onUnreachable(lease.id, lease.renewedNanos));
+        if (turn >= nodes.all().size()) {
+            retries.onFailure(loop.nowNanos(), streams.describeFailure());
+            for (TrackedLease lease : waiting) {
+                lease.notifyListener(listener -> listener.onUnreachable(lease.id, lease.renewedNanos));
+            }
         }
     }
 
