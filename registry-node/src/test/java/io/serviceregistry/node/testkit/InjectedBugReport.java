@@ -1,7 +1,5 @@
 package io.serviceregistry.node.testkit;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,13 +46,14 @@ public final class InjectedBugReport {
             try {
                 withBug.accept(seed);
             } catch (AssertionError violation) {
-                assertThat(violates)
-                        .as("%s, seed %s: what was found broken by %s", bug, seed, violation)
-                        .contains(guaranteeOf(violation));
                 String caught = "seed " + seed + ", " + secondsSince(startNanos);
                 withoutBug.accept(seed);
-                addRow(bug, guaranteeOf(violation), caught);
-                return;
+                // Another checker may see the bug first. That proves nothing about the expected one, so the search
+                // continues.
+                if (violates.contains(guaranteeOf(violation))) {
+                    addRow(bug, guaranteeOf(violation), caught);
+                    return;
+                }
             }
         }
         throw new AssertionError(
