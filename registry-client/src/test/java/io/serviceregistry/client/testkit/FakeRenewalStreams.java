@@ -89,7 +89,7 @@ public final class FakeRenewalStreams implements RenewalStreams {
     private void handle(String node, long correlationId, List<Long> leaseIds) {
         Node to = node(node);
         int stream = to.streamNumber;
-        switch (to.behavior) {
+        switch (node(RenewalStreams.addressOf(node)).behavior) {
             case RESPONDS ->
                 later(
                         to,
