@@ -161,6 +161,7 @@ public final class LateRenewingClients {
         private final long leaseId;
         private final ClientLeaseChecker checker;
         private volatile long lastCallNanos;
+        private CompletableFuture<Void> recorded = CompletableFuture.completedFuture(null);
 
         private LeaseClient(InstanceKey key, long leaseId, ClientLeaseChecker checker) {
             this.key = key;
@@ -176,14 +177,14 @@ public final class LateRenewingClients {
             CompletableFuture<RenewalResult> one = send(nodes.get(first), callNanos);
             CompletableFuture<RenewalResult> other = send(nodes.get(second), callNanos);
             // Wait for both responses: only the renewal that was applied first reports an expiry, and its response may
-            // arrive last.
-            var unused = one.thenAcceptBoth(other, (left, right) -> {
+            // arrive last. Wait for the previous round too, or its expiry would be compared with this later renewal.
+            recorded = recorded.thenCompose(previous -> one).thenAcceptBoth(other, (left, right) -> {
                 recordResults(callNanos, List.of(left, right));
                 if (left.isPresent() || right.isPresent()) {
                     count(nodes.get(left.isPresent() ? first : second), callNanos);
                 }
             });
-            unused = withTimeout(one)
+            var unused = withTimeout(one)
                     .thenAcceptBothAsync(
                             withTimeout(other),
                             (left, right) -> scheduleNext(callNanos, left.isPresent() || right.isPresent()),
