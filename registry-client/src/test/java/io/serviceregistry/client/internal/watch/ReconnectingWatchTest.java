@@ -209,22 +209,22 @@ class ReconnectingWatchTest {
     }
 
     @Test
-        void deadNodesDoNotDelayTheLocalRead() {
-            sendSnapshot(7, "i-1");
-            watch(true).start();
-            scheduler.drain();
+    void deadNodesDoNotDelayTheLocalRead() {
+        sendSnapshot(7, "i-1");
+        watch(true).start();
+        scheduler.drain();
 
-            streams.last().failWith(TestResponses.error(Status.Code.UNAVAILABLE, "NO_QUORUM", Map.of(), 0));
-            for (int dead = 0; dead < 2; dead++) {
-                scheduler.advance(Duration.ofSeconds(1));
-                streams.last().failWith(Status.UNAVAILABLE.asRuntimeException());
-            }
+        streams.last().failWith(TestResponses.error(Status.Code.UNAVAILABLE, "NO_QUORUM", Map.of(), 0));
+        for (int dead = 0; dead < 2; dead++) {
             scheduler.advance(Duration.ofSeconds(1));
-
-            assertThat(lastRead()).isEqualTo(Consistency.CONSISTENCY_LOCAL);
+            streams.last().failWith(Status.UNAVAILABLE.asRuntimeException());
         }
+        scheduler.advance(Duration.ofSeconds(1));
 
-        private void rejectThreeTimes() {
+        assertThat(lastRead()).isEqualTo(Consistency.CONSISTENCY_LOCAL);
+    }
+
+    private void rejectThreeTimes() {
         for (int i = 0; i < 3; i++) {
             assertThat(lastRead()).isEqualTo(Consistency.CONSISTENCY_LINEARIZABLE);
             streams.last().failWith(TestResponses.error(Status.Code.UNAVAILABLE, "NO_QUORUM", Map.of(), 0));
