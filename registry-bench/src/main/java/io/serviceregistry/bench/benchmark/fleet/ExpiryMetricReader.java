@@ -15,13 +15,16 @@ import java.util.stream.IntStream;
 
 /** Reads the nodes' own count of expired leases. Clients that cannot reach an overloaded cluster do not see its expiries. */
 final class ExpiryMetricReader {
-    private static final Pattern EXPIRIES = Pattern.compile("(?m)^registry_changes_total\\S*\"lapsed\"\\S* (\\S+)$");
+
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private ExpiryMetricReader() {}
 
     /** Returns the highest count of any node, or empty if no node reports one in time. */
-    static OptionalLong read(LaunchedRegistryCluster cluster) {
+    static OptionalLong read(LaunchedRegistryCluster cluster, FleetKind kind) {
+        // A Eureka instance is removed as soon as it expires, which counts only as a removal.
+        String reason = kind == FleetKind.EUREKA ? "expired" : "lapsed";
+        Pattern expiries = Pattern.compile("(?m)^registry_changes_total\\S*\"" + reason + "\"\\S* (\\S+)$");
         EventLoopGroup loop = DaemonThreadFactories.eventLoops(1);
         try {
             NodeHttpConnections nodes = new NodeHttpConnections(cluster, loop.next(), NioSocketChannel::new);
@@ -30,7 +33,7 @@ final class ExpiryMetricReader {
                             .handle((response, failure) -> failure == null ? response.text() : ""))
                     .toList();
             return pages.stream()
-                    .flatMap(page -> EXPIRIES.matcher(page.join()).results())
+                    .flatMap(page -> expiries.matcher(page.join()).results())
                     .mapToLong(match -> (long) Double.parseDouble(match.group(1)))
                     .max();
         } finally {

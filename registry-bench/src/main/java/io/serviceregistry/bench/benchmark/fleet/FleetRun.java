@@ -146,7 +146,7 @@ final class FleetRun {
 
     private void readExpiryMetric() {
         if (cluster instanceof LaunchedRegistryCluster registry) {
-            losses.recordServerCount(ExpiryMetricReader.read(registry)
+            losses.recordServerCount(ExpiryMetricReader.read(registry, kind)
                     .orElseThrow(() -> new IllegalStateException("no node reported its number of expired leases")));
         }
     }

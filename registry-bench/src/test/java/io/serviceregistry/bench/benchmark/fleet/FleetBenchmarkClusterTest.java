@@ -50,7 +50,8 @@ class FleetBenchmarkClusterTest {
         try (var registry = new LaunchedRegistryCluster(directory, checkout, launcher, settings)) {
             registry.startAllSecure();
             stallOneClientOfEach(List.of(FleetKind.GRPC, FleetKind.REST, FleetKind.EUREKA, FleetKind.CONSUL), registry);
-            assertThat(ExpiryMetricReader.read(registry)).hasValue(4);
+            assertThat(ExpiryMetricReader.read(registry, FleetKind.GRPC)).hasValue(3);
+            assertThat(ExpiryMetricReader.read(registry, FleetKind.EUREKA)).hasValue(1);
         }
     }
 
