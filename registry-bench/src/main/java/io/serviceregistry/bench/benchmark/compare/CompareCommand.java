@@ -36,7 +36,7 @@ public final class CompareCommand extends BenchmarkCommand {
     @Option(names = "--measure", split = ",", description = "Benchmarks to run.")
     private List<ComparisonBenchmark> measures = List.of(ComparisonBenchmark.values());
 
-    @Option(names = "--quick", description = "About 30 minutes: fewer and shorter rounds.")
+    @Option(names = "--quick", description = "About 40 minutes: fewer and shorter rounds.")
     private boolean quick;
 
     @Option(names = "--rounds", description = "Pairs of runs per metric (5; quick: 3).")
@@ -60,7 +60,7 @@ public final class CompareCommand extends BenchmarkCommand {
     @Option(
             names = "--steady-load",
             paramLabel = "SECONDS",
-            description = "Duration of the load before the measures steady and secure.")
+            description = "Duration of the load before the measures steady, secure, consul and locks.")
     private double steadyLoad = 180;
 
     @Option(

@@ -7,15 +7,16 @@ import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.bench.report.PairedComparison;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * Compares the registry with Consul ({@link ComparisonBenchmark#CONSUL}). Sends the same HTTP requests to Consul and to the registry's Consul API, and
- * the equivalent calls to the registry's gRPC API.
+ * the equivalent calls to the registry's gRPC API, once the registry has reached its steady state.
  */
-record ConsulBenchmark(
-        ComparisonSettings plan, LoadWorkloadFactory http, LoadWorkloadFactory grpc, LoadWorkloadFactory consul) {
+final class ConsulBenchmark {
     static final String SETTINGS = "\nconsul: {enabled: true}\n";
+
+    private ConsulBenchmark() {}
 
     static List<PairedComparison> run(BenchmarkClusterFactory testbed) {
         ConsulApiCluster servers = testbed.startConsul();
@@ -28,25 +29,28 @@ record ConsulBenchmark(
                 LoadWorkloadFactory grpc = new LoadWorkloadFactory(
                         testbed, registry, new InstanceNameGenerator("grpc", LoadWorkloadFactory.INSTANCES));
                 LoadWorkloadFactory consul = new LoadWorkloadFactory(testbed, servers)) {
-            List.of(http, grpc, consul).forEach(LoadWorkloadFactory::populateForLookups);
-            ConsulBenchmark loads = new ConsulBenchmark(testbed.plan(), http, grpc, consul);
+            List<RepeatedLoadRuns> overHttp = loads(http, ", Consul API (beside Consul)");
+            List<RepeatedLoadRuns> overGrpc = loads(grpc, ", gRPC (beside Consul)");
+            List<RepeatedLoadRuns> peer = loads(consul, "");
+            ComparisonSettings plan = testbed.plan();
+            RepeatedLoadRuns.reachSteadyState(
+                    plan, Stream.concat(overHttp.stream(), overGrpc.stream()).toList());
             List<PairedComparison> rows = new ArrayList<>();
-            rows.addAll(
-                    loads.compare("consistent lookups", (driver, name) -> driver.lookups(name, ReadMode.LINEARIZABLE)));
-            rows.addAll(loads.compare("stale lookups", (driver, name) -> driver.lookups(name, ReadMode.LOCAL)));
-            rows.addAll(loads.compare("registrations", (driver, name) -> driver.registrations(name, MANY_CALLERS)));
+            for (int i = 0; i < peer.size(); i++) {
+                peer.get(i).warmUp(plan.firstWarmUpSeconds());
+                RepeatedLoadRuns.measure(plan, 0, List.of(overHttp.get(i), peer.get(i), overGrpc.get(i)));
+                rows.addAll(overHttp.get(i).compareWith(peer.get(i)));
+                rows.addAll(overGrpc.get(i).compareWith(peer.get(i)));
+            }
             return rows;
         }
     }
 
-    private List<PairedComparison> compare(
-            String name, BiFunction<LoadWorkloadFactory, String, RepeatedLoadRuns> load) {
-        RepeatedLoadRuns overHttp = load.apply(http, name + ", Consul API (beside Consul)");
-        RepeatedLoadRuns peer = load.apply(consul, name);
-        RepeatedLoadRuns overGrpc = load.apply(grpc, name + ", gRPC (beside Consul)");
-        RepeatedLoadRuns.measure(plan, plan.firstWarmUpSeconds(), List.of(overHttp, peer, overGrpc));
-        List<PairedComparison> rows = new ArrayList<>(overHttp.compareWith(peer));
-        rows.addAll(overGrpc.compareWith(peer));
-        return rows;
+    private static List<RepeatedLoadRuns> loads(LoadWorkloadFactory system, String suffix) {
+        system.populateForLookups();
+        return List.of(
+                system.lookups("consistent lookups" + suffix, ReadMode.LINEARIZABLE),
+                system.lookups("stale lookups" + suffix, ReadMode.LOCAL),
+                system.registrations("registrations" + suffix, MANY_CALLERS));
     }
 }

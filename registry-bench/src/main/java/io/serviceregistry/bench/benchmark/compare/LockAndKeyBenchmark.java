@@ -64,15 +64,19 @@ final class LockAndKeyBenchmark implements AutoCloseable {
     }
 
     private List<PairedComparison> measure() {
-        // The heaviest load runs first, because it also warms up the code that the other two share with it.
-        List<PairedComparison> rows = new ArrayList<>(
-                compare("key writes, " + MANY_CALLERS + " callers", system -> writers(system.target(), MANY_CALLERS)));
-        rows.addAll(compare(
-                "key writes, 1 caller",
-                system -> List.of(SimulatedLoadClient.inTurn(writers(system.target(), NODES)))));
-        rows.addAll(compare(
-                "lock hand-overs, " + NODES + " contenders",
-                system -> system.lock().callers()));
+        List<List<RepeatedLoadRuns>> workloads = List.of(
+                onEachSystem(
+                        "key writes, " + MANY_CALLERS + " callers", system -> writers(system.target(), MANY_CALLERS)),
+                onEachSystem(
+                        "key writes, 1 caller",
+                        system -> List.of(SimulatedLoadClient.inTurn(writers(system.target(), NODES)))),
+                onEachSystem(
+                        "lock hand-overs, " + NODES + " contenders",
+                        system -> system.lock().callers()));
+        RepeatedLoadRuns.reachSteadyState(
+                testbed.plan(), workloads.stream().map(loads -> loads.get(0)).toList());
+        List<PairedComparison> rows = new ArrayList<>();
+        workloads.forEach(loads -> rows.addAll(compare(loads)));
         for (MeasuredSystem system : systems) {
             system.lock().verifyMutualExclusion();
             testbed.print("  " + system.servers().name() + ": no two lock holders overlapped");
@@ -80,10 +84,14 @@ final class LockAndKeyBenchmark implements AutoCloseable {
         return rows;
     }
 
-    private List<PairedComparison> compare(String name, Function<MeasuredSystem, List<SimulatedLoadClient>> callers) {
-        List<RepeatedLoadRuns> loads = systems.stream()
+    private List<RepeatedLoadRuns> onEachSystem(
+            String name, Function<MeasuredSystem, List<SimulatedLoadClient>> callers) {
+        return systems.stream()
                 .map(system -> new RepeatedLoadRuns(testbed, system.servers(), name, callers.apply(system)))
                 .toList();
+    }
+
+    private List<PairedComparison> compare(List<RepeatedLoadRuns> loads) {
         RepeatedLoadRuns.measure(testbed.plan(), testbed.plan().firstWarmUpSeconds(), loads);
         return loads.stream()
                 .skip(1)

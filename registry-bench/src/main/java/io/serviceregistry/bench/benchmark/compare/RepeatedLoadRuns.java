@@ -20,6 +20,8 @@ final class RepeatedLoadRuns {
      */
     record Run(LoadResult load, double serverCpuMicros, double generatorCpuMicros) {}
 
+    private static final double ROUND_SECONDS = 30;
+
     private final BenchmarkClusterFactory testbed;
     private final BenchmarkedCluster servers;
     private final String name;
@@ -43,6 +45,14 @@ final class RepeatedLoadRuns {
         LoadPhases phases = LoadPhases.ofSeconds(plan.warmUpSeconds(), plan.measureSeconds());
         for (int round = 0; round < plan.rounds(); round++) {
             all.forEach(series -> series.runs.add(series.run("", phases)));
+        }
+    }
+
+    /** Runs the loads in turn, in rounds of 30 s, until the JIT compilers have had the time of the steady-state load. */
+    static void reachSteadyState(ComparisonSettings plan, List<RepeatedLoadRuns> loads) {
+        for (double left = plan.steadyLoadSeconds(); left > 0; left -= ROUND_SECONDS) {
+            double each = Math.min(left, ROUND_SECONDS) / loads.size();
+            loads.forEach(load -> load.warmUp(each));
         }
     }
 

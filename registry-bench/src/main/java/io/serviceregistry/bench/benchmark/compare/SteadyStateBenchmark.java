@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * leases would slow it down.
  */
 final class SteadyStateBenchmark implements AutoCloseable {
-    /** The time in which the warm-up runs each of its loads once, and the interval between samples of the heap. */
+    /** The interval between samples of the heap. */
     private static final double ROUND_SECONDS = 30;
 
     private final BenchmarkClusterFactory testbed;
@@ -62,12 +62,10 @@ final class SteadyStateBenchmark implements AutoCloseable {
 
     private Loads warmUp(String suffix) {
         Loads loads = loads(registry, RegistryLockAndKeyTarget.connect(registry), suffix);
-        for (double left = testbed.plan().steadyLoadSeconds(); left > 0; left -= ROUND_SECONDS) {
-            double each = Math.min(left, ROUND_SECONDS) / (loads.measured().size() + 1);
-            // Few callers make many log entries, which warms up the code that runs once for each entry.
-            loads.smallBatches().warmUp(each);
-            loads.measured().forEach(load -> load.warmUp(each));
-        }
+        // Few callers make many log entries, which warms up the code that runs once for each entry.
+        RepeatedLoadRuns.reachSteadyState(
+                testbed.plan(),
+                List.of(loads.smallBatches(), loads.lookups(), loads.keyWrites(), loads.registrations()));
         return loads;
     }
 
