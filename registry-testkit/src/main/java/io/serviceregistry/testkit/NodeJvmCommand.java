@@ -48,11 +48,6 @@ public record NodeJvmCommand(Path javaHome, String classPath, String mainClass, 
                 "-Xms64m", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"));
     }
 
-    /** Returns a copy with the flags of {@code registryctl cluster up}. Its {@code NodeCommandLine} explains them. */
-    public NodeJvmCommand withLocalClusterFlags() {
-        return withFlags(LOCAL_FLAGS).plusFlags(FEW_PROCESSORS ? List.of("-XX:TieredStopAtLevel=1") : List.of());
-    }
-
     /** Returns a copy with the flags that the launcher of a checkout gives a production node on this machine. */
     public NodeJvmCommand withProductionFlags(Path checkout) {
         String script = "JAVA_HOME=$1; . \"$0\"; find_java; node_flags; printf '%s\\n' \"${flags[@]}\"";

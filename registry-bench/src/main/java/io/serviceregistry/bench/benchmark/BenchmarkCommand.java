@@ -7,7 +7,6 @@ import io.serviceregistry.testkit.NodeJvmCommand;
 import io.serviceregistry.testkit.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,9 +20,6 @@ public abstract class BenchmarkCommand implements Callable<Integer> {
     /** The source checkout from which this program was started. */
     protected final Path checkout =
             Path.of(System.getProperty("registry-bench.checkout", "")).toAbsolutePath();
-
-    /** The node of the checkout, with the default flags. */
-    protected final NodeJvmCommand node = NodeJvmCommand.ofCheckout(checkout);
 
     @Spec
     protected CommandSpec spec = CommandSpec.create();
@@ -50,8 +46,9 @@ public abstract class BenchmarkCommand implements Callable<Integer> {
         return RunEnvironment.ofMachine(checkout, runDirectory());
     }
 
-    protected final NodeJvmCommand nodeWithFixedHeap() {
-        return node.withFlags(List.of("-Xms1g", "-Xmx1g", "-XX:+UseG1GC"));
+    /** Returns the node of the checkout, with the JVM options that its launcher chooses on this machine. */
+    protected final NodeJvmCommand node() {
+        return NodeJvmCommand.ofCheckout(checkout).withProductionFlags(checkout);
     }
 
     /** Configures a cluster in the run directory without starting it. */

@@ -76,7 +76,7 @@ public final class SoakCommand extends BenchmarkCommand {
         SoakVerdict verdict = new SoakVerdict(this::println);
         try (PrintWriter errors =
                         new PrintWriter(Files.newBufferedWriter(runDirectory().resolve("failed-steps.log")), true);
-                SoakClusters clusters = new SoakClusters(runDirectory(), node, installation);
+                SoakClusters clusters = new SoakClusters(runDirectory(), node(), installation);
                 PacedWorkloads workloads = new PacedWorkloads(error -> errors.println(Instant.now() + " " + error))) {
             clusters.start();
             run(clusters, workloads, verdict);
@@ -92,7 +92,7 @@ public final class SoakCommand extends BenchmarkCommand {
                 "--package: " + archive + " (expected: the tar.gz that cluster-config/packages/build writes): ";
         require(Files.isRegularFile(archive), problem + "not a file");
         try {
-            return UnpackedPackage.unpack(archive, runDirectory().resolve("package"), node.javaHome());
+            return UnpackedPackage.unpack(archive, runDirectory().resolve("package"), node().javaHome());
         } catch (IOException | IllegalStateException e) {
             throw new CommandLine.ParameterException(spec.commandLine(), problem + e.getMessage(), e);
         }

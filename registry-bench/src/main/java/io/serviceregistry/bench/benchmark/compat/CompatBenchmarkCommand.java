@@ -6,7 +6,6 @@ import io.serviceregistry.bench.benchmark.BenchmarkCommand;
 import io.serviceregistry.bench.benchmark.LoadDurationOptions;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.DaemonThreadFactories;
-import io.serviceregistry.testkit.NodeJvmCommand;
 import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.ServerProcess;
 import java.nio.file.Files;
@@ -29,8 +28,7 @@ import picocli.CommandLine.Parameters;
             "eureka: instances renew and clients fetch every 30 s. After 'registry-node/src/interop/build eureka-server', one real Eureka "
                     + "server gets the same load at the same time. It runs with its defaults: no persistence,"
                     + " and responses cached for up to 30 s.",
-            "consul: each client watches one service of 100 instances with blocking queries.",
-            "On up to four cores all servers run with the C1 compiler only, as the packages do."
+            "consul: each client watches one service of 100 instances with blocking queries."
         })
 public final class CompatBenchmarkCommand extends BenchmarkCommand {
     static final String SETTINGS = "eureka: {enabled: true}\nconsul: {enabled: true}\n";
@@ -69,14 +67,12 @@ public final class CompatBenchmarkCommand extends BenchmarkCommand {
     @Mixin
     private LoadDurationOptions phases = new LoadDurationOptions(10, 30);
 
-    private final NodeJvmCommand java = node.withLocalClusterFlags();
-
     @Override
     public Integer call() {
         SimulatedFleetSettings fleet = fleet();
         print(environment().text());
         EventLoopGroup loops = DaemonThreadFactories.eventLoops(2); // One for the registry and one for Eureka.
-        RegistryCluster cluster = newCluster(nodes, java, SETTINGS).withHttp();
+        RegistryCluster cluster = newCluster(nodes, node(), SETTINGS).withHttp();
         try {
             return runOn(cluster, () -> {
                 BenchmarkedHttpServers servers = BenchmarkedHttpServers.of(cluster, loops.next());
@@ -131,11 +127,11 @@ public final class CompatBenchmarkCommand extends BenchmarkCommand {
         }
     }
 
-    /** Starts a real Eureka server with the JVM and heap of a node. The log level is raised because Eureka logs each registration. */
+    /** Starts a real Eureka server with the default JVM options. The log level is raised because Eureka logs each registration. */
     private ServerProcess startEureka(int port, Path data) {
         List<String> command = new ArrayList<>();
-        command.add(java.javaHome().resolve("bin/java").toString());
-        command.addAll(java.flags());
+        command.add(node().javaHome().resolve("bin/java").toString());
+
         command.addAll(List.of("@" + checkout.resolve(EUREKA_SERVER), "interop.EurekaServer"));
         command.addAll(List.of("--server.port=" + port, "--logging.level.root=warn"));
         return ServerProcess.start("the Eureka server", command, data, data.resolve("eureka.log"));

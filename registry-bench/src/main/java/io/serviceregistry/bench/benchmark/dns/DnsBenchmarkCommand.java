@@ -54,7 +54,7 @@ public final class DnsBenchmarkCommand extends BenchmarkCommand {
                 "--rate, --services, --instances and --seconds must be 1 or more");
         print(environment().text());
         int port = PortAllocator.find(1).get(0);
-        RegistryCluster cluster = newCluster(3, nodeWithFixedHeap(), "").withDns(NODE, port);
+        RegistryCluster cluster = newCluster(3, node(), "").withDns(NODE, port);
         List<String> names =
                 IntStream.range(0, services).mapToObj(i -> "service-" + i).toList();
         var load =

@@ -49,7 +49,7 @@ public final class FederationBenchmarkCommand extends BenchmarkCommand {
             return 1;
         }
         print(environment().text());
-        TwoDatacenters datacenters = TwoDatacenters.create(nodes, runDirectory(), node.withLocalClusterFlags(), "");
+        TwoDatacenters datacenters = TwoDatacenters.create(nodes, runDirectory(), node(), "");
         // Network namespaces outlive the process, so they must also be removed after a signal.
         Thread shutdownHook = new Thread(datacenters::close, "interrupt");
         Runtime.getRuntime().addShutdownHook(shutdownHook);

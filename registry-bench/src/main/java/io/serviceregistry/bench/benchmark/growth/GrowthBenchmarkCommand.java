@@ -79,7 +79,7 @@ public final class GrowthBenchmarkCommand extends BenchmarkCommand {
         InetSocketAddress dnsAddress = new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), PortAllocator.find(1).get(0));
         // With C1 alone, compilation ends during the warm-up and does not count as the cost of a reader.
-        NodeJvmCommand java = node.withFlags(List.of("-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1"));
+        NodeJvmCommand java = node().plusFlags(List.of("-XX:TieredStopAtLevel=1"));
         RegistryCluster cluster = newCluster(1, java, SETTINGS).withHttp().withDns(NODE, dnsAddress.getPort());
         return runOn(cluster, () -> {
             EventLoopGroup loops = DaemonThreadFactories.eventLoops(1);

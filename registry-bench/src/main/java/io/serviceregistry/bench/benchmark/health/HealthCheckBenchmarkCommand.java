@@ -78,8 +78,7 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
         }
         print(environment().text());
         println(checks + " checks on " + (agent ? "one agent" : "three nodes"));
-        RegistryCluster cluster =
-                newCluster(agent ? 1 : 3, quick ? node.withFastStartFlags() : node, "checks:\n  allow: loopback\n");
+        RegistryCluster cluster = newCluster(agent ? 1 : 3, node(), "checks:\n  allow: loopback\n");
         return runOn(cluster, () -> {
             await("the feature level of probes", () -> cluster.status("n1").getFeatureLevel() >= PROBE_FEATURE_LEVEL);
             try (ProbeTargetServer services = new ProbeTargetServer()) {

@@ -49,7 +49,7 @@ public final class HeartbeatBenchmarkCommand extends BenchmarkCommand {
         print(environment().text());
         println("nodes: %s, instances: %s, keys: %s"
                 .formatted(nodes, instances, HeavyRequests.KEY_BATCHES * HeavyRequests.KEYS_PER_BATCH));
-        RegistryCluster cluster = newCluster(nodes, nodeWithFixedHeap(), "").withKeyValueStore();
+        RegistryCluster cluster = newCluster(nodes, node(), "").withKeyValueStore();
         return runOn(cluster, () -> {
             Polling.await(
                     "the newest feature level",

@@ -41,7 +41,7 @@ public final class ProfileCommand extends BenchmarkCommand {
     public Integer call() {
         Workload.Size size = load.size(256, 100);
         LoadPhases phases = phaseOptions.get();
-        RegistryCluster cluster = newCluster(3, nodeWithFixedHeap(), "");
+        RegistryCluster cluster = newCluster(3, node(), "");
         return runOn(cluster, () -> {
             List<RaftRoleSnapshot.Node> nodes =
                     RaftRoleSnapshot.await(cluster.addresses()).nodes();

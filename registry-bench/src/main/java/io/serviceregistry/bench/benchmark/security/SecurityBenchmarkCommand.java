@@ -54,8 +54,7 @@ public final class SecurityBenchmarkCommand extends BenchmarkCommand {
         require(rounds >= 1 && !phases.get().warmUp().isZero(), "--rounds and --warm-up must be above 0");
         require(budget >= MIN_RATE_LIMIT, "--budget must be at least " + MIN_RATE_LIMIT);
         Path directory = runDirectory();
-        NodeJvmCommand java =
-                node.withFlags(List.of("-Xms256m", "-Xmx1g", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"));
+        NodeJvmCommand java = node();
         var context = new SecurityBenchmarkContext(java, directory, rounds, phases.get(), budget, this::println);
         println(environment().text());
         for (Part part : EnumSet.copyOf(parts)) {

@@ -24,7 +24,7 @@ public final class SizeBenchmarkCommand extends BenchmarkCommand {
     @Option(names = "--instances", description = "Number of instances.")
     private int instances = 1_000_000;
 
-    @Option(names = "--heap", description = "Heap size of each node.")
+    @Option(names = "--heap", description = "Maximum heap of each node.")
     private String heap = "2g";
 
     @Option(names = "--rate", description = "Updates per second while a snapshot is written.")
@@ -34,12 +34,7 @@ public final class SizeBenchmarkCommand extends BenchmarkCommand {
     public Integer call() {
         require(instances >= 1 && rate >= 1, "--instances and --rate must be 1 or more");
         print(environment().text());
-        NodeJvmCommand java = node.withFlags(List.of(
-                "-Xms" + heap,
-                "-Xmx" + heap,
-                "-XX:+UseG1GC",
-                "-XX:MaxGCPauseMillis=50", // Same as in the systemd unit and the container image.
-                "-XX:+ExitOnOutOfMemoryError"));
+        NodeJvmCommand java = node().plusFlags(List.of("-Xmx" + heap));
         RegistryCluster cluster = newCluster(3, java, SETTINGS);
         return runOn(cluster, () -> {
             try (RegistryClient client =

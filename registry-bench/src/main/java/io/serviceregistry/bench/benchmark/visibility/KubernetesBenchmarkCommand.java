@@ -78,7 +78,7 @@ public final class KubernetesBenchmarkCommand extends BenchmarkCommand {
             SimulatedPods pods = new SimulatedPods(kubernetes, endpoints, services);
             pods.create(changes);
             kubernetes.startControllers();
-            RegistryCluster cluster = newCluster(3, node.withLocalClusterFlags(), "");
+            RegistryCluster cluster = newCluster(3, node(), "");
             return runOn(cluster, () -> run(cluster, pods, changes));
         }
     }

@@ -57,7 +57,7 @@ public final class VisibilityCommand extends BenchmarkCommand {
             return run(addresses, plan, RunEnvironment.ofMachine(checkout, checkout));
         }
         RunEnvironment environment = environment();
-        RegistryCluster cluster = newCluster(3, node, "");
+        RegistryCluster cluster = newCluster(3, node(), "");
         return runOn(cluster, () -> run(cluster.addresses(), plan, environment) == 0);
     }
 

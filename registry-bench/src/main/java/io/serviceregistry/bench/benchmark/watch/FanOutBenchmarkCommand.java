@@ -72,7 +72,7 @@ abstract class FanOutBenchmarkCommand extends BenchmarkCommand {
         print(environment().text());
         // Streams of an earlier measurement may not have been closed yet when the next ones are opened.
         String limit = "watch: {max-watches: " + Math.min(1_000_000, 3L * streams + 1) + "}\n";
-        RegistryCluster cluster = newCluster(3, nodeWithFixedHeap(), limit + settings);
+        RegistryCluster cluster = newCluster(3, node(), limit + settings);
         return runOn(cluster, () -> {
             String id = RaftRoleSnapshot.await(cluster.addresses()).nodes().stream()
                     .filter(each -> each.isLeader() == leader)
