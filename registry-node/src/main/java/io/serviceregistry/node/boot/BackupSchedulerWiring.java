@@ -27,11 +27,11 @@ record BackupSchedulerWiring(NodeConfig config, ClusterTopology roster, Replica 
     void start(LocalMembership membership, NodeMetrics metrics, ScheduledExecutorService thread) {
         BackupFileNaming series = new BackupFileNaming(
                 roster.id(), config.node().id(), membership.info().record().bootstrapNodes());
-        // Reserves disk space for the Raft log, which grows by raft.snapshot-size between snapshots and is purged in
-        // whole segments.
-        long reserveBytes = config.raft().snapshotBytes() + 2 * config.raft().logSegmentBytes();
         BackupDirectory directory = new BackupDirectory(
-                config.backup().dir().orElseThrow(), series, config.node().dataDir(), reserveBytes);
+                config.backup().dir().orElseThrow(),
+                series,
+                config.node().dataDir(),
+                config.raft().logReserveBytes());
         BackupScheduler schedule = new BackupScheduler(config.backup(), directory, this, new SystemClock());
         metrics.gauge(MetricDefinition.BACKUP_AGE, schedule::ageSeconds);
         metrics.gauge(

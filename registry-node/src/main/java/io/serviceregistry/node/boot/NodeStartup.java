@@ -15,7 +15,6 @@ import io.serviceregistry.node.identity.MemberIdentity;
 import io.serviceregistry.node.identity.OutdatedCopyRejoin;
 import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
-import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.tls.NodeTls;
@@ -151,8 +150,10 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
     /**
      * Fails early if a port is in use. The servers start after Raft, so the node would otherwise bootstrap or join a cluster and then exit.
      */
-    private void requireFreePorts(NodeTls tls) throws PortInUseException, IOException {
-        for (ListenerSettings listener : ListenerSettings.all(config, tls, PortQuotas.of(config, new SystemClock()))) {
+    private void requireFreePorts(NodeTls tls) throws StartException, PortInUseException, IOException {
+        ListenerCheck check = ListenerCheck.of(config, tls);
+        check.requireDistinct();
+        for (ListenerSettings listener : check.listeners()) {
             listener.requireFree();
         }
     }

@@ -21,19 +21,27 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The commands that work on a node's files without starting it. Each prints its summary as the last line. */
 record OfflineCommands(NodeConfig config, NodeArguments arguments) {
     /** The file name for standard input or output, which is useful in a container that shares no directory with its host. */
     private static final String STREAM = "-";
 
-    /** Validates the files that a start would read. Writes nothing and uses no port or lock, so the node may be running. */
+    /** Validates the settings, and the files and addresses that a start would use. Writes and locks nothing, so the node may be running. */
     void check() throws StartException {
         LoggingConfigurator.apply(new LoggingConfig(config.log().format(), LoggingConfig.Level.WARN));
         NodeTls tls = NodeStartup.loadTlsAndWarn(config);
         DataDirectory.check(
                 config.node().dataDir(), config.cluster().id(), config.node().id());
         AuthServices.check(config, new SystemClock());
+        Logger log = LoggerFactory.getLogger(Node.class);
+        new MachineCheck(config, Runtime.getRuntime().maxMemory(), log::warn).run();
+        ListenerCheck listeners = ListenerCheck.of(config, tls);
+        listeners.requireDistinct();
+        listeners.requireLocal();
+        listeners.reportUnavailable(log::warn, System.out::println);
         String certificates = tls.mode().acceptsTls()
                 ? "the certificates are valid until "
                         + Instant.ofEpochMilli(tls.status().expiresAtMillis())

@@ -161,6 +161,7 @@ public record NodeConfig(
     /** Returns one-line warnings about settings that are valid but probably unintended. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>(inputWarnings);
+        warnings.addAll(SettingConflicts.warnings(this));
         int voters = cluster.members().size();
         if (voters % 2 == 0) {
             warnings.add("cluster.members: " + voters + " members tolerate no more failures than " + (voters - 1)

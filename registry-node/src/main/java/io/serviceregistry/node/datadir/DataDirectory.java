@@ -16,6 +16,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -75,7 +76,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Throws if {@link #open} would reject the directory's permissions, owner or an unfinished restore. Neither writes nor locks. */
     public static void check(Path root, String clusterId, String nodeId) throws StartException {
         Path existing = root.toAbsolutePath();
-        while (existing != null && !Files.exists(existing)) {
+        while (existing != null && !Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
             existing = existing.getParent();
         }
         if (existing == null || !Files.isDirectory(existing) || !Files.isWritable(existing)) {

@@ -26,6 +26,16 @@ class ConfigCheckClusterTest {
     }
 
     @Test
+    void comparesTheSettingsWithEachOtherAndWithTheMachine() throws Exception {
+        assertRejected("""
+                backup: {dir: '~/node.yaml/backups'}
+                dns: {enabled: true, port: 8600}
+                consul: {enabled: true, port: 8600}
+                """, ExitCode.PORT_BUSY, "dns.port");
+        assertThat(new NodeProcessRunner(directory).output()).content().contains("WARN", "backup.dir");
+    }
+
+    @Test
     void namesAnUnusableFile() throws Exception {
         assertRejected(tls("drill"), ExitCode.CONFIG, "spiffe://drill/node/n1");
         assertRejected("auth: {operators: '~/missing'}", ExitCode.CONFIG, "auth.operators");

@@ -28,6 +28,11 @@ public record RaftConfig(
         }
     }
 
+    /** Returns the disk space that the log needs: it grows by the snapshot threshold between snapshots, and is purged in whole segments. */
+    public long logReserveBytes() {
+        return snapshotBytes + 2 * logSegmentBytes;
+    }
+
     public static RaftConfig read(TypedConfigReader values) {
         SettingsSection section = values.section("raft", "Raft and snapshots", "");
         return new RaftConfig(

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.net.tls;
 
+import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.section.TlsConfig;
 import io.serviceregistry.node.time.Clock;
 import org.slf4j.Logger;
@@ -14,7 +15,7 @@ final class CertificateReloader {
 
     private final TlsConfig config;
     private final NodeCertificateNames names;
-    private final String nodeId;
+    private final ClusterMember self;
     private final TlsHandshakeMonitor handshakes;
     private final Clock clock;
     private final CertificateExpiryLogger expiryWarning;
@@ -25,16 +26,20 @@ final class CertificateReloader {
     private String lastError = "";
 
     CertificateReloader(
-            TlsConfig config, NodeCertificateNames names, String nodeId, TlsHandshakeMonitor handshakes, Clock clock)
+            TlsConfig config,
+            NodeCertificateNames names,
+            ClusterMember self,
+            TlsHandshakeMonitor handshakes,
+            Clock clock)
             throws InvalidTlsFileException {
         this.config = config;
         this.names = names;
-        this.nodeId = nodeId;
+        this.self = self;
         this.handshakes = handshakes;
         this.clock = clock;
         this.expiryWarning = new CertificateExpiryLogger(clock);
         TlsFiles first = TlsFiles.read(config);
-        first.check(names, nodeId);
+        check(first);
         activate(first);
         expiryWarning.check(material.expiry());
     }
@@ -52,7 +57,7 @@ final class CertificateReloader {
             }
             TlsFiles found = TlsFiles.read(config);
             if (!found.equals(files)) {
-                found.check(names, nodeId);
+                check(found);
                 activate(found);
                 LOG.info(
                         "Reloaded the TLS certificates; they are valid until {}",
@@ -66,6 +71,16 @@ final class CertificateReloader {
             }
         }
         expiryWarning.check(material.expiry());
+    }
+
+    private void check(TlsFiles found) throws InvalidTlsFileException {
+        found.check(names, self.id());
+        for (String host : found.missingHosts(self)) {
+            LOG.warn(
+                    "tls.cert does not name {}, this node's host in cluster.members: clients that verify this host reject the node"
+                            + " (add it to the certificate's subject alternative names)",
+                    host);
+        }
     }
 
     private void activate(TlsFiles valid) throws InvalidTlsFileException {

@@ -1,7 +1,9 @@
 package io.serviceregistry.node.net.tls;
 
+import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import java.net.InetAddress;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -16,6 +18,9 @@ import java.util.stream.Stream;
 record NodeCertificateNames(String clusterId) {
     /** The type number of a URI in the subject alternative names (RFC 5280, 4.2.1.6). */
     private static final Integer URI_NAME = 6;
+
+    private static final Integer DNS_NAME = 2;
+    private static final Integer IP_ADDRESS = 7;
 
     String uriOf(String nodeId) {
         return "spiffe://" + clusterId + "/node/" + nodeId;
@@ -35,11 +40,32 @@ record NodeCertificateNames(String clusterId) {
         return uris.size() == 1 ? MessageEscaper.quote(uris.get(0)) : uris.size() + " URIs";
     }
 
+    /** Returns true if a client that connects to the host accepts the certificate's names. As in RFC 9525, the common name is ignored. */
+    static boolean isValidFor(X509Certificate certificate, String host) {
+        Optional<InetAddress> address = CidrBlock.findAddress(host.replaceFirst("%.*", ""));
+        if (address.isPresent()) {
+            return names(certificate, IP_ADDRESS).stream()
+                    .map(CidrBlock::findAddress)
+                    .anyMatch(address::equals);
+        }
+        return names(certificate, DNS_NAME).stream().anyMatch(name -> matchesDnsName(name, host));
+    }
+
+    /** Compares a DNS name of a certificate with a host. A wildcard stands for exactly one label. */
+    static boolean matchesDnsName(String name, String host) {
+        String exact = host.replaceFirst("\\.$", "");
+        return name.equalsIgnoreCase(exact) || name.equalsIgnoreCase(exact.replaceFirst("^[^.]+\\.", "*."));
+    }
+
     static List<String> uris(X509Certificate certificate) {
+        return names(certificate, URI_NAME);
+    }
+
+    private static List<String> names(X509Certificate certificate, Integer type) {
         try {
             return Stream.ofNullable(certificate.getSubjectAlternativeNames())
                     .flatMap(Collection::stream)
-                    .filter(name -> URI_NAME.equals(name.get(0)))
+                    .filter(name -> type.equals(name.get(0)))
                     .map(name -> String.valueOf(name.get(1)))
                     .toList();
         } catch (CertificateParsingException | RuntimeException e) {

@@ -51,7 +51,7 @@ public final class NodeTls {
         this.handshakes = new TlsHandshakeMonitor(config.mode(), clock);
         try {
             this.certificates = config.mode().acceptsTls()
-                    ? new CertificateReloader(config, names, node.node().id(), handshakes, clock)
+                    ? new CertificateReloader(config, names, node.self(), handshakes, clock)
                     : null;
         } catch (InvalidTlsFileException e) {
             throw new StartException(ExitCode.CONFIG, String.valueOf(e.getMessage()), e);

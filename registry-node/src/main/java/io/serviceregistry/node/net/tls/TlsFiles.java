@@ -1,7 +1,9 @@
 package io.serviceregistry.node.net.tls;
 
 import io.serviceregistry.internal.Certificates;
+import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.section.TlsConfig;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.TlsProvider;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -9,7 +11,9 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -64,6 +68,16 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
             throw cert.unusable("is not trusted (expected: a chain to a root in " + nodesCa.key()
                     + ", for serverAuth and clientAuth): " + e.getMessage());
         }
+    }
+
+    /** Returns the hosts of a member's client addresses that the certificate does not name. Nodes verify each other by URI instead. */
+    List<String> missingHosts(ClusterMember member) throws InvalidTlsFileException {
+        X509Certificate leaf = chain()[0];
+        return Stream.concat(Stream.of(member.grpc()), member.http().stream())
+                .map(HostPort::host)
+                .distinct()
+                .filter(host -> !NodeCertificateNames.isValidFor(leaf, host))
+                .toList();
     }
 
     /** Creates new TLS contexts with empty session caches. */

@@ -325,6 +325,30 @@ class NodeTlsTest {
     }
 
     @Test
+    void warnsIfTheCertificateLacksAClientHost() throws Exception {
+        files.use(authority.issue(TestCertificateAuthority.request(N1).addSanIpAddress("127.0.0.5")));
+        Map<String, String> members =
+                Map.of("REGISTRY_CLUSTER_MEMBERS", "n1=localhost:1,127.0.0.9:2,127.0.0.9:3,127.0.0.5:4");
+        NodeTls tls = new NodeTls(files.config(NodeTlsMode.REQUIRED, members), clock);
+        assertThat(lines()).noneMatch(line -> line.contains("does not name"));
+
+        files.use(authority.node("test", "n1"));
+        reloadTwice(tls);
+        assertThat(lines())
+                .filteredOn(line -> line.contains("does not name"))
+                .singleElement()
+                .asString()
+                .contains("127.0.0.5");
+    }
+
+    @Test
+    void aWildcardMatchesOneLabel() {
+        assertThat(List.of("N1.prod.example.", "prod.example", "a.n1.prod.example"))
+                .filteredOn(host -> NodeCertificateNames.matchesDnsName("*.prod.example", host))
+                .containsExactly("N1.prod.example.");
+    }
+
+    @Test
     void reportsSettingsThatWronglySuggestThatTlsIsOn() {
         assertThat(files.config(NodeTlsMode.OFF, Map.of()).warnings())
                 .containsExactly("tls.cert is set, but tls.mode is off: nothing is encrypted");
