@@ -317,3 +317,12 @@ groups:
         annotations:
           summary: The nodes run {{ $value }} different versions
           description: Complete the rolling upgrade.
+
+      - alert: RegistryUpgradeNotFinalized
+        # The delay leaves a day to try a new version while a rollback is still possible.
+        expr: min by (job) (registry_feature_level_supported) > max by (job) (registry_feature_level)
+        for: 1d
+        labels: { severity: warning }
+        annotations:
+          summary: The nodes have supported feature level {{ $value }} for a day, but the cluster does not use it
+          description: Its features are disabled. If you need no rollback, run "registryctl upgrade finalize".

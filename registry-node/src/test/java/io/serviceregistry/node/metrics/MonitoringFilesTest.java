@@ -41,7 +41,8 @@ class MonitoringFilesTest {
 
     @Test
     void everyAlertIsTested() throws IOException {
-        String tests = Files.readString(PROMETHEUS.resolve("alerts.test.yml"));
+        String tests = Files.readString(PROMETHEUS.resolve("alerts.test.yml"))
+                + Files.readString(PROMETHEUS.resolve("alerts-hourly.test.yml"));
         for (String alert : texts(alerts().findValues("alert"))) {
             assertThat(tests).contains("ALERTS{alertname=\"" + alert + "\"}");
         }
@@ -64,8 +65,6 @@ class MonitoringFilesTest {
         assertThat(hidden)
                 .as("told apart by other means")
                 .containsExactlyInAnyOrder(
-                        MetricDefinition.FEATURE_LEVEL,
-                        MetricDefinition.FEATURE_LEVEL_SUPPORTED,
                         MetricDefinition.RAFT_COMMIT_INDEX,
                         MetricDefinition.REVISION,
                         MetricDefinition.COMPARED_INDEX,
@@ -110,7 +109,7 @@ class MonitoringFilesTest {
         assertThat(Promtool.problems("", "check", "config", file("prometheus.yml")))
                 .isEmpty();
         assertThat(Promtool.problems("", "check", "rules", file("alerts.yml"))).isEmpty();
-        assertThat(Promtool.problems("", "test", "rules", file("alerts.test.yml")))
+        assertThat(Promtool.problems("", "test", "rules", file("alerts.test.yml"), file("alerts-hourly.test.yml")))
                 .isEmpty();
     }
 
