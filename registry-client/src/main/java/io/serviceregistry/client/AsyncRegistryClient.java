@@ -8,6 +8,7 @@ import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.model.ClientAccessMapper;
 import io.serviceregistry.client.internal.model.ClientFederationMapper;
+import io.serviceregistry.client.internal.model.ClientImportMapper;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.client.internal.model.ClientWeightMapper;
@@ -24,6 +25,7 @@ import io.serviceregistry.proto.v1.RevokeGrantRequest;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -57,6 +59,20 @@ public final class AsyncRegistryClient {
                     runtime.renewals().onGranted(spec.key().namespace(), response.getLeaseId());
                     return ClientResponseMapper.grantedLease(response);
                 });
+    }
+
+    /** Registers an instance of the Consul or Eureka API from a backup. */
+    public CompletableFuture<AnswerHeader> importInstance(ProtocolInstance instance) {
+        var request = ClientImportMapper.request(instance);
+        return router().call(ClientImportMapper.namespace(instance), calls -> calls.importInstance(request))
+                .thenApply(response -> header(response.getHeader()));
+    }
+
+    /** Validates an import, and returns the stored instance that it would replace. */
+    public CompletableFuture<Optional<ProtocolInstance>> previewImport(ProtocolInstance instance) {
+        var request = ClientImportMapper.request(instance).setDryRun(true);
+        return router().call(ClientImportMapper.namespace(instance), calls -> calls.importInstance(request))
+                .thenApply(ClientImportMapper::findStored);
     }
 
     /** Renews up to 10,000 leases, and returns a separate result for each. */

@@ -555,6 +555,26 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
+     * Registers an instance of the Consul or Eureka API from a backup, with its identity in that protocol. Requires {@link Verb#REGISTER}
+     * on all services of the namespace.
+     *
+     * @throws InstanceExistsException if the instance exists, and the given lease id is 0
+     * @throws LeaseReplacedException if the instance has a newer lease than the given one
+     * @throws FeatureLevelTooLowException if the node runs release 1.0.0 or earlier
+     */
+    public AnswerHeader importInstance(ProtocolInstance instance) {
+        return join(async.importInstance(instance), true);
+    }
+
+    /**
+     * Validates an instance for {@link #importInstance}, and returns the stored instance that it would replace. Writes nothing. Also
+     * requires {@link Verb#DISCOVER} on all services of the namespace.
+     */
+    public Optional<ProtocolInstance> previewImport(ProtocolInstance instance) {
+        return join(async.previewImport(instance), false);
+    }
+
+    /**
      * Verifies a backup file and returns its metadata, without contacting the registry.
      *
      * @throws BackupDamagedException if the file is corrupt, truncated or not a backup

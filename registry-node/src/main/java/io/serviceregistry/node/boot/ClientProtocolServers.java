@@ -62,7 +62,8 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                 node.roster,
                 node.raft.consensus(),
                 node.threads.backups(),
-                node.threads.rpc());
+                node.threads.rpc(),
+                OptionalProtocol::validateImport);
         List<BindableService> services = new ArrayList<>(api);
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnGrpc.class)) {
             services.add(protocol.serving().apply(this));

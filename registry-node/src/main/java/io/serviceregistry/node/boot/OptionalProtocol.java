@@ -1,10 +1,14 @@
 package io.serviceregistry.node.boot;
 
 import io.grpc.BindableService;
+import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.CompatApiConfig;
 import io.serviceregistry.node.config.value.ServerUrl;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.migration.bridge.BridgeRegistryAccess;
 import io.serviceregistry.node.migration.bridge.BridgeThread;
 import io.serviceregistry.node.migration.consul.ConsulBridge;
@@ -14,10 +18,12 @@ import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.protocol.common.ProtocolContext;
 import io.serviceregistry.node.protocol.consul.ConsulApiServer;
+import io.serviceregistry.node.protocol.consul.model.ConsulImportValidator;
 import io.serviceregistry.node.protocol.dns.DnsServer;
 import io.serviceregistry.node.protocol.eureka.EurekaContext;
 import io.serviceregistry.node.protocol.eureka.EurekaRoutes;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -49,6 +55,17 @@ sealed interface OptionalProtocol {
         return all.filter(protocol -> kind.isInstance(protocol) && protocol.enabled())
                 .map(kind::cast)
                 .toList();
+    }
+
+    /** Validates the protocol-specific data of an instance from a backup. The protocol may be enabled only on other nodes. */
+    static ProtocolSpecificData validateImport(InstanceSpec spec, CatalogView view) {
+        return switch (spec.origin().protocol()) {
+            case "consul" -> ConsulImportValidator.validate(spec, view);
+            case "eureka" -> EurekaMapper.validateImport(spec);
+            default ->
+                throw new FieldValidationException(
+                        "instance.protocol", spec.origin().protocol(), "consul or eureka");
+        };
     }
 
     boolean enabled();

@@ -34,6 +34,7 @@ import io.serviceregistry.client.kv.ConditionFailedException;
 import io.serviceregistry.client.lock.SessionNotFoundException;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.BackupImportServiceGrpc;
 import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
@@ -288,6 +289,9 @@ public final class GrpcExceptionMapper {
         }
         if (text.contains(FederationServiceGrpc.SERVICE_NAME)) {
             return Optional.of("does not support federation");
+        }
+        if (text.contains(BackupImportServiceGrpc.SERVICE_NAME)) {
+            return Optional.of("cannot import Consul or Eureka instances: upgrade the nodes first");
         }
         if (text.contains(RegistrationServiceGrpc.SERVICE_NAME + "/ReportCheck")) {
             return Optional.of("accepts check results only in updates");

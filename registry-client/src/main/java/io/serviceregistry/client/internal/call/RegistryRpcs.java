@@ -41,6 +41,7 @@ import io.grpc.MethodDescriptor;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.AddMemberResponse;
+import io.serviceregistry.proto.v1.BackupImportServiceGrpc;
 import io.serviceregistry.proto.v1.ClearOverrideRequest;
 import io.serviceregistry.proto.v1.ClearOverrideResponse;
 import io.serviceregistry.proto.v1.ClearWeightOverrideRequest;
@@ -57,6 +58,8 @@ import io.serviceregistry.proto.v1.GetDiagnosticsRequest;
 import io.serviceregistry.proto.v1.GetDiagnosticsResponse;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
+import io.serviceregistry.proto.v1.ImportInstanceRequest;
+import io.serviceregistry.proto.v1.ImportInstanceResponse;
 import io.serviceregistry.proto.v1.ListGrantsRequest;
 import io.serviceregistry.proto.v1.ListGrantsResponse;
 import io.serviceregistry.proto.v1.ListHistoryRequest;
@@ -303,6 +306,13 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     public CompletableFuture<ListOverridesResponse> listOverrides(ListOverridesRequest request) {
         return read(getListOverridesMethod(), request, request.getRead(), ListOverridesResponse::getHeader);
+    }
+
+    public CompletableFuture<ImportInstanceResponse> importInstance(ImportInstanceRequest.Builder request) {
+        var method = BackupImportServiceGrpc.getImportInstanceMethod();
+        return request.getDryRun()
+                ? linearizableRead(method, request.build(), ImportInstanceResponse::getHeader)
+                : writeWithId(method, id -> request.setRequestId(id).build(), ImportInstanceResponse::getHeader);
     }
 
     public CompletableFuture<SetWeightOverrideResponse> setWeightOverride(SetWeightOverrideRequest.Builder request) {

@@ -47,6 +47,15 @@ public record ConsulOriginFields(
                 && spec.origin().protocol().equals(PROTOCOL);
     }
 
+    /** Returns the namespace of the Consul node that an instance stores, or empty if it stores none. */
+    public static Optional<String> findNamespaceOfNode(InstanceSpec spec) {
+        int prefix = nodeNamespace("").length();
+        return Optional.of(spec.key().service().namespace())
+                .filter(stored -> stored.length() > prefix)
+                .map(stored -> stored.substring(prefix))
+                .filter(namespace -> isNodeRecord(spec, namespace));
+    }
+
     /** Returns the Consul fields of an instance, or empty if it was registered through another protocol. */
     public static Optional<ConsulOriginFields> of(InstanceSpec spec) {
         if (!spec.origin().protocol().equals(PROTOCOL)) {

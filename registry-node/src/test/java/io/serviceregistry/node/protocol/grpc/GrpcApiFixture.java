@@ -248,7 +248,14 @@ public final class GrpcApiFixture implements AutoCloseable {
                         clock));
         var diagnostics = new DiagnosticOperations(admission, () -> CompletableFuture.completedFuture(Map.of()));
         services = PublicGrpcServices.of(
-                useCases, diagnostics, admission, CLUSTER, consensus, backupThreads, Runnable::run);
+                useCases,
+                diagnostics,
+                admission,
+                CLUSTER,
+                consensus,
+                backupThreads,
+                Runnable::run,
+                (spec, view) -> spec.origin());
         xds = XdsServer.start(
                 XDS, useCases, admission, mirrors, CLUSTER.id(), XDS_HEAP_BYTES, new SystemClock(), timer);
         allServices = Stream.concat(services.stream(), Stream.of(new BidiStreamGrpcService(xds)))

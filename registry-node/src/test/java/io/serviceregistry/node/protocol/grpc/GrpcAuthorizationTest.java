@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GrpcAuthorizationTest {
     private static final List<Row> TABLE = List.of(
             new Row("Register", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),
+            new Row("ImportInstance", RequiredPermission.REGISTER, ApiRequestKind.RENEW),
             new Row("Update", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),
             new Row("ReportCheck", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),
             new Row("Deregister", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),

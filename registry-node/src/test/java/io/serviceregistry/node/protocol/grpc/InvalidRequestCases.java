@@ -56,6 +56,7 @@ final class InvalidRequestCases {
             Map.entry("RegisterRequest", "request_id { client_id: 'c' sequence: 1 } instance { " + key() + " }"),
             Map.entry("RenewRequest", ""),
             Map.entry("BackupRequest", ""),
+            Map.entry("ImportInstanceRequest", "instance { spec { key { service: 'imported' instance_id: 'a' } } }"),
             Map.entry("KeepAliveRequest", ""),
             Map.entry("UpdateRequest", "request_id { client_id: 'c' sequence: 1 } weight: 1 " + key()),
             Map.entry(

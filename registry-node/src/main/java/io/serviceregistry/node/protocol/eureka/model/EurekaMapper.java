@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.DerivedMetadata;
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
 import io.serviceregistry.node.api.validation.InstanceValidator;
@@ -16,6 +17,8 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.protocol.common.ProtocolInstanceImporter;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +87,25 @@ public final class EurekaMapper {
                 .origin(new ProtocolSpecificData(
                         instance.copy() ? PEER_ORIGIN : CLIENT_ORIGIN,
                         instance.withMetadata(rest).json().toString()));
+    }
+
+    /** Returns the normalized data of an instance from a backup, or throws {@link FieldValidationException} if no client could register it. */
+    public static ProtocolSpecificData validateImport(InstanceSpec spec) {
+        EurekaInstance instance;
+        try {
+            instance = EurekaInstanceParser.parse(JSON.readTree(spec.origin().document()));
+        } catch (JsonProcessingException e) {
+            throw FieldValidationException.describing(
+                    ProtocolInstanceImporter.DOCUMENT_FIELD, "malformed JSON", "a Eureka instance");
+        }
+        var unused = EurekaVipIndex.aliasesOf(instance); // enforces the limit on VIPs
+        ServiceKey service = spec.key().service();
+        if (!key(service.namespace(), instance.app(), instance.id())
+                .equals(key(service.namespace(), service.service(), spec.key().instanceId()))) {
+            throw FieldValidationException.describing(
+                    ProtocolInstanceImporter.DOCUMENT_FIELD, "another app or instanceId", "those of " + spec.key());
+        }
+        return new ProtocolSpecificData(CLIENT_ORIGIN, instance.json().toString());
     }
 
     /** Returns the weight in registry units. Eureka's default weight of 1 maps to the registry's default weight. */

@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.mapper.ResponseHeaderMapper;
+import io.serviceregistry.node.protocol.common.ProtocolInstanceImporter;
 import io.serviceregistry.node.replication.ConsensusView;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -27,13 +28,16 @@ public final class PublicGrpcServices {
             ClusterTopology cluster,
             ConsensusView consensus,
             Executor backups,
-            Executor largeResponses) {
+            Executor largeResponses,
+            ProtocolInstanceImporter.DataValidator importValidator) {
         ResponseHeaderMapper headers = new ResponseHeaderMapper(cluster, consensus, admission::foundingId);
         ProtobufInstanceCache instances = new ProtobufInstanceCache();
         LookupResultCache selections = new LookupResultCache(instances);
         WatchResponseMapper watched = new WatchResponseMapper(headers, instances, operations.watches());
         return List.of(
                 new RegistrationGrpcService(operations.registrations(), admission, headers),
+                new BackupImportGrpcService(
+                        new ProtocolInstanceImporter(operations, importValidator, largeResponses), headers),
                 new DiscoveryGrpcService(
                         operations.discovery(),
                         operations.namespaces(),
