@@ -39,7 +39,7 @@ tests:
         values: '0+0x480'
       - series: 'registry_leases{job="registry", instance="n1"}'
         values: '10000+0x480'
-      - series: 'registry_changes_total{job="registry", instance="n1", reason="lapsed"}'
+      - series: 'registry_lease_expiries_total{job="registry", instance="n1"}'
         values: '0+1x480'
       - series: 'registry_lane_shed_total{job="registry", instance="n1", lane="renewal"}'
         values: '0+0x480'
@@ -97,7 +97,7 @@ tests:
         values: '0+0x480'
       - series: 'registry_leases{job="registry", instance="n2"}'
         values: '10000+0x480'
-      - series: 'registry_changes_total{job="registry", instance="n2", reason="lapsed"}'
+      - series: 'registry_lease_expiries_total{job="registry", instance="n2"}'
         values: '0+1x480'
       - series: 'registry_lane_shed_total{job="registry", instance="n2", lane="renewal"}'
         values: '0+0x480'
@@ -155,7 +155,7 @@ tests:
         values: '0+0x480'
       - series: 'registry_leases{job="registry", instance="n3"}'
         values: '10000+0x480'
-      - series: 'registry_changes_total{job="registry", instance="n3", reason="lapsed"}'
+      - series: 'registry_lease_expiries_total{job="registry", instance="n3"}'
         values: '0+1x480'
       - series: 'registry_lane_shed_total{job="registry", instance="n3", lane="renewal"}'
         values: '0+0x480'
@@ -637,14 +637,28 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
+  - name: self-preservation is about to end
+    interval: 1m
+    input_series:
+      - series: 'registry_self_preservation_remaining_seconds{job="registry", instance="n1"}'
+        values: '600-60x9'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistrySelfPreservationEnding"})
+        eval_time: 7m
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistrySelfPreservationEnding"})
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+
   - name: many leases expire
     interval: 15s
     input_series:
-      - series: 'registry_changes_total{job="registry", instance="n1", reason="lapsed"}'
+      - series: 'registry_lease_expiries_total{job="registry", instance="n1"}'
         values: '0+0x20 60+0x40'
-      - series: 'registry_changes_total{job="registry", instance="n2", reason="lapsed"}'
+      - series: 'registry_lease_expiries_total{job="registry", instance="n2"}'
         values: '0+0x20 60+0x40'
-      - series: 'registry_changes_total{job="registry", instance="n3", reason="lapsed"}'
+      - series: 'registry_lease_expiries_total{job="registry", instance="n3"}'
         values: '0+0x20 60+0x40'
       - series: 'registry_leases{job="registry", instance="n1"}'
         values: '1000+0x60'
@@ -667,11 +681,11 @@ tests:
   - name: a few leases expire
     interval: 15s
     input_series:
-      - series: 'registry_changes_total{job="registry", instance="n1", reason="lapsed"}'
+      - series: 'registry_lease_expiries_total{job="registry", instance="n1"}'
         values: '0+0x20 40+0x40'
-      - series: 'registry_changes_total{job="registry", instance="n2", reason="lapsed"}'
+      - series: 'registry_lease_expiries_total{job="registry", instance="n2"}'
         values: '0+0x20 40+0x40'
-      - series: 'registry_changes_total{job="registry", instance="n3", reason="lapsed"}'
+      - series: 'registry_lease_expiries_total{job="registry", instance="n3"}'
         values: '0+0x20 40+0x40'
       - series: 'registry_leases{job="registry", instance="n1"}'
         values: '1000+0x60'

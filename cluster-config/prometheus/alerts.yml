@@ -184,10 +184,18 @@ groups:
           summary: "{{ $value }} services are in self-preservation after more than half of their leases expired at once"
           description: Lookups still return their instances. See "Many leases expire at once" in docs/operations/runbooks.md.
 
+      - alert: RegistrySelfPreservationEnding
+        expr: min by (job) (registry_self_preservation_remaining_seconds < 180)
+        labels: { severity: warning }
+        annotations:
+          summary: Self-preservation of a service ends in less than three minutes
+          description: Extend it if the instances are still running. See "Many leases expire at once" in docs/operations/runbooks.md.
+
+      # Release 1.0.0 has only the second series, which omits Eureka instances.
       - alert: RegistryManyLapses
         expr: >-
-          max by (job) (increase(registry_changes_total{reason="lapsed"}[5m])) > 5
-          and max by (job) (increase(registry_changes_total{reason="lapsed"}[5m]))
+          max by (job) (increase(registry_lease_expiries_total[5m]) or increase(registry_changes_total{reason="lapsed"}[5m])) > 5
+          and max by (job) (increase(registry_lease_expiries_total[5m]) or increase(registry_changes_total{reason="lapsed"}[5m]))
           > 0.05 * max by (job) (registry_leases)
         labels: { severity: warning }
         annotations:

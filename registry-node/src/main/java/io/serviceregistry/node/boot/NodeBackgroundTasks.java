@@ -1,5 +1,6 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.api.incident.IncidentLogger;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.net.limits.ClientBacklog;
@@ -21,6 +22,7 @@ final class NodeBackgroundTasks {
     private final NodeComponents node;
     private final NodeThreads threads;
     private final Runnable publishReadiness;
+    private final IncidentLogger incidents = new IncidentLogger();
     private volatile boolean stopping;
     private volatile boolean proposing = true;
 
@@ -119,6 +121,11 @@ final class NodeBackgroundTasks {
         node.self.tick();
         node.eventLog.tick();
         node.checks.tick();
+        if (node.isReady()) {
+            threads.completions()
+                    .execute(() -> incidents.tick(
+                            node.admission::view, node.replica.state().counts().leaseExpiries()));
+        }
         threads.completions().execute(node.responses::tick);
         threads.completions().execute(CacheSweeper.SHARED::tick);
         publishReadiness.run();

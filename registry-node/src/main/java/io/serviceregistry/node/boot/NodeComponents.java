@@ -299,6 +299,7 @@ final class NodeComponents {
                         finalizer::finalizeUpgrade,
                         submissions,
                         admission,
+                        threads.rpc(),
                         threads.timer()),
                 new StatusOverrideLister(roster.id(), reads, admission),
                 new BackupOperations(NodeVersion.CURRENT, reads, admission, clock),
@@ -306,7 +307,7 @@ final class NodeComponents {
                 new RecentChangesReader(
                         roster.id(), reads, admission, replica.state().watches().history()),
                 new GrantOperations(roster.id(), auth, reads, submissions, admission),
-                new ServiceHistoryReader(roster.id(), reads, admission, threads.rpc()),
+                new ServiceHistoryReader(roster.id(), reads, admission, threads.rpc(), clock),
                 new LockOperations(roster.id(), submissions, blockingReads),
                 new KeyValueOperations(roster.id(), config.kv().enabled(), submissions, blockingReads),
                 new RemoteOperations(

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.incident.LostInstance;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
@@ -58,6 +59,10 @@ final class NodeMetricsBinder {
         bindRaft(node.raft, views);
         bindRepairs(node.directory.repairs(), node.raft.repairs());
         bindReplica(node.replica);
+        metrics.gauge(
+                MetricDefinition.INSTANCES_LOST,
+                () -> LostInstance.listIn(views.current(), node.clock.wallMillis())
+                        .size());
         bindLocksAndKeys(() -> views.current().image(), node.replica.state().topicWaiters());
         bindChecks(node.checks.counts());
         bindReads(node.reads, node.replica.barrier());
@@ -186,6 +191,9 @@ final class NodeMetricsBinder {
         metrics.gauge(
                 MetricDefinition.SERVICES_HELD,
                 () -> servicesInSelfPreservation(views.current().image()));
+        metrics.gauge(
+                MetricDefinition.SELF_PRESERVATION_REMAINING,
+                () -> shortestPreservationSeconds(views.current().image()));
     }
 
     private void bindWrites(WritePath writes, RenewalBatcher renewals, InstanceChangeCounters changes) {
@@ -201,6 +209,7 @@ final class NodeMetricsBinder {
         metrics.counter(
                 MetricDefinition.EXPIRY_SUSPENDED,
                 () -> writes.suspension().total().toSeconds());
+        metrics.counter(MetricDefinition.LEASE_EXPIRIES, changes::leaseExpiries);
         metrics.counter(MetricDefinition.RENEWALS, renewals::renewals);
         metrics.counter(MetricDefinition.RENEWAL_BATCHES, renewals::batches);
         metrics.counter(MetricDefinition.RENEWALS_SHED, renewals::rejected);
@@ -256,6 +265,13 @@ final class NodeMetricsBinder {
 
     private static int servicesInSelfPreservation(StateImage image) {
         return image.preserved().size();
+    }
+
+    private static double shortestPreservationSeconds(StateImage image) {
+        return image.preserved().values().stream()
+                .mapToDouble(period -> Math.max(0, period.untilMillis() - image.timeMillis()) / MILLIS)
+                .min()
+                .orElse(Double.NaN);
     }
 
     private static double flag(boolean value) {

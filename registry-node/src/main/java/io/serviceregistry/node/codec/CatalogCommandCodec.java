@@ -8,6 +8,7 @@ import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.ExtendHold;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
@@ -73,6 +74,17 @@ final class CatalogCommandCodec {
                 CommandCase.RELEASE_HOLD,
                 LoggedCommand::getReleaseHold,
                 proto -> new ReleaseHold(new ServiceKey(proto.getNamespace(), proto.getService())));
+        formats.encoder(
+                ExtendHold.class,
+                (command, out) -> out.getExtendHoldBuilder()
+                        .setNamespace(text(command.service().namespace(), "namespace"))
+                        .setService(text(command.service().service(), "service"))
+                        .setMinRemainingMillis(command.minRemainingMillis()));
+        formats.decoder(
+                CommandCase.EXTEND_HOLD,
+                LoggedCommand::getExtendHold,
+                proto -> new ExtendHold(
+                        new ServiceKey(proto.getNamespace(), proto.getService()), proto.getMinRemainingMillis()));
     }
 
     private static void encodeRegister(RegisterInstance command, LoggedCommand.Builder out) {

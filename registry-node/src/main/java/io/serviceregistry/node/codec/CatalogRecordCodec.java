@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceTrace;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightState;
@@ -178,6 +179,11 @@ final class CatalogRecordCodec {
                 .setCaller(historyRecord.caller())
                 .setAddress(historyRecord.address())
                 .setDetail(historyRecord.detail())
+                .setZone(historyRecord.trace().zone())
+                .setEndpoint(historyRecord.trace().endpoint())
+                .setLost(historyRecord.trace().lost())
+                .setLeaseExpired(historyRecord.trace().leaseExpired())
+                .setDetectionMillis(historyRecord.trace().detectionMillis())
                 .build();
     }
 
@@ -196,7 +202,13 @@ final class CatalogRecordCodec {
                 reason(proto.getReason(), proto),
                 shared.text(proto.getCaller()),
                 shared.text(proto.getAddress()),
-                shared.text(proto.getDetail()));
+                shared.text(proto.getDetail()),
+                new InstanceTrace(
+                        shared.text(proto.getZone()),
+                        proto.getEndpoint(),
+                        proto.getLost(),
+                        proto.getLeaseExpired(),
+                        proto.getDetectionMillis()));
     }
 
     private static ChangeReason reason(int number, Message proto) {

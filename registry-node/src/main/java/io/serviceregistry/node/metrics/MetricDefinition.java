@@ -41,6 +41,13 @@ public enum MetricDefinition {
             "registry_long_poll_wakeups_total", "Requests for a lock, session or key that a change has woken"),
     SERVICES("registry_services", "Services with at least one instance"),
     SERVICES_HELD("registry_services_held", "Services in self-preservation"),
+    /** NaN if no service is in self-preservation. */
+    SELF_PRESERVATION_REMAINING(
+            "registry_self_preservation_remaining_seconds",
+            "Shortest time that a service has left in self-preservation"),
+    /** See docs/reference/lost-instances.md. */
+    INSTANCES_LOST(
+            "registry_instances_lost", "Instances lost in the last hour that have neither returned nor been replaced"),
     /**
      * See docs/operations/incidents.md#alert-on-a-service-without-a-healthy-instance. Labels: {@code cause} (unhealthy, removed,
      * maintenance).
@@ -112,6 +119,8 @@ public enum MetricDefinition {
      * (registered, replaced, updated, lapsed, recovered, deregistered, expired, overridden, held).
      */
     CHANGES("registry_changes_total", "Instance changes that this node applied, by reason"),
+    /** Unlike the change reason lapsed, this includes instances without a removal delay, such as those of Eureka. Query one node. */
+    LEASE_EXPIRIES("registry_lease_expiries_total", "Expiries of instance leases that this node applied"),
 
     RENEWALS("registry_renewals_total", "Lease renewals that this node accepted"),
     /** See docs/concepts/guarantees.md#leases-never-expire-early. */

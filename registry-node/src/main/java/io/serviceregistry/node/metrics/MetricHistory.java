@@ -91,7 +91,13 @@ public final class MetricHistory {
     private Sample sample(long now) {
         long registrations = changes("registered") + changes("replaced");
         var latencies = metrics.latencies(MetricDefinition.REQUEST_TIME);
-        return new Sample(now, instances.getAsLong(), registrations, changes("lapsed"), changes("expired"), latencies);
+        return new Sample(
+                now,
+                instances.getAsLong(),
+                registrations,
+                metrics.count(MetricDefinition.LEASE_EXPIRIES),
+                changes("expired"),
+                latencies);
     }
 
     private long changes(String reason) {

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.replica;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
@@ -13,6 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 /** Counts the instance changes applied since this process started, by reason. Thread-safe. */
 public final class InstanceChangeCounters implements ChangeSubscriber {
     private final Map<ChangeReason, LongAdder> byReason = new EnumMap<>(ChangeReason.class);
+    private final LongAdder leaseExpiries = new LongAdder();
 
     InstanceChangeCounters() {
         for (ChangeReason reason : ChangeReason.values()) {
@@ -22,8 +24,19 @@ public final class InstanceChangeCounters implements ChangeSubscriber {
 
     @Override
     public void onChanges(List<ChangeSet> sets, CatalogView view) {
-        sets.forEach(
-                set -> set.changes().forEach(change -> counted(change.reason()).increment()));
+        for (ChangeSet set : sets) {
+            for (InstanceChange change : set.changes()) {
+                counted(change.reason()).increment();
+                if (change.isLeaseExpiry()) {
+                    leaseExpiries.increment();
+                }
+            }
+        }
+    }
+
+    /** Returns the number of lease expiries, including those that removed their instance at once. */
+    public long leaseExpiries() {
+        return leaseExpiries.sum();
     }
 
     /** Returns the number of instance changes with the given reason. */

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.replica;
 
 import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceTrace;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -13,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs which instances expired or were removed at which revision, in one line per service. */
+/** Logs which instances expired or were removed at which revision, with their zones and endpoints, in one line per service. */
 final class LeaseExpiryLogger implements ChangeSubscriber {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpiryLogger.class);
@@ -45,7 +46,10 @@ final class LeaseExpiryLogger implements ChangeSubscriber {
         Map<ServiceKey, List<String>> services = new TreeMap<>();
         for (InstanceChange change : changes.changes()) {
             services.computeIfAbsent(change.key().service(), service -> new ArrayList<>())
-                    .add(change.key().instanceId() + ' ' + change.reason());
+                    .add(change.key().instanceId()
+                            + ' '
+                            + change.reason()
+                            + InstanceTrace.of(change).location());
         }
         services.forEach((service, instances) -> LOG.info(
                 "Expired instances of {} at revision {}: {}{}",

@@ -101,6 +101,10 @@ class RoutePermissionsClusterTest {
             PUT    SERVICE/weight-override            OPERATE   OVERRULE {'weight': 5}
             GET    /v1/weight-overrides               OPERATE   READ
             DELETE SERVICE/weight-override            OPERATE   OVERRULE
+            GET    /v1/history                        HISTORY   READ
+            GET    /v1/losses                         INCIDENTS READ
+            GET    /v1/holds                          INCIDENTS READ
+            PUT    SERVICE/hold                       OPERATE   OVERRULE {'min_remaining_millis': 60000}
             DELETE SERVICE/hold                       OPERATE   OVERRULE
             GET    SERVICE/history                    HISTORY   READ
             GET    /v1/diagnostics                    OPERATE   LOOK

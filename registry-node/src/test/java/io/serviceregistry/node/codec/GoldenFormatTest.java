@@ -22,6 +22,7 @@ import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.ExtendHold;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
@@ -70,6 +71,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,7 +100,10 @@ class GoldenFormatTest {
             FeatureLevel.REPEATABLE_RECOVERY,
             RecoverySamples.COMMANDS,
             FeatureLevel.WEIGHTS,
-            WeightSamples.COMMANDS);
+            Stream.concat(
+                            WeightSamples.COMMANDS.stream(),
+                            Stream.of(new ExtendHold(new ServiceKey("default", "payments"), 60_000)))
+                    .toList());
 
     @TempDir
     Path directory;

@@ -19,6 +19,7 @@ import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.ExtendHold;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
@@ -125,7 +126,7 @@ final class RandomValues {
         return new LoggedCommand(
                 request,
                 number(),
-                bareCommand(random.nextInt(31)),
+                bareCommand(random.nextInt(32)),
                 orNull(() -> new CallerIdentity(list(3, this::text), text(), text(), text())));
     }
 
@@ -176,6 +177,7 @@ final class RandomValues {
             case 30 ->
                 new SetWeightOverride(
                         new WeightScope(service(), text(), text()), smallNumber(), text(), text(), number());
+            case 31 -> new ExtendHold(service(), number());
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }

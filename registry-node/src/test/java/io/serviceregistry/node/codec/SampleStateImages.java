@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceTrace;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
@@ -155,7 +156,10 @@ public final class SampleStateImages {
                             ChangeReason.UPDATED,
                             "token:shop",
                             "10.0.0.9",
-                            "weight 1 to 2"));
+                            "weight 1 to 2",
+                            featureLevel >= FeatureLevel.INSTANCE_TRACES
+                                    ? new InstanceTrace("eu-1c", "http://10.0.0.7:80", true, true, 15_000)
+                                    : InstanceTrace.NONE));
         }
         if (featureLevel >= FeatureLevel.PROBES) {
             contents.put(

@@ -31,6 +31,7 @@ class SchemaFilesTest {
                 "registry/v1/access.proto",
                 "registry/v1/diagnostics.proto",
                 "registry/v1/federation.proto",
+                "registry/v1/incidents.proto",
                 "registry/v1/admin.proto"));
         Set<String> read = new HashSet<>();
         while (!toRead.isEmpty()) {

@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.ExtendHold;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
@@ -237,7 +238,9 @@ public final class RandomLog {
             case 14:
                 return new ClearOverride(scope());
             case 15:
-                return new ReleaseHold(key().service());
+                return image.featureLevel() >= FeatureLevel.EXTENDED_PRESERVATION && oneIn(2)
+                        ? new ExtendHold(key().service(), number(random.nextLong(20_000)))
+                        : new ReleaseHold(key().service());
             case 16:
                 return new EndDue(number(proposerTerm()));
             case 17:

@@ -26,6 +26,8 @@ public enum RequiredPermission {
     KV_WRITE,
     /** OPERATE, or both REGISTER and DISCOVER. */
     HISTORY,
+    /** DISCOVER or OPERATE. */
+    INCIDENTS,
     /** REGISTER or LOCK, because a lease may belong to an instance or a session. */
     RENEW;
 
@@ -65,6 +67,7 @@ public enum RequiredPermission {
     private boolean is(AccessVerb verb) {
         return switch (this) {
             case RENEW -> verb == AccessVerb.REGISTER || verb == AccessVerb.LOCK;
+            case INCIDENTS -> verb == AccessVerb.DISCOVER || verb == AccessVerb.OPERATE;
             case HISTORY -> verb == AccessVerb.REGISTER || verb == AccessVerb.OPERATE;
             default -> verb.name().equals(name());
         };

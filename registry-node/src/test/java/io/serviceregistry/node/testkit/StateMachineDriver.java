@@ -38,6 +38,7 @@ public final class StateMachineDriver {
     private final ChangeSetReplay changeReplay = new ChangeSetReplay();
     private long term = 1;
     private long logIndex;
+    private @Nullable Long wallOffsetMillis;
     private List<InstanceChange> lastChanges = List.of();
 
     /** Returns a registry with default settings whose first leader is past its grace period. */
@@ -111,7 +112,13 @@ public final class StateMachineDriver {
 
     /** Returns the header of the current leader's next entry. */
     public LogEntryHeader nextHeader(long timeMillis) {
-        return new LogEntryHeader(term, logIndex + 1, term, timeMillis);
+        return new LogEntryHeader(
+                term, logIndex + 1, term, timeMillis, wallOffsetMillis == null ? 0 : wallOffsetMillis + timeMillis);
+    }
+
+    /** Gives all later entries a wall-clock time, which is their registry time plus an offset. */
+    public void stampWallTime(long offsetMillis) {
+        wallOffsetMillis = offsetMillis;
     }
 
     /** Simulates a leader change, including the entry that starts the new term. */

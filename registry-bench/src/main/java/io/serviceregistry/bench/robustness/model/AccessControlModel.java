@@ -42,6 +42,10 @@ record AccessControlModel(ModelState state) {
                 var scope = command.getSetWeightOverride().getScope();
                 yield authorize(caller, Verb.VERB_OPERATE, scope.getNamespace(), scope.getService());
             }
+            case EXTEND_HOLD -> {
+                var hold = command.getExtendHold();
+                yield authorize(caller, Verb.VERB_OPERATE, hold.getNamespace(), hold.getService());
+            }
             case RELEASE_HOLD -> {
                 var hold = command.getReleaseHold();
                 yield authorize(caller, Verb.VERB_OPERATE, hold.getNamespace(), hold.getService());

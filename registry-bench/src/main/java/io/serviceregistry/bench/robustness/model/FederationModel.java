@@ -39,6 +39,7 @@ record FederationModel(ModelState state) {
                                 .namespace();
                     case SET_WEIGHT_OVERRIDE ->
                         command.getSetWeightOverride().getScope().getNamespace();
+                    case EXTEND_HOLD -> command.getExtendHold().getNamespace();
                     case RELEASE_HOLD -> command.getReleaseHold().getNamespace();
                     case OPEN_SESSION -> command.getOpenSession().getName().getNamespace();
                     case CLOSE_SESSION -> command.getCloseSession().getNamespace();

@@ -84,6 +84,7 @@ record ModelCommandDispatcher(
                 overrides.clear(
                         ModelOverrideScope.of(command.getClearWideOverride().getScope()));
             case SET_WEIGHT_OVERRIDE -> weights.set(command.getSetWeightOverride());
+            case EXTEND_HOLD -> preservation.extend(command.getExtendHold());
             case RELEASE_HOLD ->
                 leases.release(new ModelServiceKey(
                         command.getReleaseHold().getNamespace(),

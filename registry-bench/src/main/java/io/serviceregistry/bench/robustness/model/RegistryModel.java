@@ -101,6 +101,7 @@ public final class RegistryModel {
         var update = command.getUpdate();
         int required = switch (command.getCommandCase()) {
             case SET_WIDE_OVERRIDE, CLEAR_WIDE_OVERRIDE -> WIDE_OVERRIDES_LEVEL;
+            case EXTEND_HOLD -> SelfPreservationModel.EXTENSION_LEVEL;
             case SET_WEIGHT_OVERRIDE -> WeightModel.LEVEL;
             case SET_GRANT -> levelOf(command.getSetGrant());
             case REVOKE_GRANT, SET_CLOSED -> ACCESS_CONTROL_LEVEL;

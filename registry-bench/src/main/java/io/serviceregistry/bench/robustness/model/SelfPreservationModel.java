@@ -1,9 +1,12 @@
 package io.serviceregistry.bench.robustness.model;
 
+import io.serviceregistry.proto.log.v1.ExtendHold;
 import io.serviceregistry.proto.log.v1.HoldRecord;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
 import io.serviceregistry.proto.log.v1.LapseRecord;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
+import io.serviceregistry.proto.log.v1.Outcome;
+import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +19,8 @@ import java.util.stream.Stream;
 record SelfPreservationModel(ModelState state) {
     /** The feature level from which self-preservation requires a whole zone, or the whole registry, to be unresponsive. */
     private static final int ZONE_RULE_LEVEL = 3;
+
+    static final int EXTENSION_LEVEL = 11;
 
     private static final long RETENTION_MILLIS = 60_000;
 
@@ -86,6 +91,18 @@ record SelfPreservationModel(ModelState state) {
     boolean hasRecovered(ModelServiceKey service) {
         HoldRecord hold = state.holds.get(service);
         return hold != null && hold.getEnough() != 0 && alive(service).count() >= hold.getEnough();
+    }
+
+    Outcome extend(ExtendHold command) {
+        HoldRecord extended = state.holds.computeIfPresent(
+                new ModelServiceKey(command.getNamespace(), command.getService()),
+                (service, hold) -> hold.toBuilder()
+                        .setUntilMillis(
+                                Math.max(hold.getUntilMillis(), state.nowMillis + command.getMinRemainingMillis()))
+                        .build());
+        return extended == null
+                ? ModelOutcomes.rejected(ErrorReason.ERROR_REASON_SERVICE_NOT_HELD)
+                : ModelOutcomes.DONE;
     }
 
     void release(ModelServiceKey service) {

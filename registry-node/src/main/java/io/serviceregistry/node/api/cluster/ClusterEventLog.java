@@ -202,13 +202,13 @@ public final class ClusterEventLog {
         if (peer.failedPolls == MAX_FAILED_POLLS && peer.known && !peer.stopped) {
             peer.lost = true;
             append(new ClusterEvent(
-                    Kind.NODE_LOST, nodeId, 0, "", peer.firstFailureMillis, peer.firstFailureRegistryMillis));
+                    Kind.NODE_LOST, nodeId, 0, "", peer.firstFailureMillis, peer.firstFailureRegistryMillis, null));
         }
     }
 
     private void addEvent(Kind kind, String nodeId, long term, String service, NodeStatusReport now) {
         append(new ClusterEvent(
-                kind, nodeId, term, service, clock.wallMillis(), now.state().timeMillis()));
+                kind, nodeId, term, service, clock.wallMillis(), now.state().timeMillis(), null));
     }
 
     private void append(ClusterEvent event) {

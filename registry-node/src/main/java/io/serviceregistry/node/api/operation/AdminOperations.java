@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.cluster.ClusterMembershipControl;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.PeerStatusSource;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.incident.MassExpiry;
 import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
@@ -16,10 +17,12 @@ import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
+import io.serviceregistry.node.core.catalog.command.ExtendHold;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
@@ -40,10 +43,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +64,9 @@ public final class AdminOperations {
     static final int MAX_OWNER_BYTES = 128;
     static final long MAX_OVERRIDE_MILLIS = 2_592_000_000L;
 
+    /** The largest value of {@code storm.max-hold}. A forgotten extension must not retain dead instances forever. */
+    static final long MAX_EXTENSION_MILLIS = 86_400_000;
+
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
     /** A cluster member and its status, which is empty if the member did not respond. */
@@ -73,6 +81,7 @@ public final class AdminOperations {
     private final Supplier<CompletableFuture<Void>> finalizer;
     private final ApiCommandSubmitter submissions;
     private final AdmissionControl admission;
+    private final Executor scans;
     private final ScheduledExecutorService timer;
 
     public AdminOperations(
@@ -85,6 +94,7 @@ public final class AdminOperations {
             Supplier<CompletableFuture<Void>> finalizer,
             ApiCommandSubmitter submissions,
             AdmissionControl admission,
+            Executor scans,
             ScheduledExecutorService timer) {
         this.cluster = cluster;
         this.consensus = consensus;
@@ -95,6 +105,7 @@ public final class AdminOperations {
         this.finalizer = finalizer;
         this.submissions = submissions;
         this.admission = admission;
+        this.scans = scans;
         this.timer = timer;
     }
 
@@ -131,24 +142,36 @@ public final class AdminOperations {
                 .thenApply(all -> reports.stream().map(CompletableFuture::join).toList());
     }
 
-    /** Returns the cluster events that this node has observed since it started, newest first. */
+    /** Returns the cluster events that this node has observed since it started, and the mass expiries in the history, newest first. */
     public CompletableFuture<List<ClusterEvent>> events(ApiCaller caller) {
-        return authorizeStatusRead(caller)
-                .thenApply(visible -> eventLog.events().stream()
-                        .filter(event -> event.heldService().isEmpty() || visible.test(event.heldService()))
-                        .toList());
+        return authorizeLook(caller).thenApplyAsync(this::visibleEvents, scans);
+    }
+
+    private List<ClusterEvent> visibleEvents(Permissions permissions) {
+        Predicate<String> visible = visibleServices(permissions);
+        List<MassExpiry> massExpiries = MassExpiry.listIn(
+                admission.view(),
+                change -> permissions.canSeeIncidents(change.key().service()));
+        return Stream.concat(eventLog.events().stream(), massExpiries.stream().map(ClusterEvent::of))
+                .filter(event -> event.heldService().isEmpty() || visible.test(event.heldService()))
+                .sorted(Comparator.comparingLong(ClusterEvent::wallMillis).reversed())
+                .toList();
     }
 
     /** Authorizes a status request. Returns a filter for the services ({@code namespace/service}) that the caller may see. */
     private CompletableFuture<Predicate<String>> authorizeStatusRead(ApiCaller caller) {
-        return admission
-                .authorizeLocally(admission.admit(caller, ApiRequestKind.LOOK, RequiredPermission.ANY_GRANT))
-                .thenApply(rights -> held -> {
-                    String[] names = held.split("/", 2);
-                    ServiceKey service = new ServiceKey(names[0], names[1]);
-                    return rights.canDiscover(service)
-                            || rights.allows(RequiredPermission.of(AccessVerb.OPERATE, service));
-                });
+        return authorizeLook(caller).thenApply(AdminOperations::visibleServices);
+    }
+
+    private CompletableFuture<Permissions> authorizeLook(ApiCaller caller) {
+        return admission.authorizeLocally(admission.admit(caller, ApiRequestKind.LOOK, RequiredPermission.ANY_GRANT));
+    }
+
+    private static Predicate<String> visibleServices(Permissions permissions) {
+        return service -> {
+            String[] names = service.split("/", 2);
+            return permissions.canSeeIncidents(new ServiceKey(names[0], names[1]));
+        };
     }
 
     /** Returns the current time of the wall clock that timestamps cluster events. */
@@ -289,6 +312,15 @@ public final class AdminOperations {
     public CompletableFuture<CommandPosition> clearWeightOverride(
             ApiCaller caller, @Nullable RequestId request, WeightScope scope) {
         return submit(caller, request, SetWeightOverride.clear(WeightValidator.scope(scope)));
+    }
+
+    /** Raises the time limit of a service's self-preservation. */
+    public CompletableFuture<CommandPosition> extendHold(
+            ApiCaller caller, @Nullable RequestId request, ServiceKey service, long minRemainingMillis) {
+        ExtendHold command = new ExtendHold(
+                InstanceValidator.service("", service),
+                FieldValidator.number("min_remaining_millis", minRemainingMillis, 1_000, MAX_EXTENSION_MILLIS));
+        return submit(caller, request, command);
     }
 
     /** Ends self-preservation for a service. */

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.ExtendHold;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
@@ -110,6 +111,9 @@ record AuditRecorder(
                     ? "clear the weight override of " + set.scope()
                     : "override the weight of " + set.scope() + " as " + set.weight()
                             + (set.reason().isEmpty() ? "" : ": " + set.reason());
+        }
+        if (command instanceof ExtendHold extend) {
+            return "extend the hold of " + extend.service() + " for " + extend.minRemainingMillis() + " ms";
         }
         if (command instanceof ReleaseHold release) {
             return "release the hold of " + release.service();

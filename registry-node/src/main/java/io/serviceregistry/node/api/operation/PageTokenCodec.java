@@ -1,6 +1,7 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
+import io.serviceregistry.node.api.incident.IncidentScope;
 import io.serviceregistry.node.api.request.RecentChangesQuery;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -75,6 +76,21 @@ record PageTokenCodec(String list, String parameterNames) {
         return new PageTokenCodec(
                 String.join("\n", "history", clusterIdentity(clusterId, foundingId), service.toString(), instanceId),
                 "service and instance id");
+    }
+
+    /** Returns the token codec for a list of changes, losses or services in self-preservation. */
+    static PageTokenCodec ofIncidents(
+            String kind, String clusterId, long foundingId, IncidentScope scope, String otherFilters) {
+        return new PageTokenCodec(
+                String.join(
+                        "\n",
+                        kind,
+                        clusterIdentity(clusterId, foundingId),
+                        scope.namespace(),
+                        scope.service(),
+                        scope.zone(),
+                        otherFilters),
+                "filters");
     }
 
     /** Returns the token codec for the instances that a query selects. */

@@ -36,11 +36,16 @@ public record Permissions(boolean unenforced, List<Grant> grants) {
         }
         return !required.alternative().isEmpty()
                 && required.alternative().stream()
-                        .allMatch(other -> allows(RequiredPermission.of(other, required.scope())));
+                        .allMatch(other -> rules().stream().anyMatch(rule -> rule.allows(other, required.scope())));
     }
 
     public boolean allowsAll(List<RequiredPermission> required) {
         return required.isEmpty() || required.stream().allMatch(this::allows);
+    }
+
+    /** Returns true if this caller may see the losses and the self-preservation of the service. */
+    public boolean canSeeIncidents(ServiceKey service) {
+        return unenforced || allows(RequiredPermission.toSeeIncidents(AccessScope.of(service)));
     }
 
     /** Returns true if listings and watches may show the service to this caller. */

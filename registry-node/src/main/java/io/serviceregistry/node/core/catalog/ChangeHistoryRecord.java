@@ -18,7 +18,8 @@ public record ChangeHistoryRecord(
         ChangeReason reason,
         String caller,
         String address,
-        String detail)
+        String detail,
+        InstanceTrace trace)
         implements Fingerprint.Part {
     @Override
     public void addTo(Fingerprint fingerprint) {
@@ -30,6 +31,7 @@ public record ChangeHistoryRecord(
                 .add(reason.number())
                 .add(caller)
                 .add(address)
-                .add(detail);
+                .add(detail)
+                .add(trace);
     }
 }

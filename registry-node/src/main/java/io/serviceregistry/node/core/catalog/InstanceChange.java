@@ -19,4 +19,16 @@ public record InstanceChange(
         long leaseId = after == null ? NO_LEASE : after.instance().leaseId();
         return before != null && before.instance().leaseId() == leaseId ? NO_LEASE : leaseId;
     }
+
+    /**
+     * Returns true if the lease expired with this change. An instance without a removal delay, such as a Eureka instance, is removed by the
+     * same command, so its only change has the reason {@code EXPIRED}. If it also had a check that would remove it, that counts as the cause.
+     */
+    public boolean isLeaseExpiry() {
+        return reason == ChangeReason.LAPSED
+                || (reason == ChangeReason.EXPIRED
+                        && before != null
+                        && !before.instance().expired()
+                        && before.instance().spec().checks().stream().noneMatch(HealthCheck::isPendingRemoval));
+    }
 }

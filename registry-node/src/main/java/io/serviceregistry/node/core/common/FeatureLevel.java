@@ -63,6 +63,12 @@ public final class FeatureLevel {
     /** The feature level that adds weight overrides, and records when the warm-up of an instance starts. */
     public static final int WEIGHTS = 11;
 
+    /** The feature level from which the change history records the zone and endpoint of an instance, and whether it was lost. */
+    public static final int INSTANCE_TRACES = 11;
+
+    /** The feature level from which an operator can extend self-preservation. */
+    public static final int EXTENDED_PRESERVATION = 11;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 11;
 

@@ -38,8 +38,17 @@ public record RequiredPermission(
 
     /** Returns the permission to read the history of a service, which its operators have, and the team that runs it. */
     public static RequiredPermission toReadHistory(ServiceKey service) {
+        return toReadHistory(AccessScope.of(service));
+    }
+
+    public static RequiredPermission toReadHistory(AccessScope scope) {
         return new RequiredPermission(
-                AccessVerb.OPERATE, AccessScope.of(service), false, List.of(AccessVerb.REGISTER, AccessVerb.DISCOVER));
+                AccessVerb.OPERATE, scope, false, List.of(AccessVerb.REGISTER, AccessVerb.DISCOVER));
+    }
+
+    /** Returns the permission to see the losses and the self-preservation of a service, which its consumers and operators have. */
+    public static RequiredPermission toSeeIncidents(AccessScope scope) {
+        return new RequiredPermission(AccessVerb.DISCOVER, scope, false, List.of(AccessVerb.OPERATE));
     }
 
     public static RequiredPermission onName(AccessVerb verb, QualifiedName name) {

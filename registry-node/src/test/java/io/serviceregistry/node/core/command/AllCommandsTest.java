@@ -19,6 +19,7 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.ExtendHold;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
@@ -86,6 +87,7 @@ class AllCommandsTest {
             new ClearOverride(zone("payments")),
             WeightSamples.COMMANDS.get(0),
             new ReleaseHold(service("payments")),
+            new ExtendHold(service("payments"), 60_000),
             new EndDue(1),
             new Barrier(),
             new CompareStates(1, 2, List.of(new DigestReport("n1", 3L), new DigestReport("n2", 4L))),

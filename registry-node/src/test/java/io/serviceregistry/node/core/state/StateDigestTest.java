@@ -15,6 +15,7 @@ import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceTrace;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
@@ -163,7 +164,15 @@ class StateDigestTest {
                 table(
                         1L,
                         new ChangeHistoryRecord(
-                                1, 2, 3, key, ChangeReason.UPDATED, "token:a", "10.0.0.9", "weight 1 to 2")),
+                                1,
+                                2,
+                                3,
+                                key,
+                                ChangeReason.UPDATED,
+                                "token:a",
+                                "10.0.0.9",
+                                "weight 1 to 2",
+                                new InstanceTrace("eu-1c", "http://a", true, true, 15_000))),
                 RecoverySamples.withFence(LockAndKeySamples.locks()),
                 LockAndKeySamples.keys(),
                 RemoteSamples.image().withAdopted(RecoverySamples.ADOPTED),

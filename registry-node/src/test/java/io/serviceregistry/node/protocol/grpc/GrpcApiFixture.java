@@ -205,6 +205,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 () -> CompletableFuture.completedFuture(null),
                 submissions,
                 admission,
+                Runnable::run,
                 timer);
         BlockingReader blockingReads =
                 new BlockingReader(reads, admission, log.views(), log.waiters(), clock, timer, Runnable::run);
@@ -226,7 +227,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new NamespaceLister("local", reads, admission),
                 new RecentChangesReader("local", reads, admission, hub.history()),
                 new GrantOperations("local", auth, reads, submissions, admission),
-                new ServiceHistoryReader("local", reads, admission, Runnable::run),
+                new ServiceHistoryReader("local", reads, admission, Runnable::run, clock),
                 new LockOperations("local", submissions, blockingReads),
                 new KeyValueOperations("local", kvEnabled, submissions, blockingReads),
                 new RemoteOperations(

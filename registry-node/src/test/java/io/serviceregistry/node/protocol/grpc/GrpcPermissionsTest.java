@@ -32,9 +32,13 @@ import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.IncidentServiceGrpc;
 import io.serviceregistry.proto.v1.ListChangesRequest;
+import io.serviceregistry.proto.v1.ListClusterEventsRequest;
 import io.serviceregistry.proto.v1.ListGrantsRequest;
 import io.serviceregistry.proto.v1.ListHistoryRequest;
+import io.serviceregistry.proto.v1.ListHoldsRequest;
+import io.serviceregistry.proto.v1.ListLossesRequest;
 import io.serviceregistry.proto.v1.ListMissingRightsRequest;
 import io.serviceregistry.proto.v1.ListNamespacesRequest;
 import io.serviceregistry.proto.v1.ListOverridesRequest;
@@ -46,6 +50,7 @@ import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.Renewal;
 import io.serviceregistry.proto.v1.RenewalStatus;
 import io.serviceregistry.proto.v1.ResumePoint;
+import io.serviceregistry.proto.v1.SearchHistoryRequest;
 import io.serviceregistry.proto.v1.ServiceSummary;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -289,6 +294,43 @@ class GrpcPermissionsTest {
         assertThat(newest.getEntries(0).toString()).contains("DEREGISTERED", "token:pay", "127.0.0.1");
         assertThat(oldest.toString()).contains("operator:root").doesNotContain("next_page_token");
         assertThat(last.toString()).contains("token:root").doesNotContain("next_page_token", hash("root"));
+    }
+
+    @Test
+    void pagesOfLossesHoldsAndHistoryShowOnlyPermittedServices() {
+        fixture.applyAsOperator(Fixtures.register("orders/j"), Fixtures.register("orders/k"));
+        fixture.log.change(registry -> {
+            registry.stampWallTime(fixture.clock.wallMillis());
+            registry.advance(Fixtures.TTL_MILLIS);
+            registry.expireAll();
+        });
+        var incidents = IncidentServiceGrpc.newBlockingStub(fixture.channel(PAY));
+        var holds = ListHoldsRequest.newBuilder().setPageSize(1);
+        var firstHold = incidents.listHolds(holds.build());
+        var lastHold = incidents.listHolds(
+                holds.setPageToken(firstHold.getNextPageToken()).build());
+        var losses = ListLossesRequest.newBuilder().setPageSize(1);
+        var firstLoss = incidents.listLosses(losses.build());
+        var lastLoss = incidents.listLosses(
+                losses.setPageToken(firstLoss.getNextPageToken()).build());
+
+        assertThat(firstHold.toString()).contains("payments");
+        assertThat(lastHold.toString()).contains("payroll").doesNotContain("next_page_token");
+        assertThat(firstLoss.toString()).contains("payroll", "total: 2").doesNotContain("mass_expiries");
+        assertThat(lastLoss.toString()).contains("payments").doesNotContain("next_page_token");
+        assertThat(incidents
+                        .searchHistory(SearchHistoryRequest.getDefaultInstance())
+                        .toString())
+                .contains("payments")
+                .doesNotContain("orders", "payroll", "hidden");
+        assertThat(events(PAY)).doesNotContain("MASS_EXPIRY");
+        assertThat(events(token("root"))).contains("MASS_EXPIRY", "leases expired");
+    }
+
+    private String events(String token) {
+        return AdminServiceGrpc.newBlockingStub(fixture.channel(token))
+                .listClusterEvents(ListClusterEventsRequest.getDefaultInstance())
+                .toString();
     }
 
     /** Commits a command to the log, but keeps this node's view at the previous state. */

@@ -21,6 +21,7 @@ import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
+import io.serviceregistry.proto.v1.IncidentServiceGrpc;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
@@ -52,6 +53,7 @@ class GrpcRequestValidationTest {
             AdminServiceGrpc.getServiceDescriptor(),
             AccessServiceGrpc.getServiceDescriptor(),
             LockServiceGrpc.getServiceDescriptor(),
+            IncidentServiceGrpc.getServiceDescriptor(),
             KeyValueServiceGrpc.getServiceDescriptor(),
             // The other methods share their requests with DiscoveryService.
             new ServiceDescriptor(
@@ -77,6 +79,7 @@ class GrpcRequestValidationTest {
             "SetWeightOverrideRequest",
             "ClearWeightOverrideRequest",
             "ReleaseHoldRequest",
+            "ExtendHoldRequest",
             "SetGrantRequest",
             "RevokeGrantRequest",
             "SetAccessModeRequest",

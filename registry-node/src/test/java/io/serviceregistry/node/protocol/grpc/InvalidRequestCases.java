@@ -89,6 +89,12 @@ final class InvalidRequestCases {
                     "request_id { client_id: 'c' sequence: 1 } service: 'payments' weight: 5"),
             Map.entry("ClearWeightOverrideRequest", "request_id { client_id: 'c' sequence: 1 } service: 'payments'"),
             Map.entry("ListWeightOverridesRequest", ""),
+            Map.entry("SearchHistoryRequest", ""),
+            Map.entry("ListLossesRequest", ""),
+            Map.entry("ListHoldsRequest", ""),
+            Map.entry(
+                    "ExtendHoldRequest",
+                    "request_id { client_id: 'c' sequence: 1 } service: 'payments' min_remaining_millis: 1000"),
             Map.entry("WhoAmIRequest", ""),
             Map.entry("SetGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
             Map.entry("RevokeGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
@@ -272,6 +278,28 @@ final class InvalidRequestCases {
             ListWeightOverridesRequest | namespace | namespace: 'a b' | namespace
             ListWeightOverridesRequest | page_size | page_size: 1001 | page_size
             ListWeightOverridesRequest | page_token | page_token: 'payments' | page token
+            SearchHistoryRequest | namespace | namespace: 'a b' | namespace
+            SearchHistoryRequest | service | service: 'a b' | service
+            SearchHistoryRequest | zone | zone: 'a b' | zone
+            SearchHistoryRequest | page_size | page_size: 1001 | page_size
+            SearchHistoryRequest | page_token | page_token: 'payments' | page token
+            ListLossesRequest | namespace | namespace: 'a b' | namespace
+            ListLossesRequest | service | service: 'a b' | service
+            ListLossesRequest | zone | zone: 'a b' | zone
+            ListLossesRequest | page_size | page_size: 1001 | page_size
+            ListLossesRequest | page_token | page_token: 'payments' | page token
+            ListHoldsRequest | namespace | namespace: 'a b' | namespace
+            ListHoldsRequest | service | service: 'a b' | service
+            ListHoldsRequest | zone | zone: 'a b' | zone
+            ListHoldsRequest | page_size | page_size: 1001 | page_size
+            ListHoldsRequest | page_token | page_token: 'payments' | page token
+            SearchHistoryRequest | instance_id | instance_id: 'a b' | instance_id
+            SearchHistoryRequest | min_at_unix_millis | min_at_unix_millis: 18446744073709551615 | min_at_unix_millis
+            SearchHistoryRequest | max_at_unix_millis | max_at_unix_millis: 1 min_at_unix_millis: 2 | max_at_unix_millis
+            ExtendHoldRequest | namespace | namespace: 'a b' | namespace
+            ExtendHoldRequest | service | service: 'a b' | service
+            ExtendHoldRequest | min_remaining_millis | min_remaining_millis: 999 | min_remaining_millis
+            ExtendHoldRequest | min_remaining_millis | min_remaining_millis: 86400001 | min_remaining_millis
             ReleaseHoldRequest | namespace | namespace: 'a b' | namespace
             ReleaseHoldRequest | service | !service | service
             SetGrantRequest | who | who: '' | who

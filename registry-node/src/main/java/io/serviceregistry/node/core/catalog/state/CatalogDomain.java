@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.ExtendHold;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.RemoveCritical;
@@ -73,6 +74,7 @@ public final class CatalogDomain implements Domain {
         handlers.add(ClearOverride.class, overrideCommands::clearOverride);
         handlers.add(SetWeightOverride.class, weights::setOverride);
         handlers.add(ReleaseHold.class, expiry::releaseHold);
+        handlers.add(ExtendHold.class, expiry::extendHold);
         handlers.addAlwaysDone(RemoveCritical.class, expiry::removeCritical);
     }
 

@@ -2,6 +2,8 @@ package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceTrace;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -87,7 +89,8 @@ final class ChangeHistoryTable {
                         change.reason(),
                         callerName,
                         address,
-                        ChangeDescriptionBuilder.of(change, featureLevel)));
+                        ChangeDescriptionBuilder.of(change, featureLevel),
+                        featureLevel >= FeatureLevel.INSTANCE_TRACES ? InstanceTrace.of(change) : InstanceTrace.NONE));
             }
         });
     }
@@ -129,7 +132,9 @@ final class ChangeHistoryTable {
                 + entry.key().instanceId().length()
                 + entry.caller().length()
                 + entry.address().length()
-                + entry.detail().length();
+                + entry.detail().length()
+                + entry.trace().zone().length()
+                + entry.trace().endpoint().length();
     }
 
     TreePMap<Long, ChangeHistoryRecord> records() {

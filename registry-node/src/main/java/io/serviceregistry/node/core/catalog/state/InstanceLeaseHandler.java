@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.catalog.state;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.command.ExtendHold;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.RemoveCritical;
 import io.serviceregistry.node.core.command.CommandOutcome;
@@ -206,6 +207,12 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
                 }
             }
         }
+    }
+
+    CommandOutcome extendHold(ExtendHold command) {
+        return preservation.extend(command.service(), context.timeMillis() + command.minRemainingMillis())
+                ? CommandOutcome.DONE
+                : CommandOutcome.rejected(RejectionReason.SERVICE_NOT_HELD);
     }
 
     CommandOutcome releaseHold(ReleaseHold command) {

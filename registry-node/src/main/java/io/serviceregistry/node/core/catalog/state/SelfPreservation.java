@@ -179,6 +179,15 @@ final class SelfPreservation {
         }
     }
 
+    /** Raises the time limit of a service, unless it is later already. Returns false if the service is not in self-preservation. */
+    boolean extend(ServiceKey service, long untilMillis) {
+        SelfPreservationPeriod period = preserved.find(service);
+        if (period != null && period.untilMillis() < untilMillis) {
+            preserved.put(service, new SelfPreservationPeriod(service, untilMillis, period.minLive()));
+        }
+        return period != null;
+    }
+
     /** Returns true if the service is in self-preservation and has enough live instances to leave it. */
     boolean hasRecovered(Service service) {
         SelfPreservationPeriod preserve = preserved.find(service.key());

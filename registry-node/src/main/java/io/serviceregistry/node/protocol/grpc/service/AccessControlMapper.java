@@ -97,6 +97,10 @@ final class AccessControlMapper {
                 .setCaller(deed.caller())
                 .setAddress(deed.address())
                 .setDetail(deed.detail())
+                .setNamespace(deed.key().service().namespace())
+                .setService(deed.key().service().service())
+                .setZone(deed.trace().zone())
+                .setEndpoint(deed.trace().endpoint())
                 .build();
     }
 }

@@ -135,7 +135,7 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
                         GrpcRequestMapper.read(request.getRead())),
                 page -> ListHistoryResponse.newBuilder()
                         .setHeader(headers.of(page.from()))
-                        .addAllEntries(page.entries().stream()
+                        .addAllEntries(page.items().stream()
                                 .map(AccessControlMapper::entry)
                                 .toList())
                         .setNextPageToken(page.nextPageToken())

@@ -132,8 +132,11 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     }
 
     private static io.serviceregistry.proto.v1.ClusterEvent event(ClusterEvent event) {
-        return io.serviceregistry.proto.v1.ClusterEvent.newBuilder()
-                .setKind(ProtoEnumMapper.of(EVENTS, event.kind()))
+        var mapped = io.serviceregistry.proto.v1.ClusterEvent.newBuilder();
+        if (event.massExpiry() != null) {
+            mapped.setMassExpiry(IncidentGrpcService.massExpiry(event.massExpiry()));
+        }
+        return mapped.setKind(ProtoEnumMapper.of(EVENTS, event.kind()))
                 .setNodeId(event.nodeId())
                 .setTerm(event.term())
                 .setHeldService(event.heldService())

@@ -73,8 +73,9 @@ final class DiagnosticsGrpcService extends DiagnosticsServiceGrpc.DiagnosticsSer
     }
 
     private static String line(ClusterEvent event) {
+        String details = event.massExpiry() == null ? "" : event.massExpiry().describe();
         String term = event.term() == 0 ? "" : " term " + event.term();
         return Instant.ofEpochMilli(event.wallMillis()) + " " + event.kind() + " " + event.nodeId()
-                + event.heldService() + term + "\n";
+                + event.heldService() + details + term + "\n";
     }
 }
