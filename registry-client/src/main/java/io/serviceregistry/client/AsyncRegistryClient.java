@@ -9,11 +9,13 @@ import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.model.ClientAccessMapper;
 import io.serviceregistry.client.internal.model.ClientFederationMapper;
 import io.serviceregistry.client.internal.model.ClientImportMapper;
+import io.serviceregistry.client.internal.model.ClientIncidentMapper;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.client.internal.model.ClientWeightMapper;
 import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.proto.v1.AddMemberRequest;
+import io.serviceregistry.proto.v1.ExtendHoldRequest;
 import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
 import io.serviceregistry.proto.v1.FinalizeUpgradeResponse;
 import io.serviceregistry.proto.v1.ReleaseHoldRequest;
@@ -23,10 +25,12 @@ import io.serviceregistry.proto.v1.ReplaceMemberRequest;
 import io.serviceregistry.proto.v1.ResumeLocksRequest;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The asynchronous variant of {@link RegistryClient}, obtained from {@link RegistryClient#async()}. Each method has the contract of its
@@ -193,10 +197,8 @@ public final class AsyncRegistryClient {
     /** Returns one page of the active status overrides. */
     public CompletableFuture<OverridePage> listOverrides(OverridesQuery query) {
         var request = ClientRequestMapper.listOverrides(query);
-        var response = query.namespace().isEmpty()
-                ? calls().listOverrides(request)
-                : router().call(query.namespace(), calls -> calls.listOverrides(request));
-        return response.thenApply(ClientResponseMapper::overrides);
+        return listIn(query.namespace(), calls -> calls.listOverrides(request))
+                .thenApply(ClientResponseMapper::overrides);
     }
 
     /** Sets or replaces a weight override. */
@@ -216,10 +218,41 @@ public final class AsyncRegistryClient {
     /** Returns one page of the active weight overrides. */
     public CompletableFuture<WeightOverridePage> listWeightOverrides(OverridesQuery query) {
         var request = ClientWeightMapper.list(query);
-        var response = query.namespace().isEmpty()
-                ? calls().listWeightOverrides(request)
-                : router().call(query.namespace(), calls -> calls.listWeightOverrides(request));
-        return response.thenApply(ClientWeightMapper::page);
+        return listIn(query.namespace(), calls -> calls.listWeightOverrides(request))
+                .thenApply(ClientWeightMapper::page);
+    }
+
+    /** Returns one page of the changes that match a search, with the zones and endpoints of their instances. */
+    public CompletableFuture<HistorySearchPage> searchHistory(HistorySearch search) {
+        HistoryQuery query = search.query();
+        if (ClientIncidentMapper.isServiceHistory(search)) {
+            return listIn(query.namespace(), calls -> calls.listHistory(ClientAccessMapper.listHistory(query)))
+                    .thenApply(response -> ClientIncidentMapper.matches(query, response));
+        }
+        return listIn(query.namespace(), calls -> calls.searchHistory(ClientIncidentMapper.searchHistory(search)))
+                .thenApply(ClientIncidentMapper::matches);
+    }
+
+    /** Returns one page of the recently lost instances, and the mass expiries. */
+    public CompletableFuture<LossPage> listLosses(IncidentQuery query) {
+        return listIn(query.namespace(), calls -> calls.listLosses(ClientIncidentMapper.listLosses(query)))
+                .thenApply(ClientIncidentMapper::losses);
+    }
+
+    /** Returns one page of the services in self-preservation. */
+    public CompletableFuture<HoldPage> listHolds(IncidentQuery query) {
+        return listIn(query.namespace(), calls -> calls.listHolds(ClientIncidentMapper.listHolds(query)))
+                .thenApply(ClientIncidentMapper::holds);
+    }
+
+    /** Raises the time limit of a service's self-preservation; see {@link RegistryClient#extendHold}. */
+    public CompletableFuture<AnswerHeader> extendHold(String namespace, String service, Duration minRemaining) {
+        var request = ExtendHoldRequest.newBuilder()
+                .setNamespace(namespace)
+                .setService(service)
+                .setMinRemainingMillis(minRemaining.toMillis());
+        return router().call(namespace, calls -> calls.extendHold(request))
+                .thenApply(response -> header(response.getHeader()));
     }
 
     /** Ends self-preservation for a service, so that its expired instances no longer count as healthy. */
@@ -365,5 +398,10 @@ public final class AsyncRegistryClient {
     private HomeRouter router() {
         runtime.requireOpen();
         return runtime.router();
+    }
+
+    /** Calls the home of a namespace, or the local cluster if the name is empty, which stands for all namespaces. */
+    private <R> CompletableFuture<R> listIn(String namespace, Function<RegistryRpcs, CompletableFuture<R>> call) {
+        return namespace.isEmpty() ? call.apply(calls()) : router().call(namespace, call);
     }
 }

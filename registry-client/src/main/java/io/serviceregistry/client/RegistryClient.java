@@ -380,6 +380,31 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
+     * Raises the time limit of a service's self-preservation, which still ends early if enough instances recover.
+     *
+     * @param minRemaining the time that must be left from now, from one second to 24 hours. A later time limit is kept
+     * @throws ServiceNotHeldException if the service is not in self-preservation
+     */
+    public AnswerHeader extendHold(String namespace, String service, Duration minRemaining) {
+        return join(async.extendHold(namespace, service, minRemaining), true);
+    }
+
+    /** Returns one page of the services in self-preservation. */
+    public HoldPage listHolds(IncidentQuery query) {
+        return join(async.listHolds(query), false);
+    }
+
+    /** Returns one page of the recently lost instances, and the mass expiries. */
+    public LossPage listLosses(IncidentQuery query) {
+        return join(async.listLosses(query), false);
+    }
+
+    /** Returns one page of the changes that match a search, with the zones and endpoints of their instances. */
+    public HistorySearchPage searchHistory(HistorySearch search) {
+        return join(async.searchHistory(search), false);
+    }
+
+    /**
      * Adds a node to the cluster, and returns when it has caught up and is a voter. If the call times out, the node may still be added, and
      * it is safe to retry.
      *

@@ -52,6 +52,9 @@ final class HelpExamples {
         weight clear payments -l version=2
         weight show payments
         weight list
+        losses --zone eu-1c
+        hold list
+        hold extend --zone eu-1c --for 30m
         hold release payments
         members list
         members add n4 --grpc n4:7401 --peer n4:7701 --raft n4:7601

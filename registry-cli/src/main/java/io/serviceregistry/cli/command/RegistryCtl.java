@@ -18,6 +18,7 @@ import io.serviceregistry.cli.command.catalog.DrainCliCommand;
 import io.serviceregistry.cli.command.catalog.HistoryCliCommand;
 import io.serviceregistry.cli.command.catalog.ListNamespacesCliCommand;
 import io.serviceregistry.cli.command.catalog.ListServicesCliCommand;
+import io.serviceregistry.cli.command.catalog.LossesCliCommand;
 import io.serviceregistry.cli.command.catalog.RegisterCliCommand;
 import io.serviceregistry.cli.command.catalog.RenewCliCommand;
 import io.serviceregistry.cli.command.catalog.SelfPreservationCliCommand;
@@ -169,7 +170,12 @@ public final class RegistryCtl extends CommandGroup {
                         new WeightCliCommand.Clear(),
                         new WeightCliCommand.Show(),
                         new WeightCliCommand.ListAll()),
-                new LazySubcommand(new SelfPreservationCliCommand(), new SelfPreservationCliCommand.Release()),
+                new LazySubcommand(new LossesCliCommand()),
+                new LazySubcommand(
+                        new SelfPreservationCliCommand(),
+                        new SelfPreservationCliCommand.ListAll(),
+                        new SelfPreservationCliCommand.Extend(),
+                        new SelfPreservationCliCommand.Release()),
                 new LazySubcommand(
                         new MembersCliCommand(),
                         new MembersCliCommand.ListAll(),

@@ -118,23 +118,68 @@ class AccessCommandsClusterTest {
         run(7, "history mail --token-file cart.token");
     }
 
+    @Test
+    void operatorFindsAZoneOutageAndManagesItsSelfPreservation() throws Exception {
+        HttpClient http = httpClient();
+        for (int i = 0; i <= 10; i++) {
+            String body = """
+    {"instance": {"key": {"instance_id": "i%d"}, "zone": "z%d", "lease": {"ttl_millis": 2000},
+     "endpoints": [{"uri": "http://127.0.0.7:80"}]}}""".formatted(i, i / 5);
+            String path = "/v1/namespaces/outage/services/" + (i < 5 ? "one" : "two") + "/instances";
+            HttpRequest request = request(path, "ana.token")
+                    .POST(HttpRequest.BodyPublishers.ofString(body))
+                    .build();
+            assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body())
+                    .contains("lease_id");
+        }
+        run(0, "token create one --allow operate:outage/one discover:outage/two --out ~/one.token" + ANA);
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(run(0, "hold list" + ANA)).containsPattern("outage/two +\\w+ +6 +0 +\\d +z1,z2"));
+
+        assertThat(run(0, "losses --zone z0 --limit 2" + ANA))
+                .contains("5 leases expired in z0", "2 of 5")
+                .containsPattern("Z +outage/one +i4 +z0 +http://127.0.0.7:80 +lease +held");
+        assertThat(run(0, "history --zone z2 --since 1h" + ANA))
+                .contains("outage/two/i10")
+                .doesNotContain("z1");
+        assertThat(run(0, "history one -n outage --until 2020-01-01T00:00+02:00" + ANA))
+                .contains("No changes");
+        run(2, "history --since 2020-01-01T00:00" + ANA);
+        assertThat(run(7, "hold extend --all --for 2h --token-file one.token")).contains("Skipped outage/two");
+        assertThat(run(0, "hold release --zone z0 --dry-run" + ANA)).containsPattern("outage/one +(2h|1h59m)");
+        assertThat(run(0, "hold release --zone z1" + ANA)).contains("Skipped outage/two", "Released 0");
+        run(2, "hold release" + ANA);
+        run(1, "hold release one typo -n outage" + ANA);
+        assertThat(run(0, "hold release one two -n outage" + ANA)).contains("Released 2 services");
+        assertThat(run(0, "hold list -n outage" + ANA)).contains("No service");
+    }
+
     private static String scrape(String tokenFile) throws IOException, InterruptedException {
+        return httpClient()
+                .send(request("/metrics", tokenFile).build(), HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    private static HttpRequest.Builder request(String path, String tokenFile) throws IOException {
         String token = Files.readString(folder.resolve(tokenFile)).strip();
-        HttpRequest request = HttpRequest.newBuilder(metrics)
-                .header("authorization", "Bearer " + token)
-                .build();
+        return HttpRequest.newBuilder(metrics.resolve(path)).header("authorization", "Bearer " + token);
+    }
+
+    private static HttpClient httpClient() {
         return HttpClient.newBuilder()
                 .sslContext(ClientTls.trusting(folder.resolve("certs/ca.pem")).loadSslContext())
-                .build()
-                .send(request, HttpResponse.BodyHandlers.ofString())
-                .body();
+                .build();
     }
 
     @Test
     void debugNeedsOperateOnEverythingAndSavesNoSecret() throws IOException {
         run(0, "token create team --allow operate:* --out ~/team.token" + ANA);
         run(0, "token create sre --allow operate:*/* --out ~/sre.token" + ANA);
-        run(0, "register vault --id v1 --meta password=hunter2 --check db=critical:hunter2" + ANA);
+        run(
+                0,
+                "register vault --id v1 --zone z9 --endpoint http://u:hunter2@v1:80"
+                        + " --meta password=hunter2 --check db=critical:hunter2" + ANA);
         run(7, "debug ~/debug.zip --token-file team.token");
         run(0, "debug ~/debug.zip --token-file sre.token");
         run(2, "debug ~/debug.zip --token-file sre.token");
@@ -149,7 +194,7 @@ class AccessCommandsClusterTest {
         assertThat(reports.get("n1/settings.txt")).contains("tls.mode: required");
         assertThat(reports.get("n1/metrics.txt")).contains("registry_raft_term");
         assertThat(reports.get("n1/events.txt")).contains("NODE_STARTED n1");
-        assertThat(reports.get("n1/changes.txt")).contains("default/vault/v1 REGISTERED");
+        assertThat(reports.get("n1/changes.txt")).contains("default/vault/v1 REGISTERED in z9 at http://v1:80");
         assertThat(reports.get("n1/threads.txt")).contains("n1-propose");
         assertThat(reports.toString()).doesNotContain("hunter2", "PRIVATE KEY").doesNotContainPattern("[0-9a-f]{64}");
     }

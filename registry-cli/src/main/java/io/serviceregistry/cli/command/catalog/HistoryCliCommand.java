@@ -3,14 +3,18 @@ package io.serviceregistry.cli.command.catalog;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.PagedListing;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
-import io.serviceregistry.cli.command.option.NamespaceOption;
-import io.serviceregistry.cli.output.json.AccessControlJson;
-import io.serviceregistry.cli.output.text.AccessControlFormatter;
-import io.serviceregistry.client.HistoryEntry;
-import io.serviceregistry.client.HistoryPage;
+import io.serviceregistry.cli.output.json.IncidentJson;
+import io.serviceregistry.cli.output.text.IncidentFormatter;
 import io.serviceregistry.client.HistoryQuery;
+import io.serviceregistry.client.HistorySearch;
+import io.serviceregistry.client.HistorySearchPage;
+import io.serviceregistry.internal.DurationSyntax;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,12 +24,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = {
-            "Show the change history of a service's instances.",
-            "Lists each change with its caller and reason, newest first."
+            "Show the change history of instances, including removed ones.",
+            "Lists each change with its caller, reason, zone and endpoint, newest first."
         })
 public final class HistoryCliCommand extends CliCommand {
 
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "SERVICE",
+            description = "Service name. Default: all services.")
     private String service = "";
 
     @Parameters(
@@ -42,8 +50,17 @@ public final class HistoryCliCommand extends CliCommand {
             description = "Maximum number of changes to show. Default: ${DEFAULT-VALUE}.")
     private int limit;
 
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Earliest time: an age such as 15m, or a time with its offset, such as 2026-03-01T14:00Z.")
+    private @Nullable String since;
+
+    @Option(names = "--until", paramLabel = "TIME", description = "Latest time, in the same forms as --since.")
+    private @Nullable String until;
+
     @Mixin
-    private NamespaceOption namespace = new NamespaceOption();
+    private IncidentScopeOptions scope = new IncidentScopeOptions();
 
     @Mixin
     private ConsistencyOptions consistency = new ConsistencyOptions();
@@ -53,26 +70,48 @@ public final class HistoryCliCommand extends CliCommand {
         if (limit <= 0) {
             throw new IllegalArgumentException("--limit: " + limit + " (expected: > 0)");
         }
-        HistoryPage page = session.client().listHistory(query(limit, ""));
-        List<HistoryEntry> entries = new ArrayList<>(page.entries());
-        while (page.hasNext() && entries.size() < limit) {
-            page = session.client().listHistory(query(limit - entries.size(), page.nextPageToken()));
-            entries.addAll(page.entries());
+        Instant from = time("--since", since);
+        Instant to = time("--until", until);
+        if (from != null && to != null && to.isBefore(from)) {
+            throw new IllegalArgumentException("--until: " + until + " (expected: not before --since)");
         }
-        boolean more = page.hasNext();
-        session.print(AccessControlJson.history(namespace.value(), service, entries, more), () -> print(entries, more));
+        String namespace = scope.namespaceFor(service);
+        List<HistorySearchPage.Match> entries = new ArrayList<>();
+        String token = "";
+        do {
+            int pageSize = Math.min(limit - entries.size(), PagedListing.PAGE_SIZE);
+            HistoryQuery query = new HistoryQuery(namespace, service, instance, pageSize, token, consistency.options());
+            HistorySearchPage page = session.client().searchHistory(new HistorySearch(query, scope.zone(), from, to));
+            entries.addAll(page.matches());
+            token = page.nextPageToken();
+        } while (!token.isEmpty() && entries.size() < limit);
+        boolean more = !token.isEmpty();
+        session.print(IncidentJson.history(namespace, service, entries, more), () -> print(entries, more));
     }
 
-    private HistoryQuery query(int remaining, String pageToken) {
-        int pageSize = Math.min(remaining, PagedListing.PAGE_SIZE);
-        return new HistoryQuery(namespace.value(), service, instance, pageSize, pageToken, consistency.options());
+    private @Nullable Instant time(String option, @Nullable String text) {
+        if (text == null) {
+            return null;
+        }
+        try {
+            Instant time = DurationSyntax.parse(text)
+                    .map(age -> session.clock().now().minus(age))
+                    .orElseGet(() ->
+                            OffsetDateTime.parse(text.strip().replace(' ', 'T')).toInstant());
+            return Instant.ofEpochMilli(time.toEpochMilli());
+        } catch (DateTimeException | ArithmeticException e) {
+            throw new IllegalArgumentException(
+                    option + ": '" + text
+                            + "' (expected: an age such as 15m, or a time with its offset, such as 2026-03-01T14:00Z)",
+                    e);
+        }
     }
 
-    private void print(List<HistoryEntry> entries, boolean more) {
+    private void print(List<HistorySearchPage.Match> entries, boolean more) {
         if (entries.isEmpty()) {
             session.terminal().print("No changes recorded.");
         } else {
-            session.terminal().print(AccessControlFormatter.history(entries));
+            session.terminal().print(IncidentFormatter.history(entries, service.isEmpty()));
         }
         if (more) {
             session.terminal().print("There are older changes: raise --limit.");

@@ -4,20 +4,25 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.DeletionPreview;
-import io.serviceregistry.cli.command.option.NamespaceOption;
+import io.serviceregistry.cli.command.common.PagedListing;
+import io.serviceregistry.cli.command.option.ConsistencyOptions;
+import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.cli.output.json.IncidentJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.cli.output.text.IncidentFormatter;
+import io.serviceregistry.client.HoldPage.Hold;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.Rule;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.Verb;
+import java.time.Duration;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/** The {@code hold} commands, which let an operator end self-preservation for a service. */
+/** The {@code hold} commands, which let an operator list, extend and end self-preservation. */
 @Command(
         name = "hold",
         description = {
@@ -26,46 +31,129 @@ import picocli.CommandLine.Parameters;
                     + " returning the expired instances and does not remove them."
         })
 public final class SelfPreservationCliCommand extends CommandGroup {
+    @Command(name = "list", description = "List the services in self-preservation, with their remaining time.")
+    public static final class ListAll extends CliCommand {
+        @Mixin
+        private IncidentScopeOptions scope = new IncidentScopeOptions();
+
+        @Mixin
+        private ConsistencyOptions consistency = new ConsistencyOptions();
+
+        @Override
+        protected void execute() {
+            PagedListing<Hold> holds = scope.holds(session.client(), consistency.options());
+            holds.print(
+                    session,
+                    IncidentJson.holds(holds.items()),
+                    IncidentFormatter::holds,
+                    scope.zone().isEmpty()
+                            ? "No service is in self-preservation."
+                            : "No service retains instances of this zone.");
+        }
+    }
+
+    @Command(
+            name = "extend",
+            description = {
+                "Give services more time in self-preservation.",
+                "It still ends as soon as enough instances recover."
+            })
+    public static final class Extend extends CliCommand {
+        @Mixin
+        private HoldSelection selection = new HoldSelection();
+
+        @Option(
+                names = "--for",
+                required = true,
+                paramLabel = "DURATION",
+                description = "Time that must be left from now, 1s to 24h. A later time limit is kept.")
+        private Duration duration = Duration.ZERO;
+
+        @Override
+        protected void execute() {
+            if (duration.toSeconds() < 1 || duration.compareTo(Duration.ofDays(1)) > 0) {
+                throw new IllegalArgumentException(
+                        "--for: " + HumanDuration.format(duration) + " (expected: 1s to 24h)");
+            }
+            exitWith(selection.change(
+                    session,
+                    selection.read(session.client()),
+                    this::extend,
+                    "Extended self-preservation for %s.",
+                    false));
+        }
+
+        private Hold extend(Hold hold) {
+            session.client().extendHold(hold.namespace(), hold.service(), duration);
+            return withRemaining(hold, duration.compareTo(hold.remaining()) > 0 ? duration : hold.remaining());
+        }
+    }
 
     @Command(
             name = "release",
-            description = "End self-preservation for a service whose expired instances are really down.")
+            description = {
+                "End self-preservation for services whose expired instances are really down.",
+                "Instances whose removal delay has passed are removed within seconds. --zone skips the services"
+                        + " that also retain instances of another zone."
+            })
     public static final class Release extends CliCommand {
 
-        @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
-        private String service = "";
-
         @Mixin
-        private NamespaceOption namespace = new NamespaceOption();
+        private HoldSelection selection = new HoldSelection();
 
-        @Option(names = "--dry-run", description = "List the expired instances that are retained, and change nothing.")
+        @Option(
+                names = "--dry-run",
+                description = "List the services, or the retained instances of one service, and change nothing.")
         private boolean dryRun;
 
         @Override
         protected void execute() {
-            ServiceQuery query =
-                    ServiceQuery.of(service).inNamespace(namespace.value()).withFilter(InstanceFilter.ALL);
+            selection
+                    .findOnlyService()
+                    .ifPresentOrElse(
+                            service -> releaseOne(selection.namespaceFor(service), service), this::releaseMany);
+        }
+
+        private void releaseMany() {
+            String summary = dryRun
+                    ? "Dry run: would release %s."
+                    : "Released %s. Expired instances whose removal delay has passed are removed within seconds.";
+            exitWith(selection.change(
+                    session, selection.readWithinZone(session.client()), this::release, summary, dryRun));
+        }
+
+        private Hold release(Hold hold) {
+            session.client().releaseHold(hold.namespace(), hold.service());
+            return withRemaining(hold, Duration.ZERO);
+        }
+
+        private void releaseOne(String namespace, String service) {
+            ServiceQuery query = ServiceQuery.of(service).inNamespace(namespace).withFilter(InstanceFilter.ALL);
             DeletionPreview retained = DeletionPreview.read(
                     session,
                     dryRun,
                     "instance",
-                    new Rule(Set.of(Verb.DISCOVER), namespace.value(), service),
+                    new Rule(Set.of(Verb.DISCOVER), namespace, service),
                     () -> session.client()
                             .allInstances(query)
                             .filter(Instance::held)
                             .map(instance -> instance.key().instanceId()));
             ObjectNode json =
-                    WriteResultJson.empty().put("namespace", namespace.value()).put("service", service);
-            String subject = retained + " of " + namespace.value() + '/' + service;
+                    WriteResultJson.empty().put("namespace", namespace).put("service", service);
+            String subject = retained + " of " + namespace + '/' + service;
             if (dryRun) {
                 DeletionPreview.printDryRun(session, json, "would release " + subject, retained);
                 return;
             }
-            long revision =
-                    session.client().releaseHold(namespace.value(), service).revision();
+            long revision = session.client().releaseHold(namespace, service).revision();
             session.print(
                     retained.addCount(json.put("revision", revision)),
                     "Released " + subject + ": revision " + revision);
         }
+    }
+
+    private static Hold withRemaining(Hold hold, Duration remaining) {
+        return new Hold(
+                hold.namespace(), hold.service(), remaining, hold.held(), hold.live(), hold.minLive(), hold.zones());
     }
 }

@@ -7,12 +7,11 @@ import io.serviceregistry.cli.output.text.AccessControlFormatter;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.Grant;
 import io.serviceregistry.client.GrantRequest;
-import io.serviceregistry.client.HistoryEntry;
 import io.serviceregistry.client.Identity;
 import io.serviceregistry.client.MissingRight;
 import java.util.List;
 
-/** Formats grants, identities, access checks and the change history as JSON. Rules use the syntax of {@code --allow}. */
+/** Formats grants, identities and access checks as JSON. Rules use the syntax of {@code --allow}. */
 public final class AccessControlJson {
     private AccessControlJson() {}
 
@@ -40,25 +39,6 @@ public final class AccessControlJson {
         ObjectNode json = putStrings(WriteResultJson.empty(), "names", identity.names());
         return putStrings(json, "rules", identity.rules())
                 .put("access", AccessControlFormatter.modeName(identity.mode()));
-    }
-
-    public static ObjectNode history(String namespace, String service, List<HistoryEntry> entries, boolean more) {
-        ObjectNode json = WriteResultJson.empty()
-                .put("namespace", namespace)
-                .put("service", service)
-                .put("more", more);
-        ArrayNode list = json.putArray("changes");
-        for (HistoryEntry entry : entries) {
-            list.addObject()
-                    .put("revision", entry.revision())
-                    .put("at", entry.at() == null ? null : entry.at().toString())
-                    .put("instance_id", entry.instanceId())
-                    .put("reason", entry.reason().name())
-                    .put("caller", entry.caller().isEmpty() ? null : entry.caller())
-                    .put("address", entry.address().isEmpty() ? null : entry.address())
-                    .put("detail", entry.detail());
-        }
-        return json;
     }
 
     /** Returns the output of {@code access check}. */

@@ -11,12 +11,10 @@ import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.client.AccessMode;
 import io.serviceregistry.client.Grant;
 import io.serviceregistry.client.GrantRequest;
-import io.serviceregistry.client.HistoryEntry;
 import io.serviceregistry.client.Identity;
 import io.serviceregistry.client.MissingRight;
 import io.serviceregistry.client.Rule;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,7 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Formats grants, identities, access checks and the change history as human-readable text. */
+/** Formats grants, identities and access checks as human-readable text. */
 public final class AccessControlFormatter {
     private AccessControlFormatter() {}
 
@@ -76,23 +74,6 @@ public final class AccessControlFormatter {
                         identity.names().isEmpty() ? "anonymous" : String.join(" ", identity.names()),
                         rules(identity.rules()),
                         modeName(identity.mode()));
-    }
-
-    public static TextTable history(List<HistoryEntry> entries) {
-        TextTable table = new TextTable("WHEN", "REVISION", "INSTANCE", "CHANGE", "BY", "FROM", "DETAIL");
-        for (HistoryEntry entry : entries) {
-            table.row(
-                    entry.at() == null
-                            ? "-"
-                            : entry.at().truncatedTo(ChronoUnit.SECONDS).toString(),
-                    entry.revision(),
-                    entry.instanceId(),
-                    entry.reason().name(),
-                    entry.caller().isEmpty() ? "the registry" : entry.caller(),
-                    InstanceFormatter.orDash(entry.address()),
-                    InstanceFormatter.orDash(entry.detail()));
-        }
-        return table;
     }
 
     /** Returns the output of {@code access check}. */

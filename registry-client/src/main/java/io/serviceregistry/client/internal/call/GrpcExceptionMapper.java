@@ -37,6 +37,7 @@ import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.BackupImportServiceGrpc;
 import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
+import io.serviceregistry.proto.v1.IncidentServiceGrpc;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
@@ -286,6 +287,9 @@ public final class GrpcExceptionMapper {
         }
         if (text.contains(DiagnosticsServiceGrpc.SERVICE_NAME)) {
             return Optional.of("collects no diagnostics");
+        }
+        if (text.contains(IncidentServiceGrpc.SERVICE_NAME)) {
+            return Optional.of("cannot search the history, list losses, or list and extend self-preservation");
         }
         if (text.contains(FederationServiceGrpc.SERVICE_NAME)) {
             return Optional.of("does not support federation");

@@ -52,6 +52,8 @@ import io.serviceregistry.proto.v1.DeregisterResponse;
 import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
+import io.serviceregistry.proto.v1.ExtendHoldRequest;
+import io.serviceregistry.proto.v1.ExtendHoldResponse;
 import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
 import io.serviceregistry.proto.v1.FinalizeUpgradeResponse;
 import io.serviceregistry.proto.v1.GetDiagnosticsRequest;
@@ -60,10 +62,15 @@ import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
 import io.serviceregistry.proto.v1.ImportInstanceRequest;
 import io.serviceregistry.proto.v1.ImportInstanceResponse;
+import io.serviceregistry.proto.v1.IncidentServiceGrpc;
 import io.serviceregistry.proto.v1.ListGrantsRequest;
 import io.serviceregistry.proto.v1.ListGrantsResponse;
 import io.serviceregistry.proto.v1.ListHistoryRequest;
 import io.serviceregistry.proto.v1.ListHistoryResponse;
+import io.serviceregistry.proto.v1.ListHoldsRequest;
+import io.serviceregistry.proto.v1.ListHoldsResponse;
+import io.serviceregistry.proto.v1.ListLossesRequest;
+import io.serviceregistry.proto.v1.ListLossesResponse;
 import io.serviceregistry.proto.v1.ListMembersRequest;
 import io.serviceregistry.proto.v1.ListMembersResponse;
 import io.serviceregistry.proto.v1.ListMissingRightsRequest;
@@ -99,6 +106,8 @@ import io.serviceregistry.proto.v1.ResumeLocksRequest;
 import io.serviceregistry.proto.v1.ResumeLocksResponse;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
 import io.serviceregistry.proto.v1.RevokeGrantResponse;
+import io.serviceregistry.proto.v1.SearchHistoryRequest;
+import io.serviceregistry.proto.v1.SearchHistoryResponse;
 import io.serviceregistry.proto.v1.SetAccessModeRequest;
 import io.serviceregistry.proto.v1.SetAccessModeResponse;
 import io.serviceregistry.proto.v1.SetGrantRequest;
@@ -332,6 +341,30 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     public CompletableFuture<ListWeightOverridesResponse> listWeightOverrides(ListWeightOverridesRequest request) {
         return read(getListWeightOverridesMethod(), request, request.getRead(), ListWeightOverridesResponse::getHeader);
+    }
+
+    public CompletableFuture<SearchHistoryResponse> searchHistory(SearchHistoryRequest request) {
+        return read(
+                IncidentServiceGrpc.getSearchHistoryMethod(),
+                request,
+                request.getRead(),
+                SearchHistoryResponse::getHeader);
+    }
+
+    public CompletableFuture<ListLossesResponse> listLosses(ListLossesRequest request) {
+        return read(
+                IncidentServiceGrpc.getListLossesMethod(), request, request.getRead(), ListLossesResponse::getHeader);
+    }
+
+    public CompletableFuture<ListHoldsResponse> listHolds(ListHoldsRequest request) {
+        return read(IncidentServiceGrpc.getListHoldsMethod(), request, request.getRead(), ListHoldsResponse::getHeader);
+    }
+
+    public CompletableFuture<ExtendHoldResponse> extendHold(ExtendHoldRequest.Builder request) {
+        return writeWithId(
+                IncidentServiceGrpc.getExtendHoldMethod(),
+                id -> request.setRequestId(id).build(),
+                ExtendHoldResponse::getHeader);
     }
 
     public CompletableFuture<ReleaseHoldResponse> releaseHold(ReleaseHoldRequest.Builder request) {

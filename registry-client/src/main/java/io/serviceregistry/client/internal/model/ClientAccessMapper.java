@@ -102,16 +102,20 @@ public final class ClientAccessMapper {
 
     public static HistoryPage history(ListHistoryResponse response) {
         List<HistoryEntry> entries = response.getEntriesList().stream()
-                .map(each -> new HistoryEntry(
-                        each.getRevision(),
-                        each.getWallMillis() == 0 ? null : Instant.ofEpochMilli(each.getWallMillis()),
-                        each.getInstanceId(),
-                        EnumMappings.CHANGE_REASON.toPublic(each.getReason()),
-                        each.getCaller(),
-                        each.getAddress(),
-                        each.getDetail()))
+                .map(ClientAccessMapper::historyEntry)
                 .toList();
         return new HistoryPage(ClientResponseMapper.header(response.getHeader()), entries, response.getNextPageToken());
+    }
+
+    static HistoryEntry historyEntry(io.serviceregistry.proto.v1.HistoryEntry entry) {
+        return new HistoryEntry(
+                entry.getRevision(),
+                entry.getWallMillis() == 0 ? null : Instant.ofEpochMilli(entry.getWallMillis()),
+                entry.getInstanceId(),
+                EnumMappings.CHANGE_REASON.toPublic(entry.getReason()),
+                entry.getCaller(),
+                entry.getAddress(),
+                entry.getDetail());
     }
 
     /** Converts the access mode. An older node without access control reports none, which maps to OPEN (not enforced). */

@@ -1,0 +1,70 @@
+package io.serviceregistry.cli.command.catalog;
+
+import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.option.ConsistencyOptions;
+import io.serviceregistry.cli.output.json.IncidentJson;
+import io.serviceregistry.cli.output.text.IncidentFormatter;
+import io.serviceregistry.client.LossPage;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code losses} command, which lists the mass expiries and the lost instances of the last hour. */
+@Command(
+        name = "losses",
+        description = {
+            "List the mass expiries and the lost instances of the last hour.",
+            "An instance is lost if its lease expired or a critical check removed it, unless it was drained,"
+                    + " has returned or was replaced."
+        })
+public final class LossesCliCommand extends CliCommand {
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "SERVICE",
+            description = "Service name. Default: all services.")
+    private String service = "";
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            defaultValue = "100",
+            description = "Maximum number of instances to show. Default: ${DEFAULT-VALUE}.")
+    private int limit;
+
+    @Mixin
+    private IncidentScopeOptions scope = new IncidentScopeOptions();
+
+    @Mixin
+    private ConsistencyOptions consistency = new ConsistencyOptions();
+
+    @Override
+    protected void execute() {
+        if (limit <= 0) {
+            throw new IllegalArgumentException("--limit: " + limit + " (expected: > 0)");
+        }
+        List<LossPage.Loss> losses = new ArrayList<>();
+        LossPage page;
+        String token = "";
+        do {
+            page = session.client()
+                    .listLosses(scope.query(service, limit - losses.size(), token, consistency.options()));
+            losses.addAll(page.instances());
+            token = page.nextPageToken();
+        } while (!token.isEmpty() && losses.size() < limit);
+
+        List<String> lines = new ArrayList<>();
+        page.massExpiries().forEach(each -> lines.add(IncidentFormatter.massExpiry(each)));
+        lines.addAll(
+                losses.isEmpty()
+                        ? List.of("No lost instances.")
+                        : IncidentFormatter.losses(losses).lines(session.style()));
+        if (!token.isEmpty()) {
+            lines.add("Showing " + losses.size() + " of " + page.total() + " lost instances: raise --limit.");
+        }
+        session.print(IncidentJson.losses(page, losses), lines);
+    }
+}
