@@ -13,6 +13,7 @@ import java.util.Optional;
 /** Models health checks from feature level 5 on: how they are stored, and when a critical check removes its instance. */
 record HealthCheckModel(ModelState state) {
     static final int LEVEL = 5;
+    private static final int RETIMING_LEVEL = 11;
     static final String HIDDEN = "(hidden)";
 
     private static final long TIME_TO_REPORT_MILLIS = 60_000;
@@ -36,8 +37,9 @@ record HealthCheckModel(ModelState state) {
             Probe probe = check.getProbe();
             if (!check.hasProbe()) {
                 merge.addChecks(byUpdate && known.hasProbe() ? known : withSince(check, known));
-            } else if (has(known, probe) && address(previous, probe).equals(address(requested, probe))) {
-                merge.addChecks(known.toBuilder().setRemoveAfterMillis(check.getRemoveAfterMillis()));
+            } else if (has(retimed(known, probe), probe)
+                    && address(previous, probe).equals(address(requested, probe))) {
+                merge.addChecks(retimed(known, probe).toBuilder().setRemoveAfterMillis(check.getRemoveAfterMillis()));
             } else if (address(requested, probe).isEmpty()
                     || probe.getHeadersList().stream()
                             .anyMatch(header -> header.getValue().equals(HIDDEN))) {
@@ -86,6 +88,20 @@ record HealthCheckModel(ModelState state) {
                 ? probe.getIntervalMillis()
                         + probe.getSuccesses() * (probe.getIntervalMillis() + probe.getTimeoutMillis())
                 : Math.min(check.getRemoveAfterMillis(), TIME_TO_REPORT_MILLIS);
+    }
+
+    /** Returns the stored check with the timing of a requested probe, if the feature level lets a result survive that change. */
+    private Check retimed(Check known, Probe requested) {
+        if (state.level < RETIMING_LEVEL || !known.hasProbe()) {
+            return known;
+        }
+        return known.toBuilder()
+                .setProbe(known.getProbe().toBuilder()
+                        .setIntervalMillis(requested.getIntervalMillis())
+                        .setTimeoutMillis(requested.getTimeoutMillis())
+                        .setSuccesses(requested.getSuccesses())
+                        .setFailures(requested.getFailures()))
+                .build();
     }
 
     private Check withSince(Check check, Check known) {

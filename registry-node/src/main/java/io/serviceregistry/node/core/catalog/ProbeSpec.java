@@ -94,6 +94,23 @@ public record ProbeSpec(
                 failures);
     }
 
+    /** Returns a copy with the interval, timeout and thresholds of another probe. */
+    public ProbeSpec withTimingOf(ProbeSpec other) {
+        return new ProbeSpec(
+                kind,
+                endpoint,
+                path,
+                method,
+                headers,
+                statuses,
+                bodyContains,
+                skipVerify,
+                other.intervalMillis,
+                other.timeoutMillis,
+                other.successes,
+                other.failures);
+    }
+
     /** Returns the total number of characters in the probe's strings. */
     public int textLength() {
         int textLength = endpoint.length() + path.length() + method.length() + bodyContains.length();

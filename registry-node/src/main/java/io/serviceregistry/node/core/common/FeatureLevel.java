@@ -69,6 +69,9 @@ public final class FeatureLevel {
     /** The feature level from which an operator can extend self-preservation. */
     public static final int EXTENDED_PRESERVATION = 11;
 
+    /** The feature level from which a health check keeps its result if only the timing of its probe changes. */
+    public static final int RETIMED_CHECKS = 11;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 11;
 

@@ -5,6 +5,7 @@ import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -13,28 +14,32 @@ import org.jspecify.annotations.Nullable;
  * Carries the current health check results of an instance over to its next registration or update.
  *
  * <p>Clients resend their check definitions, each with its initial status. Applying that status would mark a healthy instance as down, or a
- * broken one as up. So a probe's result is kept as long as the probe and its target address are unchanged.
+ * broken one as up. So a probe's result is kept as long as the probe and its target address are unchanged. From
+ * {@link FeatureLevel#RETIMED_CHECKS}, the timing of the probe may differ.
  */
 final class CheckResultMerger {
     private CheckResultMerger() {}
 
     /** Returns the spec to store for a registration. {@code previous} is null for a new instance. */
-    static InstanceSpec afterRegistration(@Nullable InstanceSpec previous, InstanceSpec requested, long nowMillis) {
+    static InstanceSpec afterRegistration(
+            @Nullable InstanceSpec previous, InstanceSpec requested, long nowMillis, int level) {
         return eachCheck(
                 requested,
-                check -> previous == null ? check.withSince(nowMillis) : merge(check, previous, requested, nowMillis));
+                check -> previous == null
+                        ? check.withSince(nowMillis)
+                        : merge(check, previous, requested, nowMillis, level));
     }
 
     /**
      * Returns the spec to store for an update. A client without probe support sends checks back without their probes; such checks stay
      * unchanged.
      */
-    static InstanceSpec afterUpdate(InstanceSpec previous, InstanceSpec requested, long nowMillis) {
+    static InstanceSpec afterUpdate(InstanceSpec previous, InstanceSpec requested, long nowMillis, int level) {
         return eachCheck(
                 requested,
                 check -> previous.findCheck(check.name())
                         .filter(known -> known.probe() != null && check.probe() == null)
-                        .orElseGet(() -> merge(check, previous, requested, nowMillis)));
+                        .orElseGet(() -> merge(check, previous, requested, nowMillis, level)));
     }
 
     /** Returns the spec with the reported result set on the named health check. */
@@ -59,7 +64,8 @@ final class CheckResultMerger {
         return true;
     }
 
-    private static HealthCheck merge(HealthCheck check, InstanceSpec previous, InstanceSpec requested, long nowMillis) {
+    private static HealthCheck merge(
+            HealthCheck check, InstanceSpec previous, InstanceSpec requested, long nowMillis, int level) {
         HealthCheck known = previous.findCheck(check.name()).orElse(null);
         ProbeSpec probe = check.probe();
         if (known == null) {
@@ -71,18 +77,18 @@ final class CheckResultMerger {
             return check.withSince(
                     known.status() != check.status() || needsTimestamp ? nowMillis : known.sinceMillis());
         }
+        ProbeSpec stored = known.probe();
+        HealthCheck kept = new HealthCheck(
+                known.name(),
+                known.status(),
+                known.output(),
+                stored != null && level >= FeatureLevel.RETIMED_CHECKS ? stored.withTimingOf(probe) : stored,
+                check.removeAfterMillis(),
+                known.sinceMillis());
         // Keep secret headers only if the address is unchanged, so that a registrant cannot redirect them to another
         // host.
-        boolean same = known.hasProbe(probe) && address(probe, previous).equals(address(probe, requested));
-        return same
-                ? new HealthCheck(
-                        known.name(),
-                        known.status(),
-                        known.output(),
-                        known.probe(),
-                        check.removeAfterMillis(),
-                        known.sinceMillis())
-                : check.withSince(nowMillis);
+        boolean same = kept.hasProbe(probe) && address(probe, previous).equals(address(probe, requested));
+        return same ? kept : check.withSince(nowMillis);
     }
 
     private static Optional<String> address(ProbeSpec probe, InstanceSpec spec) {

@@ -55,7 +55,10 @@ final class InstanceCommandHandler {
         }
         InstanceSpec requested = supportsProbes()
                 ? CheckResultMerger.afterRegistration(
-                        previous == null ? null : previous.spec(), command.spec(), context.timeMillis())
+                        previous == null ? null : previous.spec(),
+                        command.spec(),
+                        context.timeMillis(),
+                        context.featureLevel())
                 : command.spec();
         if (!CheckResultMerger.canBeProbed(requested)) {
             return CommandOutcome.rejected(RejectionReason.PROBE_REFUSED);
@@ -124,7 +127,8 @@ final class InstanceCommandHandler {
         }
         InstanceSpec updated = command.appliedTo(instance.declaredSpec());
         if (supportsProbes() && command.checks() != null) {
-            updated = CheckResultMerger.afterUpdate(instance.spec(), updated, context.timeMillis());
+            updated = CheckResultMerger.afterUpdate(
+                    instance.spec(), updated, context.timeMillis(), context.featureLevel());
         }
         return CheckResultMerger.canBeProbed(updated)
                 ? change(instance, updated)

@@ -35,6 +35,8 @@ import org.junit.jupiter.api.Test;
 class CheckResultMergerTest {
     private static final String I1 = "shop/i-1";
     private static final ProbeSpec PROBE = Fixtures.probe("/ready");
+    private static final ProbeSpec RETIMED = PROBE.withTimingOf(
+            new ProbeSpec(PROBE.kind(), "", "", "", PROBE.headers(), List.of(), "", false, 77_000, 7_000, 7, 8));
     private static final HealthCheck READY = probed("ready", CRITICAL, PROBE, 0);
     private static final HealthCheck REDACTED_READY = probed("ready", CRITICAL, PROBE.withoutSecrets(), 0);
     private static final ProtocolSpecificData ORIGIN = new ProtocolSpecificData("eureka", "{}");
@@ -89,6 +91,33 @@ class CheckResultMergerTest {
             registry.register(register(spec(again)));
             assertThat(ready()).isEqualTo(found);
         }
+    }
+
+    @Test
+    void aChangeOfTimingKeepsTheResultAndTheSecrets() {
+        HealthCheck found = registerPassingCheck();
+        raise(FeatureLevel.RETIMED_CHECKS);
+
+        registry.apply(updateChecks(I1, probed("ready", CRITICAL, RETIMED.withoutSecrets(), 0)));
+        assertThat(ready()).isEqualTo(new HealthCheck("ready", PASSING, "200", RETIMED, 0, found.sinceMillis()));
+        registry.register(register(spec(READY)));
+        assertThat(ready()).isEqualTo(found);
+
+        registry.apply(updateChecks(I1, probed("ready", CRITICAL, RETIMED.withHeaderValues("other"), 0)));
+        assertThat(ready().status()).isEqualTo(CRITICAL);
+        registry.apply(updateChecks(I1, probed("ready", PASSING, PROBE.withoutSecrets(), 0)));
+        assertThat(ready().status()).isEqualTo(CRITICAL);
+    }
+
+    @Test
+    void aChangeOfTimingResetsTheCheckBelowItsFeatureLevel() {
+        registerPassingCheck();
+        raise(FeatureLevel.RETIMED_CHECKS - 1);
+
+        assertThat(registry.apply(updateChecks(I1, probed("ready", CRITICAL, RETIMED.withoutSecrets(), 0))))
+                .isEqualTo(CommandOutcome.rejected(RejectionReason.PROBE_REFUSED));
+        registry.apply(updateChecks(I1, probed("ready", CRITICAL, RETIMED, 0)));
+        assertThat(ready().status()).isEqualTo(CRITICAL);
     }
 
     @Test
