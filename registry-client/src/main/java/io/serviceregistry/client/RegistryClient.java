@@ -12,6 +12,7 @@ import io.serviceregistry.client.internal.kv.RemoteKeyValueStore;
 import io.serviceregistry.client.internal.lock.RemoteLockClient;
 import io.serviceregistry.client.internal.route.ClientCredentials;
 import io.serviceregistry.client.internal.tls.ClientTlsFiles;
+import io.serviceregistry.client.kv.KeyStoreDescription;
 import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.lock.LockClient;
 import java.io.IOException;
@@ -102,6 +103,16 @@ public final class RegistryClient implements AutoCloseable {
     /** Returns the key-value store of a namespace. */
     public KeyValueStore kv(String namespace) {
         return new RemoteKeyValueStore(runtime.coordination(), namespace);
+    }
+
+    /**
+     * Describes the key-value store of the cluster to which this client connects. Needs {@code kv-read} on at least one key.
+     *
+     * @throws FeatureLevelTooLowException if the node is too old
+     */
+    public KeyStoreDescription describeKeyStore() {
+        runtime.requireOpen();
+        return RemoteKeyValueStore.describe(runtime.calls());
     }
 
     /** Returns the name of this client, as used in logs, thread names and metrics. */

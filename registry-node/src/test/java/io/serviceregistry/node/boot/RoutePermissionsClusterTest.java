@@ -117,6 +117,7 @@ class RoutePermissionsClusterTest {
             GET    /v1/namespaces/_/locks             LOCK      READ
             GET    /v1/namespaces/_/locks/holder?name=a LOCK      READ
             GET    /v1/namespaces/_/locks/watch?name=a&waitMillis=1 LOCK      READ
+            GET    /v1/key-store                      KV_READ   READ
             GET    /v1/namespaces/_/keys              KV_READ   READ
             GET    /v1/namespaces/_/keys/value?key=a  KV_READ   READ
             GET    /v1/namespaces/_/keys/watch?afterRevision=1 KV_READ   READ

@@ -282,6 +282,9 @@ public final class GrpcExceptionMapper {
         if (text.contains(AccessServiceGrpc.SERVICE_NAME)) {
             return Optional.of("supports neither access control nor history");
         }
+        if (text.contains(KeyValueServiceGrpc.SERVICE_NAME + "/DescribeKeyStore")) {
+            return Optional.of("cannot describe its key-value store");
+        }
         if (text.contains(LockServiceGrpc.SERVICE_NAME) || text.contains(KeyValueServiceGrpc.SERVICE_NAME)) {
             return Optional.of("supports neither locks nor keys");
         }

@@ -2,13 +2,17 @@ package io.serviceregistry.client.internal.kv;
 
 import com.google.protobuf.ByteString;
 import io.serviceregistry.client.internal.call.BlockingCalls;
+import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.lock.CoordinationContext;
 import io.serviceregistry.client.internal.route.HomeRouter;
+import io.serviceregistry.client.kv.KeyStoreDescription;
 import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.kv.KeyValueTransaction;
 import io.serviceregistry.client.kv.KeyWatch;
 import io.serviceregistry.client.kv.StoredKey;
 import io.serviceregistry.client.lock.RegistrySession;
+import io.serviceregistry.proto.v1.DescribeKeyStoreRequest;
+import io.serviceregistry.proto.v1.DescribeKeyStoreResponse;
 import io.serviceregistry.proto.v1.GetKeyRequest;
 import io.serviceregistry.proto.v1.GetKeyResponse;
 import io.serviceregistry.proto.v1.KeyCondition;
@@ -25,12 +29,32 @@ import java.util.concurrent.CompletableFuture;
 
 /** Implements {@link KeyValueStore} with the RPCs of KeyValueService. Has no state of its own. */
 public final class RemoteKeyValueStore implements KeyValueStore {
+    private static final int NAMESPACES_PER_PAGE = 1_000;
+
     private final CoordinationContext context;
     private final String namespace;
 
     public RemoteKeyValueStore(CoordinationContext context, String namespace) {
         this.context = context;
         this.namespace = Objects.requireNonNull(namespace, "namespace");
+    }
+
+    /** Reads all pages of the description of a cluster's store. */
+    public static KeyStoreDescription describe(RegistryRpcs calls) {
+        var request = DescribeKeyStoreRequest.newBuilder().setPageSize(NAMESPACES_PER_PAGE);
+        List<String> namespaces = new ArrayList<>();
+        DescribeKeyStoreResponse page;
+        do {
+            page = BlockingCalls.join(
+                    calls.linearizableRead(
+                            KeyValueServiceGrpc.getDescribeKeyStoreMethod(),
+                            request.build(),
+                            DescribeKeyStoreResponse::getHeader),
+                    false);
+            namespaces.addAll(page.getNamespacesList());
+            request.setPageToken(page.getNextPageToken());
+        } while (!page.getNextPageToken().isEmpty());
+        return new KeyStoreDescription(page.getMaxValueBytes(), namespaces);
     }
 
     @Override

@@ -142,6 +142,25 @@ public final class KeyValueOperations {
         });
     }
 
+    /** Returns a page of this cluster's namespaces that have keys, and in which the caller may read keys. */
+    public CompletableFuture<ResultPage<String>> namespaces(ApiCaller caller, long pageSize, String pageToken) {
+        requireEnabled();
+        int size = PageSize.of(pageSize);
+        PageTokenCodec tokens = PageTokenCodec.ofNamespaces(clusterId);
+        String after = pageToken.isEmpty() ? "" : tokens.decode(pageToken);
+        RequiredPermission anyKey = RequiredPermission.of(AccessVerb.KV_READ, AccessScope.ANY_SERVICE);
+        return reads.view(caller, anyKey, ReadConsistencyParameters.LINEARIZABLE, null)
+                .thenApply(from -> {
+                    Stream<String> namespaces = from.view()
+                            .keys()
+                            .namespacesAfter(after)
+                            .filter(namespace -> from.permissions().allows(toList(namespace)))
+                            .filter(namespace ->
+                                    from.view().federation().homeOf(namespace).isEmpty());
+                    return ResultPage.of(from, namespaces, size, namespace -> true, tokens::after);
+                });
+    }
+
     /** Returns the changes after a revision of the keys with a prefix that the caller may read. Waits if there are none yet. */
     public CompletableFuture<KeyChanges> watch(
             ApiCaller caller, QualifiedName names, long afterRevision, Duration wait, CompletionStage<?> cancelled) {
@@ -160,8 +179,7 @@ public final class KeyValueOperations {
     public CompletableFuture<AuthorizedReadView> view(
             ApiCaller caller, String namespace, ReadConsistencyParameters read, BlockingReader.@Nullable Wait wait) {
         requireEnabled();
-        return reads.view(
-                caller, RequiredPermission.of(AccessVerb.KV_READ, AccessScope.anyServiceIn(namespace)), read, wait);
+        return reads.view(caller, toList(namespace), read, wait);
     }
 
     /** Returns true if the caller of a view may read a key. */
@@ -191,6 +209,10 @@ public final class KeyValueOperations {
         return ENTRY_BYTES
                 + key.name().getBytes(StandardCharsets.UTF_8).length
                 + (entry == null ? 0 : entry.value().size());
+    }
+
+    private static RequiredPermission toList(String namespace) {
+        return RequiredPermission.of(AccessVerb.KV_READ, AccessScope.anyServiceIn(namespace));
     }
 
     private static KeyChanges changes(AuthorizedReadView from, QualifiedName prefix, long afterRevision) {

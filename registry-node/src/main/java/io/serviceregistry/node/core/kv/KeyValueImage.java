@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.kv;
 
 import io.serviceregistry.node.core.common.QualifiedName;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -58,6 +59,19 @@ public record KeyValueImage(
     /** Returns the entries whose keys start with a prefix, sorted by key. */
     public TreePMap<QualifiedName, KeyValue> withPrefix(QualifiedName prefix) {
         return entries.subMap(prefix, prefix.prefixEnd());
+    }
+
+    /** Returns the sorted namespaces that have keys and follow the given one. Each costs one search, however many keys it has. */
+    public Stream<String> namespacesAfter(String namespace) {
+        return Stream.iterate(
+                        firstKeyAfter(namespace),
+                        Optional::isPresent,
+                        key -> firstKeyAfter(key.orElseThrow().namespace()))
+                .map(key -> key.orElseThrow().namespace());
+    }
+
+    private Optional<QualifiedName> firstKeyAfter(String namespace) {
+        return Optional.ofNullable(entries.higherKey(new QualifiedName(namespace, "").prefixEnd()));
     }
 
     /** Returns the number of keys that are attached to a session. */

@@ -83,6 +83,7 @@ class GrpcAuthorizationTest {
             new Row("ListLocks", RequiredPermission.LOCK, ApiRequestKind.READ),
             new Row("GetKey", RequiredPermission.KV_READ, ApiRequestKind.READ),
             new Row("ListKeys", RequiredPermission.KV_READ, ApiRequestKind.READ),
+            new Row("DescribeKeyStore", RequiredPermission.KV_READ, ApiRequestKind.READ),
             new Row("WatchKeys", RequiredPermission.KV_READ, ApiRequestKind.READ),
             new Row("PutKey", RequiredPermission.KV_WRITE, ApiRequestKind.WRITE_KEYS),
             new Row("DeleteKey", RequiredPermission.KV_WRITE, ApiRequestKind.WRITE_KEYS),

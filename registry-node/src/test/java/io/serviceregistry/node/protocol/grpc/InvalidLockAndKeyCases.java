@@ -29,8 +29,8 @@ final class InvalidLockAndKeyCases {
             GetKey PutKey DeleteKey | key | key: 'a\\357\\277\\277' | key
             ListLocks ListKeys WatchKeys | prefix | prefix: '@1025@' | prefix
             ListLocks ListKeys WatchKeys | prefix | prefix: 'a\\000' | prefix
-            ListSessions ListLocks ListKeys | page_size | page_size: 1001 | page_size
-            ListSessions ListLocks ListKeys | page_token | page_token: 'x' | page token
+            ListSessions ListLocks ListKeys DescribeKeyStore | page_size | page_size: 1001 | page_size
+            ListSessions ListLocks ListKeys DescribeKeyStore | page_token | page_token: 'x' | page token
             ListSessions GetLock ListLocks GetKey ListKeys | read.consistency | read { consistency: CONSISTENCY_AT_LEAST } | read.consistency
             CloseSession AcquireLock ReleaseLock | session_id | !session_id | session_id
             CloseSession AcquireLock ReleaseLock PutKey | session_id | session_id: 18446744073709551615 | session_id

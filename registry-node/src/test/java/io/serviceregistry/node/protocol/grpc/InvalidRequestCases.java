@@ -111,6 +111,7 @@ final class InvalidRequestCases {
             Map.entry("ListLocksRequest", ""),
             Map.entry("GetKeyRequest", "key: 'a'"),
             Map.entry("ListKeysRequest", ""),
+            Map.entry("DescribeKeyStoreRequest", ""),
             Map.entry("WatchKeysRequest", "after_revision: 999"),
             Map.entry("PutKeyRequest", "request_id { client_id: 'c' sequence: 1 } key: 'a'"),
             Map.entry("DeleteKeyRequest", "request_id { client_id: 'c' sequence: 1 } key: 'a'"),

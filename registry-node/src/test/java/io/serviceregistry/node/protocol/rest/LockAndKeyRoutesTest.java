@@ -61,6 +61,20 @@ class LockAndKeyRoutesTest {
     }
 
     @Test
+    void eachNamespaceWithKeysIsListedOnce() throws Exception {
+        for (String namespace : List.of("a", "a-b", "b")) {
+            rest.ok(rest.send("POST", "/v1/namespaces/" + namespace + "/keys/transaction", """
+                {"writes": [{"key": "a", "text": ""}, {"key": "ä", "text": ""}]}"""));
+        }
+
+        var first = rest.ok(rest.get("/v1/key-store?page_size=2"));
+        var last = rest.ok(rest.get(
+                "/v1/key-store?page_token=" + first.get("next_page_token").asText()));
+        assertThat(first.get("namespaces")).hasToString("[\"a\",\"a-b\"]");
+        assertThat(last.get("namespaces")).hasToString("[\"b\"]");
+    }
+
+    @Test
     void nullTextIsAcceptedOnlyBesideAValue() throws Exception {
         String path = NAMESPACE + "/keys/transaction";
         rest.ok(rest.send("POST", path, "{\"writes\": [{\"key\": \"a\", \"text\": null, \"value\": \"NXM=\"}]}"));

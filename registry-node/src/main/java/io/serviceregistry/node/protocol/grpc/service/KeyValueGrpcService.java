@@ -16,6 +16,8 @@ import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.DeleteKeyRequest;
 import io.serviceregistry.proto.v1.DeleteKeyResponse;
+import io.serviceregistry.proto.v1.DescribeKeyStoreRequest;
+import io.serviceregistry.proto.v1.DescribeKeyStoreResponse;
 import io.serviceregistry.proto.v1.GetKeyRequest;
 import io.serviceregistry.proto.v1.GetKeyResponse;
 import io.serviceregistry.proto.v1.KeyCondition;
@@ -103,6 +105,22 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
                         .addAllDeleted(changes.deleted())
                         .setRevision(changes.revision())
                         .setResync(changes.resync())
+                        .build());
+    }
+
+    @Override
+    public void describeKeyStore(DescribeKeyStoreRequest request, StreamObserver<DescribeKeyStoreResponse> observer) {
+        UnaryResponder.readSized(
+                observer,
+                caller ->
+                        keys.namespaces(caller, Integer.toUnsignedLong(request.getPageSize()), request.getPageToken()),
+                page -> page.items().stream().mapToLong(String::length).sum(),
+                page -> DescribeKeyStoreResponse.newBuilder()
+                        .setHeader(headers.of(page.from()))
+                        .setMaxValueBytes(
+                                page.from().view().keys().scalars().limits().maxValueBytes())
+                        .addAllNamespaces(page.items())
+                        .setNextPageToken(page.nextPageToken())
                         .build());
     }
 
