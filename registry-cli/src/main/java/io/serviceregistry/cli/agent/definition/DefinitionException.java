@@ -9,6 +9,15 @@ public final class DefinitionException extends RuntimeException {
         super(location + ": " + error);
     }
 
+    private DefinitionException(String message) {
+        super(message);
+    }
+
+    /** Returns an exception whose message continues with a hint. */
+    public DefinitionException withHint(String hint) {
+        return new DefinitionException(getMessage() + hint);
+    }
+
     @Override
     public String getMessage() {
         return String.valueOf(super.getMessage());

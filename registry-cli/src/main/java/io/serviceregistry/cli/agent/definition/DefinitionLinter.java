@@ -40,6 +40,11 @@ public final class DefinitionLinter {
         }
     }
 
+    public void addAll(DefinitionLinter other) {
+        errors.addAll(other.errors);
+        warnings.addAll(other.warnings);
+    }
+
     public List<String> warnings() {
         return warnings;
     }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.serviceregistry.cli.text.SecretRedactor;
 import java.io.IOException;
@@ -15,19 +14,28 @@ import java.util.Locale;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /** Parses YAML or JSON into {@link YamlValue}s. Uses the streaming parser, as Jackson's tree drops line numbers and turns 1.10 into 1.1. */
 public final class YamlOrJsonParser {
     private static final int MAX_DEPTH = 16; // the format needs six levels
     private static final JsonFactory JSON = new JsonFactory();
-    private static final JsonFactory YAML = new YAMLFactory();
+    private static final JsonFactory YAML = new YamlEventParser.Factory();
 
     private final JsonParser parser;
     private final IntFunction<String> lineLocation;
     private final DefinitionLinter linter;
 
-    private YamlOrJsonParser(JsonParser parser, IntFunction<String> lineLocation, DefinitionLinter linter) {
+    /** Null if the text must be a single document without references. */
+    private final @Nullable YamlAnchors anchors;
+
+    private YamlOrJsonParser(
+            JsonParser parser,
+            IntFunction<String> lineLocation,
+            DefinitionLinter linter,
+            @Nullable YamlAnchors anchors) {
+        this.anchors = anchors;
         this.linter = linter;
         this.parser = parser;
         this.lineLocation = lineLocation;
@@ -35,26 +43,49 @@ public final class YamlOrJsonParser {
 
     /** Parses JSON that does not come from a file, such as a request body. */
     public static YamlValue json(String location, String text) {
-        return read(JSON, text, line -> location, new DefinitionLinter());
+        return read(JSON, text, line -> location, new DefinitionLinter(), null).get(0);
     }
 
     /** Parses the JSON text of a file, whatever its name. */
     public static YamlValue json(Path file, String text) {
-        return read(JSON, text, line -> file + ":" + line, new DefinitionLinter());
+        return read(JSON, text, line -> file + ":" + line, new DefinitionLinter(), null)
+                .get(0);
     }
 
     /** Parses a definition file. A .json file needs the JSON parser, because the YAML parser rejects indentation with tabs. */
     public static YamlValue ofFile(Path file, String text, DefinitionLinter linter) {
-        boolean json = file.toString().toLowerCase(Locale.ROOT).endsWith(".json");
-        return read(json ? JSON : YAML, text, line -> file + ":" + line, linter);
+        return read(formatOf(file), text, line -> file + ":" + line, linter, null)
+                .get(0);
     }
 
-    private static YamlValue read(
-            JsonFactory format, String text, IntFunction<String> lineLocation, DefinitionLinter linter) {
+    /** Parses a file that may have several documents and references. Omits empty documents, and fails if there is no other. */
+    public static List<YamlValue> documents(Path file, String text, DefinitionLinter linter, YamlAnchors anchors) {
+        return read(formatOf(file), text, line -> file + ":" + line, linter, anchors);
+    }
+
+    /** Like {@link #documents}, for a stream, whose name does not reveal its format. */
+    public static List<YamlValue> stream(String name, String text, DefinitionLinter linter, YamlAnchors anchors) {
+        try {
+            return read(JSON, text, line -> name + ":" + line, linter, anchors);
+        } catch (DefinitionException notJson) {
+            return read(YAML, text, line -> name + ":" + line, linter, anchors);
+        }
+    }
+
+    private static JsonFactory formatOf(Path file) {
+        return file.toString().toLowerCase(Locale.ROOT).endsWith(".json") ? JSON : YAML;
+    }
+
+    private static List<YamlValue> read(
+            JsonFactory format,
+            String text,
+            IntFunction<String> lineLocation,
+            DefinitionLinter linter,
+            @Nullable YamlAnchors anchors) {
         try (JsonParser parser = format.createParser(text)) {
             return new YamlOrJsonParser(
-                            parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION), lineLocation, linter)
-                    .root();
+                            parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION), lineLocation, linter, anchors)
+                    .roots();
         } catch (JsonProcessingException e) {
             // Use SnakeYAML's error: Jackson reports the last valid token's location, and quotes lines that may contain
             // secrets.
@@ -90,37 +121,81 @@ public final class YamlOrJsonParser {
                 : "";
     }
 
-    private YamlValue root() throws IOException {
-        if (parser.nextToken() == null) {
-            throw new DefinitionException(lineLocation.apply(1), "is empty (expected: keys and values)");
-        }
-        YamlValue root = value(location(), "document", 0);
-        while (parser.nextToken() != null) {
-            if (!parser.hasToken(JsonToken.VALUE_NULL)) { // a trailing "---" yields null
-                throw new DefinitionException(location(), "a second document (expected: one)");
-            }
-        }
-        return root;
-    }
-
-    private YamlValue value(String location, String name, int depth) throws IOException {
+    static void checkDepth(String location, int depth) {
         if (depth > MAX_DEPTH) {
             throw new DefinitionException(location, "nested too deeply (expected: at most " + MAX_DEPTH + " levels)");
         }
-        if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) { // the parser would return the alias name
-            throw new DefinitionException(
-                    location, "*" + parser.getText() + " is a reference (expected: the value itself)");
+    }
+
+    private List<YamlValue> roots() throws IOException {
+        List<YamlValue> roots = new ArrayList<>();
+        while (parser.nextToken() != null) {
+            if (parser.hasToken(JsonToken.VALUE_NULL) && (anchors != null || !roots.isEmpty())) {
+                continue; // a "---" without content yields null
+            }
+            if (anchors != null) {
+                anchors.startDocument();
+            } else if (!roots.isEmpty()) {
+                throw new DefinitionException(location(), "a second document (expected: one)");
+            }
+            roots.add(value(location(), "document", 0));
+        }
+        if (roots.isEmpty()) {
+            throw new DefinitionException(lineLocation.apply(1), "is empty (expected: keys and values)");
+        }
+        return roots;
+    }
+
+    private YamlValue value(String location, String name, int depth) throws IOException {
+        checkDepth(location, depth);
+        if (!(parser instanceof YamlEventParser yaml) || yaml.findAnchor().isEmpty()) {
+            return content(location, name, depth);
+        }
+        String anchor = yaml.findAnchor().orElseThrow();
+        if (anchors == null) {
+            if (yaml.isCurrentAlias()) { // the parser would return the alias name
+                throw new DefinitionException(location, "*" + anchor + " is a reference (expected: the value itself)");
+            }
+            return content(location, name, depth);
+        }
+        if (yaml.isCurrentAlias()) {
+            return anchors.resolve(anchor, location, name, depth);
+        }
+        anchors.startValue(anchor);
+        YamlValue value = content(location, name, depth);
+        anchors.endValue(anchor, value);
+        return value;
+    }
+
+    private List<YamlValue> pairs(int depth) throws IOException {
+        List<YamlValue> own = new ArrayList<>();
+        YamlValue merged = null;
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String keyLocation = location();
+            String key = parser.currentName();
+            boolean merges = anchors != null && parser instanceof YamlEventParser yaml && yaml.isMergeKey();
+            parser.nextToken();
+            YamlValue value = value(keyLocation, key, depth + 1);
+            if (merges && !value.isText()) {
+                merged = value;
+            } else {
+                own.add(value);
+            }
+        }
+        if (merged == null) {
+            return own;
+        }
+        if (depth == 0) { // one list of entries would silently replace another
+            throw merged.invalid("a merge key only below the top level");
+        }
+        return YamlAnchors.merge(own, merged);
+    }
+
+    private YamlValue content(String location, String name, int depth) throws IOException {
+        if (parser.hasToken(JsonToken.START_OBJECT)) {
+            return YamlValue.ofMapping(location, name, pairs(depth));
         }
         List<YamlValue> parts = new ArrayList<>();
-        if (parser.hasToken(JsonToken.START_OBJECT)) {
-            while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                String keyLocation = location();
-                String key = parser.currentName();
-                parser.nextToken();
-                parts.add(value(keyLocation, key, depth + 1));
-            }
-            return new YamlValue(location, name, YamlValue.Shape.PAIRS, "", parts);
-        }
         if (parser.hasToken(JsonToken.START_ARRAY)) {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
                 parts.add(value(location(), name, depth + 1));

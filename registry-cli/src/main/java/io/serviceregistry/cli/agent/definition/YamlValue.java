@@ -56,6 +56,16 @@ public final class YamlValue {
         return new YamlValue(location, key, Shape.PAIRS, "", values);
     }
 
+    /** Returns this value at another place of its document. The items of a list have the key of the list. */
+    YamlValue movedTo(String newLocation, String newKey) {
+        List<YamlValue> parts = isList()
+                ? children.stream()
+                        .map(item -> item.movedTo(item.location, newKey))
+                        .toList()
+                : children;
+        return new YamlValue(newLocation, newKey, shape, text, parts);
+    }
+
     public String location() {
         return location;
     }
