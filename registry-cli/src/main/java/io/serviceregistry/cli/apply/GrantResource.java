@@ -80,6 +80,12 @@ public record GrantResource(Grant grant, String tokenHash) implements ManagedRes
         return Optional.empty();
     }
 
+    /** Returns true for a token whose entry had no hash, so that the entry cannot create it again. */
+    boolean isTokenAppliedWithoutHash() {
+        return grant.who().startsWith("token:")
+                && findMark().filter(mark -> mark.group(3).isEmpty()).isPresent();
+    }
+
     private Optional<Matcher> findMark() {
         return Optional.of(MARK.matcher(grant.note()))
                 .filter(mark -> mark.find() && mark.group(2).equals(checksum()));

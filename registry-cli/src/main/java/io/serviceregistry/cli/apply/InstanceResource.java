@@ -152,14 +152,39 @@ public record InstanceResource(InstanceSpec spec, long leaseId) implements Manag
         return leaseId == other.leaseId && mark().equals(other.mark()) && fields().equals(other.fields());
     }
 
+    /** Returns the probed checks that lose their result if this instance replaces a stored one. Cannot compare header values. */
+    List<Check> restartedChecks(InstanceResource stored, boolean timingRestarts) {
+        return spec.checks().stream()
+                .filter(check -> check.probe() != null)
+                .filter(check -> findSame(check, stored)
+                        .filter(same -> !timingRestarts || stored.spec.checks().contains(same))
+                        .isEmpty())
+                .toList();
+    }
+
+    /** Returns the stored check that differs at most in the timing of its probe, with the timing of the given check. */
     private Optional<Check> findSame(Check check, InstanceResource stored) {
         return stored.spec.checks().stream()
-                .filter(other -> other.name().equals(check.name())
-                        && stored.describe(other).equals(describe(check)))
+                .filter(other -> other.name().equals(check.name()))
+                .map(other -> withTiming(other, check.probe()))
+                .filter(other -> stored.describe(other).equals(describe(check)))
                 .findFirst();
     }
 
-    private static boolean isRedacted(Check check) {
+    private static Check withTiming(Check check, @Nullable Probe timing) {
+        Probe probe = check.probe();
+        if (probe == null || timing == null) {
+            return check;
+        }
+        Probe retimed = probe.withInterval(timing.interval())
+                .withTimeout(timing.timeout())
+                .withSuccesses(timing.successes())
+                .withFailures(timing.failures());
+        return new Check(
+                check.name(), check.status(), check.output(), retimed, check.removeAfter(), check.sinceMillis());
+    }
+
+    static boolean isRedacted(Check check) {
         return check.probe() != null && check.probe().headers().containsValue(AccessSyntax.REDACTED);
     }
 

@@ -15,6 +15,7 @@ import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServicesQuery;
 import io.serviceregistry.client.Verb;
 import io.serviceregistry.client.WeightOverridePage;
+import io.serviceregistry.client.kv.KeyStoreDescription;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -39,6 +40,9 @@ public final class LiveResourceReader {
 
     /** The token of the page that follows each principal, so that reading one grant again does not list all of them. */
     private final NavigableMap<String, String> grantPages = new TreeMap<>();
+
+    /** The feature level of the cluster, or 0 until it is needed. */
+    private int featureLevel;
 
     public LiveResourceReader(RegistryClient client) {
         this.client = client;
@@ -73,17 +77,35 @@ public final class LiveResourceReader {
         return found;
     }
 
-    /**
-     * Returns the readable resources that a set owns. No call lists the namespaces that have only keys, so the search covers the given
-     * namespaces and those with instances.
-     */
+    /** Returns true if the cluster discards the result of a check whose timing changes. */
+    public boolean restartsRetimedChecks() {
+        if (featureLevel == 0) {
+            featureLevel = client.status().featureLevel();
+        }
+        return featureLevel < CheckRestartGuard.RETIMING_LEVEL;
+    }
+
+    /** Describes the key-value store. Returns empty if it is disabled, the caller may read no key, or the node is too old. */
+    public Optional<KeyStoreDescription> findKeyStore() {
+        try {
+            return permissions.allowsAnywhere(Verb.KV_READ) ? Optional.of(client.describeKeyStore()) : Optional.empty();
+        } catch (RegistryException e) {
+            if (e.reason() != ErrorReason.KV_DISABLED && e.reason() != ErrorReason.FEATURE_LEVEL_TOO_LOW) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the readable grants that a set owns, its instances in the given namespaces, and its keys in all that can be listed. */
     public List<ManagedResource> ownedBy(ApplySet set, Collection<String> namespaces) {
-        Set<String> searched = new TreeSet<>(namespaces);
-        searched.addAll(catalogNamespaces());
+        Set<String> withKeys = new TreeSet<>(namespaces);
+        findKeyStore().ifPresent(store -> withKeys.addAll(store.namespaces()));
         return Stream.concat(
-                        searched.stream()
-                                .flatMap(namespace -> Stream.concat(
-                                        readableKeys(namespace).stream(), readableInstances(namespace).stream())),
+                        Stream.concat(
+                                        withKeys.stream().map(this::readableKeys),
+                                        namespaces.stream().map(this::readableInstances))
+                                .flatMap(List::stream),
                         permissions.isAdmin() ? grants().stream() : Stream.<ManagedResource>empty())
                 .filter(resource -> resource.isOwnedBy(set))
                 .toList();
@@ -181,7 +203,8 @@ public final class LiveResourceReader {
         return weights;
     }
 
-    private List<String> catalogNamespaces() {
+    /** Returns the namespaces with instances that the caller may discover. */
+    public List<String> catalogNamespaces() {
         List<String> namespaces = new ArrayList<>();
         NamespacesQuery query = NamespacesQuery.all();
         try {

@@ -8,6 +8,7 @@ import io.serviceregistry.client.AccessMode;
 import io.serviceregistry.client.Identity;
 import io.serviceregistry.client.Rule;
 import io.serviceregistry.client.Verb;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +36,11 @@ public record OwnPermissions(Identity identity) {
         return allows(verb, namespace, pattern -> true);
     }
 
+    boolean allowsAnywhere(Verb verb) {
+        return allowsAny(verb, "*")
+                || identity.rules().stream().anyMatch(rule -> rule.verbs().contains(verb));
+    }
+
     public boolean isAdmin() {
         return allows(GrantResource.ADMIN);
     }
@@ -58,24 +64,23 @@ public record OwnPermissions(Identity identity) {
         }
     }
 
-    /** Skips the deletion of the caller's own admin grant, after which the caller could not undo the change. */
-    public PlannedChange preventLockout(PlannedChange change) {
-        ManagedResource grant = change.current();
-        return grant != null && change.action() == PlannedChange.Action.DELETE && dependsOn(grant)
-                ? new PlannedChange(
-                        PlannedChange.Action.SKIP,
-                        grant,
-                        grant,
-                        "it makes the caller an admin: prune it with another token")
-                : change;
+    /** Returns the permissions that the caller would have with other rules. */
+    OwnPermissions withRules(List<Rule> rules) {
+        return new OwnPermissions(new Identity(identity.header(), identity.names(), rules, identity.mode()));
+    }
+
+    /** Returns true if a resource is a grant that applies to the caller. */
+    boolean isOwnGrant(ResourceId id) {
+        return id.kind() == ResourceKind.GRANT
+                && Stream.concat(identity.names().stream(), Stream.of("anonymous"))
+                        .anyMatch(name -> matches(id.name(), name));
     }
 
     /** Returns true if a resource is a grant that gives the caller the admin permission. */
     boolean dependsOn(@Nullable ManagedResource resource) {
         return resource instanceof GrantResource stored
                 && stored.grant().rules().stream().anyMatch(rule -> rule.verbs().contains(Verb.ADMIN))
-                && Stream.concat(identity.names().stream(), Stream.of("anonymous"))
-                        .anyMatch(name -> matches(stored.grant().who(), name));
+                && isOwnGrant(stored.id());
     }
 
     private boolean allows(Verb verb, String namespace, Predicate<String> coversNames) {

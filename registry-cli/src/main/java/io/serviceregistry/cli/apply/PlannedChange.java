@@ -36,6 +36,21 @@ public record PlannedChange(
         }
     }
 
+    /** Returns the same change with another decision. */
+    PlannedChange as(Action newAction, String newReason) {
+        return new PlannedChange(newAction, resource, current, newReason);
+    }
+
+    /** Returns true if the stored resource equals that of a set, but lacks its ownership mark. */
+    public boolean leavesUnowned() {
+        return action == Action.UNCHANGED && resource.isOwned() && current != null && !current.isOwned();
+    }
+
+    /** Returns true if the cluster is known to differ from the source. */
+    public boolean isDrift() {
+        return (action != Action.UNCHANGED && action != Action.VERIFY) || leavesUnowned();
+    }
+
     public ResourceId id() {
         return resource.id();
     }

@@ -13,7 +13,8 @@ public enum CliExitCode {
     INDETERMINATE(5, "The change may have been applied, or may still be. Check the state before you retry."),
     FENCED(6, "A newer registration has replaced the instance, or 'lock' has lost its lock."),
     REFUSED(7, "The caller has no valid token, or lacks a permission. The change was not applied."),
-    LOCKED(8, "'lock' did not run its command, because another session holds the lock.");
+    LOCKED(8, "'lock' did not run its command, because another session holds the lock."),
+    DRIFT(9, "'apply --fail-on-drift' found that the cluster differs from the files.");
 
     private final int number;
     private final String meaning;

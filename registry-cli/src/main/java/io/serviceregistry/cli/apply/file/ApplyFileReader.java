@@ -4,6 +4,7 @@ import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.agent.definition.DefinitionFileFilter;
 import io.serviceregistry.cli.agent.definition.DefinitionLinter;
 import io.serviceregistry.cli.agent.definition.DefinitionReader;
+import io.serviceregistry.cli.agent.definition.YamlAnchors;
 import io.serviceregistry.cli.agent.definition.YamlMapping;
 import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
 import io.serviceregistry.cli.agent.definition.YamlValue;
@@ -18,14 +19,23 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a configuration file, or a directory tree of them. Validates offline, so that each error has a line number. */
+/** Reads a configuration file, a directory tree of them, or a stream. Validates offline, so that each error has a line number. */
 public final class ApplyFileReader {
+
+    public static final String STANDARD_INPUT = "standard input";
+
+    static final List<String> TOP_LEVEL_KEYS = List.of("set", "services", "grants", "keys");
+
+    private static final String IGNORE_HINT =
+            "; if the file belongs to another tool, list it in " + IgnoreList.FILE_NAME;
 
     /** Maximum depth of subdirectories, which also ends a cycle of symbolic links. */
     private static final int MAX_DEPTH = 16;
@@ -35,7 +45,11 @@ public final class ApplyFileReader {
 
     private final DefinitionLinter linter = new DefinitionLinter();
     private final List<YamlMapping> documents = new ArrayList<>();
-    private final List<Path> skipped = new ArrayList<>();
+    private final YamlAnchors anchors = new YamlAnchors();
+    private final List<YamlValue> setNames = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
+    private final List<Path> unrelated = new ArrayList<>();
+    private final List<Path> emptyDirectories = new ArrayList<>();
     private final List<ManagedResource> resources = new ArrayList<>();
     private final Map<ResourceId, String> locations = new HashMap<>();
 
@@ -49,28 +63,50 @@ public final class ApplyFileReader {
      */
     public static ApplyFiles read(Path path, @Nullable ApplySet given) {
         ApplyFileReader reader = new ApplyFileReader();
-        reader.load(path, 0);
+        reader.load(path, new IgnoreList(path), 0);
         if (reader.documents.isEmpty()) {
             throw new DefinitionException(path.toString(), "has no files (expected: *.yaml, *.yml or *.json)");
         }
-        return reader.convert(reader.set(path, given));
+        return reader.convert(reader.set(path.toString(), given));
     }
 
-    /** Parses one YAML document. */
+    /**
+     * Reads the text of standard input.
+     *
+     * @param whole true to require YAML's end marker, because the partial output of a failed program is often valid
+     */
+    public static ApplyFiles readStream(String text, @Nullable ApplySet given, boolean whole) {
+        boolean ended = text.stripTrailing().endsWith("\n...");
+        if (whole && !ended) {
+            throw new DefinitionException(
+                    STANDARD_INPUT,
+                    "may be truncated (expected: for --prune, a last line '...', as from COMMAND && printf '\\n...\\n')");
+        }
+        ApplyFileReader reader = new ApplyFileReader();
+        String content = ended ? text.substring(0, text.lastIndexOf("...")) : text;
+        reader.addFile(YamlOrJsonParser.stream(STANDARD_INPUT, content, reader.linter, reader.anchors));
+        return reader.convert(reader.set(STANDARD_INPUT, given));
+    }
+
+    /** Parses the text of one YAML file. */
     static ApplyFiles parse(String text, ApplySet set) {
         ApplyFileReader reader = new ApplyFileReader();
-        reader.addDocument(Path.of("export"), text);
+        reader.addFile(YamlOrJsonParser.documents(Path.of("export"), text, reader.linter, reader.anchors));
         return reader.convert(set);
     }
 
-    private void load(Path path, int depth) {
+    private void load(Path path, IgnoreList ignored, int depth) {
         try {
-            if (Files.isDirectory(path)) {
-                loadDirectory(path, depth);
-            } else if (depth == 0 || DefinitionFileFilter.isDefinition(path)) {
-                addDocument(path, UserTextFileReader.read(path));
-            } else if (DefinitionFileFilter.isSkipped(path) || !Files.exists(path)) {
-                skipped.add(path);
+            if (depth > 0 && ignored.matches(path)) {
+                checkIgnored(path, ignored, depth);
+            } else if (Files.isDirectory(path)) {
+                loadDirectory(path, ignored, depth);
+            } else if (depth == 0) {
+                addFile(YamlOrJsonParser.documents(path, UserTextFileReader.read(path), linter, anchors));
+            } else if (DefinitionFileFilter.isDefinition(path)) {
+                loadUnlessUnrelated(path);
+            } else if (UnrelatedFileDetector.mayBeMisnamed(path)) {
+                skipped.add(path + ": is not read (expected: *.yaml, *.yml or *.json" + IGNORE_HINT + ')');
             }
         } catch (NoSuchFileException e) {
             throw new DefinitionException(path.toString(), "does not exist");
@@ -81,49 +117,106 @@ public final class ApplyFileReader {
         }
     }
 
-    private void loadDirectory(Path directory, int depth) throws IOException {
+    private static List<Path> list(Path directory, int depth) throws IOException {
         if (depth > MAX_DEPTH) {
             throw new IOException("nested too deeply (expected: at most " + MAX_DEPTH + " levels)");
         }
         try (Stream<Path> children = Files.list(directory)) {
-            children.filter(child -> !String.valueOf(child.getFileName()).startsWith("."))
-                    .sorted()
-                    .forEach(child -> load(child, depth + 1));
+            return children.sorted().toList();
         }
     }
 
-    private void addDocument(Path file, String text) {
-        YamlMapping document = new YamlMapping(YamlOrJsonParser.ofFile(file, text, linter));
+    private static boolean isHidden(Path path) {
+        return String.valueOf(path.getFileName()).startsWith(".");
+    }
+
+    private void loadDirectory(Path directory, IgnoreList ignored, int depth) throws IOException {
+        List<Path> children = list(directory, depth);
+        if (children.stream().allMatch(child -> child.endsWith(".git"))) {
+            emptyDirectories.add(directory);
+        }
+        children.stream().filter(child -> !isHidden(child)).forEach(child -> load(child, ignored, depth + 1));
+    }
+
+    /** A pattern such as *.json easily matches more files than its author intended. */
+    private void checkIgnored(Path path, IgnoreList ignored, int depth) throws IOException {
+        if (isHidden(path) || ignored.matchesWithoutWildcard(path)) {
+            return;
+        }
+        if (Files.isDirectory(path)) {
+            for (Path child : list(path, depth)) {
+                checkIgnored(child, ignored, depth + 1);
+            }
+        } else if (DefinitionFileFilter.isDefinition(path)
+                && Files.isRegularFile(path)
+                && UnrelatedFileDetector.mentionsResources(path)) {
+            skipped.add(path + ": is not read, but resembles a resource file (expected: its name or directory in "
+                    + IgnoreList.FILE_NAME + ", not only a wildcard)");
+        }
+    }
+
+    private void loadUnlessUnrelated(Path file) throws IOException {
+        try {
+            DefinitionLinter findings = new DefinitionLinter();
+            List<YamlValue> roots = YamlOrJsonParser.documents(file, UserTextFileReader.read(file), findings, anchors);
+            if (roots.stream().allMatch(UnrelatedFileDetector::isUnrelated)) {
+                unrelated.add(file);
+            } else {
+                linter.addAll(findings);
+                addFile(roots);
+            }
+        } catch (DefinitionException e) {
+            throw e.withHint(IGNORE_HINT);
+        }
+    }
+
+    private void addFile(List<YamlValue> roots) {
+        Set<String> names = new HashSet<>();
+        for (YamlValue root : roots) {
+            YamlMapping document = document(root);
+            documents.add(document);
+            document.find("set").filter(name -> names.add(name.literal())).ifPresent(setNames::add);
+        }
+    }
+
+    private YamlMapping document(YamlValue root) {
+        List<YamlValue> sections = new ArrayList<>();
+        for (YamlValue value : root.pairs(Integer.MAX_VALUE)) {
+            if (value.key().startsWith("x-")) {
+                anchors.requireReferenced(value);
+            } else {
+                sections.add(value);
+            }
+        }
+        YamlMapping document = new YamlMapping(YamlValue.ofMapping(root.location(), root.key(), sections));
         DefinitionReader.rejectConsulFormat(document);
-        for (String key : List.of("set", "services", "grants", "keys")) {
+        for (String key : TOP_LEVEL_KEYS) {
             // A key without a value may be the end of a truncated file, whose resources must not be pruned.
             document.findIncludingNull(key).filter(YamlValue::isNull).ifPresent(value -> {
                 throw value.invalid(key.equals("set") ? "a name" : "a list; for none, write " + key + ": []");
             });
         }
         document.rejectUnknownKeys();
-        documents.add(document);
+        return document;
     }
 
     /** Only one file may name the set. Otherwise a subdirectory could pass for the whole set, and prune the rest. */
-    private ApplySet set(Path path, @Nullable ApplySet given) {
-        List<YamlValue> names = documents.stream()
-                .flatMap(document -> document.find("set").stream())
-                .toList();
-        if (names.isEmpty()) {
+    private ApplySet set(String source, @Nullable ApplySet given) {
+        if (setNames.isEmpty()) {
             if (given == null) {
                 throw new DefinitionException(
-                        path.toString(), "the set has no name (expected: 'set: NAME' in one file, or --set NAME)");
+                        source, "the set has no name (expected: 'set: NAME' in one file, or --set NAME)");
             }
             return given;
         }
-        if (names.size() > 1) {
-            throw names.get(1)
-                    .invalid("in one file only; it is also in " + names.get(0).location());
+        if (setNames.size() > 1) {
+            throw setNames.get(1)
+                    .invalid("one name, in one file only; it is also in "
+                            + setNames.get(0).location());
         }
-        ApplySet set = new ApplySet(names.get(0).name(ApplySet.MAX_NAME));
+        ApplySet set = new ApplySet(setNames.get(0).name(ApplySet.MAX_NAME));
         if (given != null && !given.equals(set)) {
-            throw names.get(0).invalid(given.name() + ", as in --set");
+            throw setNames.get(0).invalid(given.name() + ", as in --set");
         }
         return set;
     }
@@ -136,9 +229,15 @@ public final class ApplyFileReader {
             addAll(document, "keys", entries::key);
         }
         linter.requireNoErrors();
-        boolean namesSet =
-                documents.stream().anyMatch(document -> document.find("set").isPresent());
-        return new ApplyFiles(set, namesSet, resources, locations, skipped, linter.warnings());
+        return new ApplyFiles(
+                set,
+                !setNames.isEmpty(),
+                resources,
+                locations,
+                skipped,
+                unrelated,
+                emptyDirectories,
+                linter.warnings());
     }
 
     private void addAll(YamlMapping document, String section, Function<YamlValue, ManagedResource> reader) {

@@ -23,6 +23,17 @@ public final class ChangePlanRunner {
             description = "Show the values of keys, which may be secrets, instead of their sizes.")
     private boolean showValues;
 
+    boolean isDryRun() {
+        return dryRun;
+    }
+
+    /** Prints a plan as a dry run does, but does not fail if it has a conflict. */
+    void print(CliInvocationContext session, List<PlannedChange> plan) {
+        ChangePrinter printer = new ChangePrinter(session, true, showValues);
+        plan.forEach(printer::add);
+        printer.finish();
+    }
+
     /**
      * Writes a plan, unless this is a dry run or the plan has a conflict. Prints each completed change, even if a later one fails.
      *

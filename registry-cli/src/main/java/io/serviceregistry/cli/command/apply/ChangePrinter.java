@@ -29,6 +29,7 @@ final class ChangePrinter {
     private final boolean showValues;
     private final Map<Action, Integer> counts = new EnumMap<>(Action.class);
     private final ArrayNode changes = WriteResultJson.empty().arrayNode();
+    private final ArrayNode unowned = changes.arrayNode();
 
     ChangePrinter(CliInvocationContext session, boolean dryRun, boolean showValues) {
         this.session = session;
@@ -38,6 +39,9 @@ final class ChangePrinter {
 
     void add(PlannedChange change) {
         counts.merge(change.action(), 1, Integer::sum);
+        if (change.leavesUnowned()) {
+            unowned.add(change.id().toJson());
+        }
         if (change.action() == Action.UNCHANGED) {
             return;
         }
@@ -83,6 +87,7 @@ final class ChangePrinter {
             }
         }
         json.set("changes", changes);
+        json.set("unowned", unowned);
         session.print(
                 json,
                 (dryRun ? "Dry run: " : "") + (summary.isEmpty() ? "0 changes" : String.join(", ", summary)) + '.');

@@ -12,13 +12,9 @@ import io.serviceregistry.cli.apply.ManagedResource;
 import io.serviceregistry.cli.apply.PlannedChange;
 import io.serviceregistry.cli.apply.file.ApplyFileReader;
 import io.serviceregistry.cli.apply.file.ApplyFiles;
-import io.serviceregistry.cli.command.RegistryCtl;
-import io.serviceregistry.cli.command.common.ProcessContext;
-import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.CheckStatus;
-import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
@@ -29,68 +25,32 @@ import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.Token;
 import io.serviceregistry.client.kv.StoredKey;
 import io.serviceregistry.client.lock.RegistrySession;
-import io.serviceregistry.node.boot.FreePorts;
-import io.serviceregistry.node.boot.Node;
-import io.serviceregistry.node.config.NodeConfigLoader;
-import io.serviceregistry.node.testkit.RecordingFaultHandler;
+import io.serviceregistry.node.testkit.Shared;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code apply}, {@code export} and {@code backup import} against one real node with TLS and access control. */
 class ApplyAndImportClusterTest {
 
-    @TempDir
-    private static Path folder;
+    private final SharedSecureNode node;
+    private final Path folder;
+    private final RegistryClient client;
 
-    private static Node node;
-    private static String address = "";
-    private static RegistryClient client;
-
-    @BeforeAll
-    static void start() throws Exception {
-        List<Integer> ports = FreePorts.find(3);
-        address = "127.0.0.1:" + ports.get(0);
-        run(0, "certs init ~/certs --cluster prod n1=127.0.0.1");
-        run(0, "token new ana --out ~/ana.token --operators ~/operators");
-        String yaml = """
-                cluster:
-                  id: prod
-                  members: [{id: n1, grpc: "%s", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}]
-                node: {id: n1, data-dir: "~/data"}
-                tls: {mode: required, cert: "~/certs/n1/node.pem", key: "~/certs/n1/node.key", ca: "~/certs/ca.pem"}
-                auth: {operators: "~/operators", mode: closed}
-                kv: {enabled: true}
-                checks: {allow: loopback}
-                """.formatted(address, ports.get(1), ports.get(2));
-        node = Node.start(
-                NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler());
-        client = RegistryClient.builder()
-                .addresses(address)
-                .tls(ClientTls.trusting(folder.resolve("certs/ca.pem")))
-                .tokenFile(folder.resolve("ana.token"))
-                .build();
-        eventually().untilAsserted(() -> run(0, "kv put ready yes"));
-    }
-
-    @AfterAll
-    static void stop() {
-        client.close();
-        assertThat(node.stop()).isEmpty();
+    ApplyAndImportClusterTest(@Shared SharedSecureNode node) {
+        this.node = node;
+        this.folder = node.folder;
+        this.client = node.client;
     }
 
     @Test
@@ -154,7 +114,8 @@ class ApplyAndImportClusterTest {
         apply(0, "pruner", "grants: {who: 'token:pruner', allow: [admin]}", "--adopt");
         assertThat(apply(0, "pruner", "", "--prune --allow-empty --token-file ~/pruner.token"))
                 .contains("prune it with another token");
-        assertThat(apply(0, "pruner", "", "--prune --allow-empty")).contains("delete grant token:pruner");
+        assertThat(apply(0, "pruner", "", "--prune --allow-empty --prune-tokens"))
+                .contains("delete grant token:pruner");
     }
 
     @Test
@@ -317,7 +278,7 @@ class ApplyAndImportClusterTest {
             String name = action + '-' + otherWriter.split(" ", 2)[0];
             String yaml = template.replace("NAME", name);
             apply(0, name, yaml, action.equals("create") ? "--dry-run" : "");
-            ApplyFiles files = ApplyFileReader.read(write(name, yaml.replace("VALUE", "changed")), null);
+            ApplyFiles files = ApplyFileReader.read(node.write(name, yaml.replace("VALUE", "changed")), null);
             LiveResourceReader live = new LiveResourceReader(client);
             ChangePlanner planner = new ChangePlanner(live.current(files.resources()));
             List<PlannedChange> plan = action.equals("delete")
@@ -357,34 +318,11 @@ class ApplyAndImportClusterTest {
         assertThat(run(0, "weight show web -n w")).containsPattern("c +UP +100 +- +10% +7.4%");
     }
 
-    private static Path write(String set, String yaml) throws IOException {
-        return Files.writeString(
-                Files.createDirectories(folder.resolve(set)).resolve("all.yaml"), "set: " + set + '\n' + yaml);
+    private String apply(int exitCode, String set, String yaml, String options) throws IOException {
+        return node.apply(exitCode, set, yaml, options);
     }
 
-    private static String apply(int exitCode, String set, String yaml, String options) throws IOException {
-        write(set, yaml);
-        return run(exitCode, "apply -f ~/" + set + ' ' + options);
-    }
-
-    /** Runs a command as an operator, unless it names a token. Returns its output, or its error if it is expected to fail. */
-    private static String run(int exitCode, String line) {
-        RecordingTerminal printed = new RecordingTerminal();
-        Map<String, String> environment = Map.of(
-                "REGISTRY_ADDRESSES",
-                address,
-                "REGISTRY_CA",
-                folder + "/certs/ca.pem",
-                "REGISTRY_TOKEN_FILE",
-                folder + "/ana.token");
-        String[] arguments = Stream.of(line.split(" "))
-                .map(word -> word.replace("~", folder.toString()))
-                .toArray(String[]::new);
-        ProcessContext context =
-                new ProcessContext(environment, null, "registryctl", folder, printed.terminal(), new SystemCliClock());
-        assertThat(RegistryCtl.commandLine(context, arguments).execute(arguments))
-                .as(() -> line + '\n' + printed.out() + printed.err())
-                .isEqualTo(exitCode);
-        return exitCode == 0 ? printed.out() : printed.err();
+    private String run(int exitCode, String line) {
+        return node.run(exitCode, line);
     }
 }

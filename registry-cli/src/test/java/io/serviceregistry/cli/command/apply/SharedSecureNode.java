@@ -1,0 +1,107 @@
+package io.serviceregistry.cli.command.apply;
+
+import static io.serviceregistry.cli.agent.TestProcesses.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.cli.command.RegistryCtl;
+import io.serviceregistry.cli.command.common.ProcessContext;
+import io.serviceregistry.cli.testkit.RecordingTerminal;
+import io.serviceregistry.cli.time.SystemCliClock;
+import io.serviceregistry.client.ClientTls;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.node.boot.Node;
+import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.testkit.RecordingFaultHandler;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** One real node with TLS, access control and keys, and the means to run commands against it. In a command, ~ stands for its folder. */
+final class SharedSecureNode implements AutoCloseable {
+
+    final Path folder = Files.createTempDirectory("secure-node");
+    final RegistryClient client;
+    private final Node node;
+    private final String address;
+
+    SharedSecureNode() throws Exception {
+        List<Integer> ports = FreePorts.find(3);
+        address = "127.0.0.1:" + ports.get(0);
+        run(0, "certs init ~/certs --cluster prod n1=127.0.0.1");
+        run(0, "token new ana --out ~/ana.token --operators ~/operators");
+        String yaml = """
+                cluster:
+                  id: prod
+                  members: [{id: n1, grpc: "%s", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}]
+                node: {id: n1, data-dir: "~/data"}
+                tls: {mode: required, cert: "~/certs/n1/node.pem", key: "~/certs/n1/node.key", ca: "~/certs/ca.pem"}
+                auth: {operators: "~/operators", mode: closed}
+                kv: {enabled: true, max-value-size: 128KiB}
+                checks: {allow: loopback}
+                """.formatted(address, ports.get(1), ports.get(2));
+        node = Node.start(
+                NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler());
+        client = clientWith("ana.token");
+        eventually().untilAsserted(() -> run(0, "kv put ready yes"));
+    }
+
+    @Override
+    public void close() throws IOException {
+        client.close();
+        assertThat(node.stop()).isEmpty();
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    RegistryClient clientWith(String tokenFile) {
+        return RegistryClient.builder()
+                .addresses(address)
+                .tls(ClientTls.trusting(folder.resolve("certs/ca.pem")))
+                .tokenFile(folder.resolve(tokenFile))
+                .build();
+    }
+
+    Path write(String set, String yaml) throws IOException {
+        return Files.writeString(
+                Files.createDirectories(folder.resolve(set)).resolve("all.yaml"), "set: " + set + '\n' + yaml);
+    }
+
+    String apply(int exitCode, String set, String yaml, String options) throws IOException {
+        write(set, yaml);
+        return run(exitCode, "apply -f ~/" + set + ' ' + options);
+    }
+
+    /** Runs a command as an operator, unless it names a token. Returns its output, or its error if it is expected to fail. */
+    String run(int exitCode, String line) {
+        RecordingTerminal printed = execute(exitCode, line);
+        return exitCode == 0 ? printed.out() : printed.err();
+    }
+
+    RecordingTerminal execute(int exitCode, String line) {
+        RecordingTerminal printed = new RecordingTerminal();
+        Map<String, String> environment = Map.of(
+                "REGISTRY_ADDRESSES",
+                address,
+                "REGISTRY_CA",
+                folder + "/certs/ca.pem",
+                "REGISTRY_TOKEN_FILE",
+                folder + "/ana.token");
+        String[] arguments = Stream.of(line.split(" "))
+                .map(word -> word.replace("~", folder.toString()))
+                .toArray(String[]::new);
+        ProcessContext context =
+                new ProcessContext(environment, null, "registryctl", folder, printed.terminal(), new SystemCliClock());
+        assertThat(RegistryCtl.commandLine(context, arguments).execute(arguments))
+                .as(() -> line + '\n' + printed.out() + printed.err())
+                .isEqualTo(exitCode);
+        return printed;
+    }
+}
