@@ -58,6 +58,9 @@ public record RequiredPermission(
     @Override
     public String toString() {
         if (verb != null && verb.appliesToLocksOrKeys()) {
+            if (scope.equals(AccessScope.ANY_SERVICE)) {
+                return verb + " on any name";
+            }
             return verb + " on "
                     + (scope.service().equals(AccessScope.ANY_PERMITTED) ? "any name in " + scope.namespace() : scope);
         }
