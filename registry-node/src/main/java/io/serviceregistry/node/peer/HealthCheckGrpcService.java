@@ -1,7 +1,5 @@
 package io.serviceregistry.node.peer;
 
-import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
@@ -14,7 +12,6 @@ import io.serviceregistry.proto.peer.v1.PulseResponse;
 import io.serviceregistry.proto.peer.v1.SecondOpinionRequest;
 import io.serviceregistry.proto.peer.v1.SecondOpinionResponse;
 import io.serviceregistry.proto.v1.CheckStatus;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The gRPC service through which other nodes poll whether this node runs health checks, and request confirmation of a failed check. */
@@ -35,7 +32,7 @@ public final class HealthCheckGrpcService extends CheckerServiceGrpc.CheckerServ
                     .setZone(pulse.zone())
                     .addAllAddresses(pulse.addresses())
                     .build();
-            respond(observer, checks.checkerStatus(), toSchema);
+            PeerResponses.sendWhenDone(observer, checks.checkerStatus(), toSchema);
         }
     }
 
@@ -48,18 +45,7 @@ public final class HealthCheckGrpcService extends CheckerServiceGrpc.CheckerServ
                     .setStatus(CheckStatus.valueOf("CHECK_STATUS_" + found.health()))
                     .setOutput(found.output())
                     .build();
-            respond(observer, checks.confirm(key, request.getCheck()), toSchema);
+            PeerResponses.sendWhenDone(observer, checks.confirm(key, request.getCheck()), toSchema);
         }
-    }
-
-    private static <T, R> void respond(StreamObserver<R> observer, CompletableFuture<T> work, Function<T, R> toSchema) {
-        ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> work.cancel(false));
-        var unused = work.whenComplete((result, failure) -> {
-            if (failure == null) {
-                PeerResponses.send(observer, toSchema.apply(result));
-            } else {
-                observer.onError(Status.UNAVAILABLE.asRuntimeException());
-            }
-        });
     }
 }

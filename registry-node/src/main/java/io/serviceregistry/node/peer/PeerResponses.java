@@ -2,8 +2,11 @@ package io.serviceregistry.node.peer;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.proto.peer.v1.Origin;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Completes or rejects the calls that the gRPC services of the peer port receive. */
 final class PeerResponses {
@@ -24,6 +27,18 @@ final class PeerResponses {
                 .withDescription("cluster.id: " + origin.getClusterId() + " (expected: " + clusterId + ')')
                 .asRuntimeException(trailers));
         return true;
+    }
+
+    /** Sends the result of {@code work}, or UNAVAILABLE if it fails. Cancels the work if the call is cancelled. */
+    static <T, R> void sendWhenDone(StreamObserver<R> observer, CompletableFuture<T> work, Function<T, R> toSchema) {
+        ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> work.cancel(false));
+        var unused = work.whenComplete((result, failure) -> {
+            if (failure == null) {
+                send(observer, toSchema.apply(result));
+            } else {
+                observer.onError(Status.UNAVAILABLE.asRuntimeException());
+            }
+        });
     }
 
     /** Sends the only response of a call, and completes the call. */
