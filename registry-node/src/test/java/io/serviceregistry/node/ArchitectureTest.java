@@ -62,7 +62,8 @@ class ArchitectureTest {
         identity:    config
         net:         config fault
         metrics:     net
-        auth:        core config fault net
+        consumer:    core
+        auth:        core config consumer fault net
         backup:      core codec config
         replication: core config
         feed:        core
@@ -72,13 +73,13 @@ class ArchitectureTest {
         mirror:      core feed
         replica:     core feed replication lease consistency watch
         raft:        core codec config fault identity net replication storage
-        api:         core feed auth config consistency mirror net replica replication watch
+        api:         core feed auth config consistency consumer mirror net replica replication watch
         health:      core feed api config consistency net replica replication
         membership:  core api config identity replication
-        mapper:      core api config net replication
-        peer:        core api codec config fault health identity mapper membership net replication
+        mapper:      core api config consumer net replication
+        peer:        core api codec config consumer fault health identity mapper membership net replication
         datadir:     core codec config fault identity membership raft replication storage
-        protocol:    core feed api auth codec config mapper metrics mirror net replication watch
+        protocol:    core feed api auth codec config consumer mapper metrics mirror net replication watch
         federation:  core api config mapper mirror net protocol.grpc storage
         migration:   core feed api config net.listener protocol replication
         """;

@@ -3,6 +3,7 @@ package io.serviceregistry.node.api;
 import io.serviceregistry.node.api.federation.FederationOperations;
 import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.BackupOperations;
+import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.GrantOperations;
 import io.serviceregistry.node.api.operation.KeyValueOperations;
@@ -20,6 +21,7 @@ public record ApiOperations(
         RegistrationOperations registrations,
         DiscoveryOperations discovery,
         WatchOperations watches,
+        ConsumerLister consumers,
         AdminOperations administration,
         StatusOverrideLister overrides,
         BackupOperations backups,

@@ -4,6 +4,7 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
 import io.serviceregistry.node.config.section.RateLimitConfig;
+import io.serviceregistry.node.consumer.ConsumerTracker;
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.fault.ExitCode;
@@ -17,7 +18,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The authentication, rate limiting and audit components of a node.
+ * The authentication, rate limiting, caller tracking and audit components of a node.
  *
  * @param enforced true if the node enforces access control regardless of the replicated setting, so that no request gets through before a
  *     leader has enabled enforcement
@@ -29,6 +30,7 @@ public record AuthServices(
         CallerAuthenticator authenticator,
         CallerRateLimiter rateLimiter,
         MissingPermissionTracker missingPermissions,
+        ConsumerTracker consumers,
         AuditLog audit) {
     private static final long FLUSH_INTERVAL_MILLIS = 500;
     private static final long SWEEP_INTERVAL_SECONDS = 10;
@@ -46,7 +48,14 @@ public record AuthServices(
         CallerAuthenticator authenticator = new CallerAuthenticator(operators, jwts, clock);
         MissingPermissionTracker missing = new MissingPermissionTracker(clock);
         return new AuthServices(
-                config.enforced(), operators, keys, authenticator, rateLimiter, missing, new AuditLog(audit, clock));
+                config.enforced(),
+                operators,
+                keys,
+                authenticator,
+                rateLimiter,
+                missing,
+                new ConsumerTracker(clock),
+                new AuditLog(audit, clock));
     }
 
     /** Throws if {@link #of} would find a file unusable, but creates no audit log. */
@@ -91,5 +100,6 @@ public record AuthServices(
     private void sweep() {
         rateLimiter.sweep();
         authenticator.sweep();
+        consumers.sweep();
     }
 }

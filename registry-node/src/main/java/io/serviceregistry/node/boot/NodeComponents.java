@@ -13,6 +13,7 @@ import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
 import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.BlockingReader;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
+import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.GrantOperations;
 import io.serviceregistry.node.api.operation.KeyValueOperations;
@@ -66,6 +67,7 @@ import io.serviceregistry.node.peer.IdentityProbeGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.OriginSource;
+import io.serviceregistry.node.peer.PeerConsumerGrpcService;
 import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.node.peer.PeerGrpcService;
 import io.serviceregistry.node.peer.PeerServer;
@@ -253,6 +255,7 @@ final class NodeComponents {
                                 eventLog::onStopping,
                                 replica.writes()::onOverload),
                         new HealthCheckGrpcService(roster, checks),
+                        new PeerConsumerGrpcService(origin, auth.consumers(), threads.rpc()),
                         new DiskReplacementGrpcService(
                                 roster.id(),
                                 new DiskReplacementHandler(
@@ -289,6 +292,7 @@ final class NodeComponents {
                 new RegistrationOperations(submissions, replica.renewals()::renew, admission),
                 discovery,
                 watches,
+                new ConsumerLister(roster, config.node().id(), admission, peers::consumersOf, threads.rpc()),
                 new AdminOperations(
                         roster,
                         raft.consensus(),

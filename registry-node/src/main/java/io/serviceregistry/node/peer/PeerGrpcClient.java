@@ -1,11 +1,16 @@
 package io.serviceregistry.node.peer;
 
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.PeerStatusSource;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.consumer.ConsumerRange;
+import io.serviceregistry.node.consumer.NodeConsumerReport;
+import io.serviceregistry.node.consumer.NodeConsumerReport.Coverage;
+import io.serviceregistry.node.mapper.ConsumerProtoMapper;
 import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.replication.FeatureLevelSupport;
@@ -16,7 +21,9 @@ import io.serviceregistry.proto.peer.v1.CurrentTermRequest;
 import io.serviceregistry.proto.peer.v1.ExchangeRequest;
 import io.serviceregistry.proto.peer.v1.ExchangeResponse;
 import io.serviceregistry.proto.peer.v1.ForwardRequest;
+import io.serviceregistry.proto.peer.v1.LocalConsumersRequest;
 import io.serviceregistry.proto.peer.v1.Origin;
+import io.serviceregistry.proto.peer.v1.PeerConsumerServiceGrpc;
 import io.serviceregistry.proto.peer.v1.PeerServiceGrpc;
 import io.serviceregistry.proto.peer.v1.PeerStatusRequest;
 import io.serviceregistry.proto.peer.v1.ReadIndexRequest;
@@ -104,6 +111,22 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
         return statusOf(nodeId, timeout)
                 .thenApply(
                         status -> new FeatureLevelSupport(status.supportedFeatureLevel(), status.holdsFeatureLevel()));
+    }
+
+    /** Requests the consumers that a member has recorded. The future fails if it does not respond, but not if its release records none. */
+    public CompletableFuture<NodeConsumerReport> consumersOf(String nodeId, ConsumerRange range, Duration timeout) {
+        LocalConsumersRequest request = LocalConsumersRequest.newBuilder()
+                .setOrigin(origin.to(nodeId))
+                .setNamespace(range.service().namespace())
+                .setService(range.service().service())
+                .setAfter(range.after())
+                .setMaxConsumers(range.limit())
+                .build();
+        return call(nodeId, PeerConsumerServiceGrpc.getLocalConsumersMethod(), request, timeout)
+                .thenApply(response -> ConsumerProtoMapper.report(response.getNode(), response.getConsumersList()))
+                .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
+                        ? CompletableFuture.completedFuture(NodeConsumerReport.missing(nodeId, Coverage.UNSUPPORTED))
+                        : CompletableFuture.failedFuture(failure));
     }
 
     /** Notifies a member that this node is shutting down. The future does not fail, because only the member's event log depends on it. */

@@ -218,9 +218,18 @@ public final class WatchHub implements ChangeSubscriber {
 
     /** Starts a watch, or throws {@link TooManyWatchesException} if the limit is reached and the caller has its fair share. */
     public WatchSubscription watch(WatchStartPoint start, WatchFilter filter, WatchSink sink) {
+        return watch(start, filter, sink, () -> {});
+    }
+
+    /** Like the other {@code watch}, and runs {@code onEnd} when the watch is closed or rejected. It must not block or throw. */
+    public WatchSubscription watch(WatchStartPoint start, WatchFilter filter, WatchSink sink, Runnable onEnd) {
         String caller = start.authorizer().caller();
-        WatchSubscription subscription = create(start, filter, sink, done -> open.remove(caller, done));
+        WatchSubscription subscription = create(start, filter, sink, done -> {
+            open.remove(caller, done);
+            onEnd.run();
+        });
         if (!open.tryAdd(caller, subscription)) {
+            onEnd.run();
             throw new TooManyWatchesException(limits.maxWatches());
         }
         enqueue(() -> register(subscription, start, Reason.OTHER_CLUSTER));

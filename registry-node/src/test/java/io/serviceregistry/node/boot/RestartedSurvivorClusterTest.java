@@ -89,6 +89,19 @@ class RestartedSurvivorClusterTest {
     }
 
     @Test
+    void consumersAreListedAndTheStoppedNodeIsNamed() throws Exception {
+        http.withToken(token("kept")).ok("GET", "n1", WEB + LOCAL, "");
+
+        JsonNode response = http.withToken(token("root")).ok("GET", "n1", WEB.replace("instances", "consumers"), "");
+
+        assertThat(response.get("consumers").findValuesAsText("caller"))
+                .contains("token:kept")
+                .doesNotContain("token:revoked");
+        assertThat(response.at("/nodes/1/node_id").asText()).isEqualTo("n2");
+        assertThat(response.at("/nodes/1/status").asText()).isEqualTo("CONSUMER_NODE_STATUS_UNREACHABLE");
+    }
+
+    @Test
     void aLocalReadIsLabelledAsOfUnknownAge() throws Exception {
         JsonNode response = http.ok("GET", "n1", WEB + LOCAL, "");
 

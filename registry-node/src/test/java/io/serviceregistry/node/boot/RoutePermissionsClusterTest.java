@@ -108,6 +108,7 @@ class RoutePermissionsClusterTest {
             DELETE SERVICE/hold                       OPERATE   OVERRULE
             GET    SERVICE/history                    HISTORY   READ
             GET    /v1/diagnostics                    OPERATE   LOOK
+            GET    SERVICE/consumers                  HISTORY   LOOK
             POST   /v1/namespaces/_/sessions          LOCK      LOCK     {'name': 'a'}
             GET    /v1/namespaces/_/sessions          LOCK      READ
             DELETE /v1/namespaces/_/sessions/_        LOCK      LOCK

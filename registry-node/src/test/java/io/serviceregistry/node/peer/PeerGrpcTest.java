@@ -9,6 +9,8 @@ import io.grpc.Context.CancellableContext;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.consumer.ConsumerRange;
+import io.serviceregistry.node.consumer.NodeConsumerReport.Coverage;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandPosition;
@@ -16,6 +18,7 @@ import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.raft.ThrottledLink;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
@@ -80,6 +83,13 @@ class PeerGrpcTest {
     void close() throws Exception {
         client.close();
         server.close();
+    }
+
+    @Test
+    void aNodeWithoutTheConsumerServiceIsReportedAsUnsupported() {
+        ConsumerRange range = new ConsumerRange(new ServiceKey("default", "ledger"), "", 1);
+
+        assertThat(client.consumersOf("n1", range, TIMEOUT).join().coverage()).isEqualTo(Coverage.UNSUPPORTED);
     }
 
     @Test

@@ -69,9 +69,10 @@ final class FederatedWatchOperations {
                             sources.notMirrored(cluster, filter.namespace())));
         }
         return source.admit(caller, ApiRequestKind.WATCH, query.read(), needs).thenApply(read -> {
-            var unused = source.view(read.local(), query.read());
+            AuthorizedReadView from = source.view(read.local(), query.read());
             CallerWatchAuthorizer authorizer = new CallerWatchAuthorizer(read.ticket(), read.local(), filter);
             return start(
+                    from,
                     authorizer,
                     Optional.empty(),
                     () -> source.findTarget().orElseThrow(source::unavailable),
@@ -104,7 +105,7 @@ final class FederatedWatchOperations {
         return reads.federated(caller, ApiRequestKind.WATCH, needs).thenApply(read -> {
             AdmittedRequest ticket = read.ticket(); // the watch must not retain the view of the read
             CallerWatchAuthorizer authorizer = new CallerWatchAuthorizer(ticket, read.local(), filter);
-            return start(authorizer, Optional.of(failover), () -> target(ticket, failover), query, sink);
+            return start(read.local(), authorizer, Optional.of(failover), () -> target(ticket, failover), query, sink);
         });
     }
 
@@ -128,6 +129,7 @@ final class FederatedWatchOperations {
     }
 
     private WatchHandle start(
+            AuthorizedReadView from,
             CallerWatchAuthorizer authorizer,
             Optional<FailoverQuery> failover,
             Supplier<WatchTarget> targets,
@@ -144,10 +146,13 @@ final class FederatedWatchOperations {
         FederatedWatch watch =
                 new FederatedWatch(request, query.resume(), sink, hub.pool(), mirrors.staleAfter(), clock);
         Runnable releaseSlot = hub.acquireSlot(authorizer.caller(), watch);
+        Runnable recordEnd =
+                from.recordWatch(request.filter().namespace(), request.filter().services());
         index.add(watch);
         hub.closeCause().ifPresent(watch::end);
         watch.start(first, () -> {
             releaseSlot.run();
+            recordEnd.run();
             index.remove(watch);
         });
         return watch;

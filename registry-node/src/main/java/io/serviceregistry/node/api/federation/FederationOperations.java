@@ -121,6 +121,7 @@ public final class FederationOperations implements FederatedCatalog {
         return candidates(caller, key.namespace(), RequiredPermission.of(AccessVerb.DISCOVER, key))
                 .thenApply(candidates -> {
                     AuthorizedReadView from = failover.choose(candidates);
+                    from.recordRead(key);
                     from.requireKnown(
                             () -> from.view().instancesOf(key).stream().anyMatch(criteria::accepts));
                     String scope = pageTokenScope(from.origin().remoteName());

@@ -8,6 +8,7 @@ import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
 import io.serviceregistry.node.api.operation.AuthorizedCatalogReader.FederatedRead;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
+import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The catalog of one namespace of a remote cluster. Reads are admitted and authorized like local LOCAL reads, and need no quorum. */
 final class MirrorCatalogSource implements CatalogReadSource {
@@ -108,7 +110,7 @@ final class MirrorCatalogSource implements CatalogReadSource {
             return epoch.clusterId().isEmpty()
                     ? Optional.empty()
                     : Optional.of(new WatchTarget(
-                            epoch, describe(epoch.view(), epoch.clusterId(), now, Permissions.NONE), 0));
+                            epoch, describe(epoch.view(), epoch.clusterId(), now, Permissions.NONE, null), 0));
         });
     }
 
@@ -127,15 +129,22 @@ final class MirrorCatalogSource implements CatalogReadSource {
     }
 
     private AuthorizedReadView authorized(MirrorView now, AuthorizedReadView local) {
-        return describe(now.view().withAccessOf(local.view()), now.clusterId(), now, local.permissions());
+        return describe(
+                now.view().withAccessOf(local.view()), now.clusterId(), now, local.permissions(), local.ticket());
     }
 
-    private AuthorizedReadView describe(CatalogView view, String clusterId, MirrorView now, Permissions permissions) {
+    private AuthorizedReadView describe(
+            CatalogView view,
+            String clusterId,
+            MirrorView now,
+            Permissions permissions,
+            @Nullable AdmittedRequest ticket) {
         return new AuthorizedReadView(
                 view,
                 OptionalLong.of(now.ageMillis().orElse(ViewFreshness.UNKNOWN_AGE_MILLIS)),
                 permissions,
-                new CatalogOrigin(remoteName(), clusterId, now.stale()));
+                new CatalogOrigin(remoteName(), clusterId, now.stale()),
+                ticket);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogOrigin;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.replication.ViewPublisher;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +81,8 @@ public record AuthorizedCatalogReader(ConsistentViewProvider consistency, Admiss
         }
         return found.thenApply(from -> {
             admission.requireNotDiverged();
-            return new AuthorizedReadView(from.view(), from.ageMillis(), ticket.require(from.view()));
+            return new AuthorizedReadView(
+                    from.view(), from.ageMillis(), ticket.require(from.view()), CatalogOrigin.LOCAL, ticket);
         });
     }
 }

@@ -3,6 +3,7 @@ package io.serviceregistry.node.api.operation;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogOrigin;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -39,7 +40,11 @@ public final class AuthorizedStream implements AutoCloseable {
             throw AuthorizationException.permissionsChanged(ticket.identity());
         }
         return new AuthorizedReadView(
-                now.view(), now.ageMillis(), ticket.findPermissions(now.view()).orElse(Permissions.NONE));
+                now.view(),
+                now.ageMillis(),
+                ticket.findPermissions(now.view()).orElse(Permissions.NONE),
+                CatalogOrigin.LOCAL,
+                ticket);
     }
 
     /** Returns the error with which the stream must be closed if the caller may no longer discover any service in the view. */

@@ -137,6 +137,7 @@ public final class DiscoveryOperations {
         InstanceSelectionCriteria criteria = InstanceSelectionCriteria.from(query);
         InstancePager paging = InstancePager.forQuery(clusterId, key, criteria, query);
         return view(caller, AccessScope.of(key), query.read()).thenApply(from -> {
+            from.recordRead(key);
             from.requireKnown(() -> from.view().instancesOf(key).stream().anyMatch(criteria::accepts));
             return new ServiceResult(from, key, criteria, paging);
         });
@@ -150,7 +151,10 @@ public final class DiscoveryOperations {
         InstanceSelectionCriteria criteria =
                 InstanceSelectionCriteria.of(query.filter(), SelectorParser.parse("selector", query.selector()));
         return view(caller, service.map(AccessScope::of).orElse(AccessScope.anyServiceIn(namespace)), query.read())
-                .thenApply(from -> new InstancesResult(from, namespace, service, criteria));
+                .thenApply(from -> {
+                    service.ifPresentOrElse(from::recordRead, () -> from.recordNamespaceRead(namespace));
+                    return new InstancesResult(from, namespace, service, criteria);
+                });
     }
 
     /** Returns an instance regardless of its status. Fails with {@link NoSuchInstanceException} if it is not registered. */
@@ -158,6 +162,7 @@ public final class DiscoveryOperations {
             ApiCaller caller, InstanceKey instance, ReadConsistencyParameters read) {
         InstanceKey key = InstanceValidator.key("key", instance);
         return view(caller, AccessScope.of(key.service()), read).thenApply(from -> {
+            from.recordRead(key.service());
             Optional<InstanceView> found = from.view().find(key);
             from.requireKnown(found::isPresent);
             return new InstanceResult(from, found.orElseThrow(() -> new NoSuchInstanceException(key, from)));

@@ -30,6 +30,11 @@ record PageTokenCodec(String list, String parameterNames) {
         return new PageTokenCodec(String.join("\n", "services", clusterId, namespace), "namespace");
     }
 
+    /** Returns the token codec for listing the consumers of a service. */
+    static PageTokenCodec ofConsumers(String clusterId, ServiceKey service) {
+        return new PageTokenCodec(String.join("\n", "consumers", clusterId, service.toString()), "service");
+    }
+
     /** Returns the token codec for listing namespaces. */
     static PageTokenCodec ofNamespaces(String clusterId) {
         return new PageTokenCodec(String.join("\n", "namespaces", clusterId), "cluster");

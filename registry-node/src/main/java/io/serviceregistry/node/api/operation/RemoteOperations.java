@@ -250,7 +250,7 @@ public final class RemoteOperations {
                 check == null ? Duration.ZERO : caller.timeout().multipliedBy(3).dividedBy(4);
         return submissions
                 .submit(
-                        new ApiCaller(caller.address(), caller.timeout().minus(checkTimeout), caller.credentials()),
+                        caller.withTimeout(caller.timeout().minus(checkTimeout)),
                         ApiRequestKind.CHANGE_REMOTES,
                         WritePriority.LEAVE,
                         request,

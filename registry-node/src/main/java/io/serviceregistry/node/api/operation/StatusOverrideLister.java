@@ -101,8 +101,7 @@ public final class StatusOverrideLister {
      */
     public CompletableFuture<OptionalInt> countInstances(ApiCaller caller, OverrideScope scope, long revision) {
         OverrideScope checked = InstanceValidator.scope(scope);
-        ApiCaller shortTimeout =
-                new ApiCaller(caller.address(), caller.timeoutAtMost(COUNT_TIMEOUT), caller.credentials());
+        ApiCaller shortTimeout = caller.withTimeout(caller.timeoutAtMost(COUNT_TIMEOUT));
         try {
             return reads.view(
                             shortTimeout,

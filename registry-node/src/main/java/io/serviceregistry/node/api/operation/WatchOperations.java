@@ -97,7 +97,10 @@ public final class WatchOperations {
                             });
                     CallerWatchAuthorizer authorizer = new CallerWatchAuthorizer(ticket, from, filter);
                     return hub.watch(
-                            new WatchStartPoint(from.view(), resume, authorizer), authorizer.visibleFilter(), outlet);
+                            new WatchStartPoint(from.view(), resume, authorizer),
+                            authorizer.visibleFilter(),
+                            outlet,
+                            from.recordWatch(filter.namespace(), filter.services()));
                 });
     }
 

@@ -5,6 +5,8 @@ import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.error.WrongClusterException;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.auth.AuthenticationResult;
+import io.serviceregistry.node.consumer.ConsumerId;
+import io.serviceregistry.node.consumer.ConsumerTracker;
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -168,6 +170,16 @@ public final class AdmittedRequest {
                 auth.missingPermissions().track(proof, action.label(), need);
             }
         }
+    }
+
+    /** Returns the node's records of consumers. */
+    public ConsumerTracker consumers() {
+        return auth.consumers();
+    }
+
+    /** Returns the caller as a consumer of a remote cluster's mirror, or of the local catalog if {@code cluster} is empty. */
+    public ConsumerId asConsumerOf(String cluster) {
+        return new ConsumerId(identity().toString(), caller.address(), caller.protocol(), cluster);
     }
 
     private @Nullable String firstForeignNamespace(CatalogView view) {

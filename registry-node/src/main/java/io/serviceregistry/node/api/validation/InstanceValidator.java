@@ -41,7 +41,7 @@ public final class InstanceValidator {
     static final int MAX_TAG_BYTES = 128;
     public static final int MAX_CHECKS = 16;
     static final int MAX_OUTPUT_BYTES = 1_024;
-    static final String DEFAULT_NAMESPACE = "default";
+    public static final String DEFAULT_NAMESPACE = "default";
 
     private InstanceValidator() {}
 

@@ -39,6 +39,10 @@ public final class AuthorizedNamespaceView {
         return from;
     }
 
+    public String namespace() {
+        return namespace;
+    }
+
     public VisibilityKey visibilityKey() {
         return new VisibilityKey(
                 from.view().image().access().revision(), from.permissions().visiblePatterns(namespace));

@@ -4,15 +4,20 @@ import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.cluster.ViewFreshness;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.request.AdmittedRequest;
+import io.serviceregistry.node.consumer.ConsumerProtocol;
+import io.serviceregistry.node.consumer.ConsumerTracker;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.view.CatalogView;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The catalog view that serves a read, with its age and the caller's permissions.
@@ -20,9 +25,20 @@ import java.util.function.BooleanSupplier;
  * @param ageMillis an upper bound on the view's age for LOCAL reads, if known
  * @param permissions the caller's permissions in this view
  * @param origin the cluster whose catalog the view shows
+ * @param ticket the request whose caller the {@code record} methods list as a consumer, or null if there is none
  */
 public record AuthorizedReadView(
-        CatalogView view, OptionalLong ageMillis, Permissions permissions, CatalogOrigin origin) {
+        CatalogView view,
+        OptionalLong ageMillis,
+        Permissions permissions,
+        CatalogOrigin origin,
+        @Nullable AdmittedRequest ticket)
+        implements ConsumerTracker.ReadContext {
+    /** Creates a view that records no consumer. */
+    public AuthorizedReadView(CatalogView view, OptionalLong ageMillis, Permissions permissions, CatalogOrigin origin) {
+        this(view, ageMillis, permissions, origin, null);
+    }
+
     /** Creates a view of the local cluster. */
     public AuthorizedReadView(CatalogView view, OptionalLong ageMillis, Permissions permissions) {
         this(view, ageMillis, permissions, CatalogOrigin.LOCAL);
@@ -30,6 +46,49 @@ public record AuthorizedReadView(
     /** Returns a read view without an age, or throws if the view does not authorize the request. */
     public static AuthorizedReadView of(CatalogView view, AdmittedRequest ticket) {
         return new AuthorizedReadView(view, OptionalLong.empty(), ticket.require(view));
+    }
+
+    /** Lists the caller as a consumer of a service, which need not exist, if it may discover that service. */
+    public void recordRead(ServiceKey service) {
+        if (ticket != null && isRecorded(ticket) && !service.service().isEmpty() && permissions.canDiscover(service)) {
+            ticket.consumers().recordRead(service, ticket.asConsumerOf(origin.remoteName()), this);
+        }
+    }
+
+    /** Lists the caller as a possible consumer of every service that it may discover in a namespace. */
+    public void recordNamespaceRead(String namespace) {
+        if (ticket != null && isRecorded(ticket)) {
+            ticket.consumers()
+                    .recordRead(
+                            new ServiceKey(namespace, ConsumerTracker.ALL_SERVICES),
+                            ticket.asConsumerOf(origin.remoteName()),
+                            this);
+        }
+    }
+
+    /**
+     * Lists the caller as a watcher until the returned task runs. The task is idempotent, and does not retain this view.
+     *
+     * @param services names that the caller may discover, or empty for the whole namespace
+     */
+    public Runnable recordWatch(String namespace, Collection<String> services) {
+        if (ticket == null || !isRecorded(ticket)) {
+            return () -> {};
+        }
+        List<ServiceKey> keys = services.isEmpty()
+                ? List.of(new ServiceKey(namespace, ConsumerTracker.ALL_SERVICES))
+                : services.stream().map(name -> new ServiceKey(namespace, name)).toList();
+        return ticket.consumers().recordWatch(keys, ticket.asConsumerOf(origin.remoteName()), this);
+    }
+
+    @Override
+    public boolean isRegistered(ServiceKey service, boolean ignoreCase) {
+        if (service.service().equals(ConsumerTracker.ALL_SERVICES)) {
+            return view.serviceKeys(service.namespace()).findAny().isPresent();
+        }
+        return view.sizeOf(service) > 0
+                || (ignoreCase
+                        && !CaseInsensitiveServiceFinder.of(service, view).isEmpty());
     }
 
     /** Returns up to {@code limit} services of a namespace that the caller may see, starting after the given name. */
@@ -73,5 +132,9 @@ public record AuthorizedReadView(
         return lapsesAtMillis == Lease.NO_DEADLINE
                 ? OptionalLong.empty()
                 : OptionalLong.of(Math.max(0, lapsesAtMillis - view.image().timeMillis()));
+    }
+
+    private static boolean isRecorded(AdmittedRequest request) {
+        return request.caller().protocol() != ConsumerProtocol.NONE;
     }
 }

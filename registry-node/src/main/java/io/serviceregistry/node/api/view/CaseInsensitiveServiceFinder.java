@@ -16,7 +16,7 @@ public final class CaseInsensitiveServiceFinder {
     public static List<ServiceKey> of(ServiceKey service, CatalogView view) {
         String namespace = service.namespace();
         List<String> prefixes = List.of("");
-        for (int i = 0; i < service.service().length(); i++) {
+        for (int i = 0; i < service.service().length() && !prefixes.isEmpty(); i++) {
             char letter = service.service().charAt(i);
             prefixes = prefixes.stream()
                     .flatMap(prefix ->

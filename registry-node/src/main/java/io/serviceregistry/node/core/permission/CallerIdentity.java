@@ -58,6 +58,6 @@ public record CallerIdentity(List<String> names, String token, String tokenHash,
         if (names.isEmpty()) {
             return token.isEmpty() ? ANONYMOUS : token;
         }
-        return String.join(", ", allNames());
+        return token.isEmpty() && names.size() == 1 ? names.get(0) : String.join(", ", allNames());
     }
 }

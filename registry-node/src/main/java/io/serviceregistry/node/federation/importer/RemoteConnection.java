@@ -18,6 +18,7 @@ import io.serviceregistry.node.mirror.MirrorImportException;
 import io.serviceregistry.node.mirror.RemotePosition;
 import io.serviceregistry.node.net.listener.GrpcTransport;
 import io.serviceregistry.node.net.listener.ReloadingSslContext;
+import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.ErrorReason;
@@ -216,6 +217,7 @@ final class RemoteConnection {
     private <Q, R> void start(
             ClientCall<Q, R> call, Q request, Consumer<R> onMessage, BiConsumer<Status, Metadata> onClose) {
         Metadata headers = new Metadata();
+        headers.put(CallerContext.MIRROR, "true");
         if (!remote.token().isEmpty()) {
             headers.put(AUTHORIZATION, "Bearer " + remote.token());
         }

@@ -209,7 +209,7 @@ public final class ConsulApiServer implements ProtocolServer {
                 catalog.apply("health/service/", ConsulCatalogQueries::health),
                 catalog.apply("health/checks/", ConsulCatalogQueries::checks),
                 catalog.apply("health/node/", ConsulCatalogQueries::checksOfNode),
-                catalog.apply("health/state/", ConsulCatalogQueries::checksInState));
+                catalog.apply(ConsulConsumers.ALL_CHECKS_ROUTE, ConsulCatalogQueries::checksInState));
         return Stream.concat(ofServices, kv(queries).operations());
     }
 

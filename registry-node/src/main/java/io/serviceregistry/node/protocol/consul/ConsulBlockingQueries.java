@@ -149,6 +149,7 @@ record ConsulBlockingQueries(
                                 ? catalogs.read(call.caller(), ReadConsistencyParameters.LINEARIZABLE, needs)
                                 : completedFuture(authorized))
                 .thenCompose(authorized -> {
+                    ConsulConsumers.recordRead(call, topic, authorized);
                     long index = BlockingQueryTopic.fromHeader(requestedIndex, authorized);
                     // An index that is still ahead of the state comes from another cluster. Respond at once: clients
                     // reset when they receive a lower index.
@@ -156,9 +157,10 @@ record ConsulBlockingQueries(
                             || topic.unchangedSince(authorized.catalog()) > index) {
                         return completedFuture(authorized);
                     }
-                    return call.awaitWithTimeout(
-                                    options.jitteredWaitMillis(random),
-                                    waiters.add(call.caller().address(), topic, index, catalogs::findCurrent))
+                    CompletableFuture<Void> change =
+                            waiters.add(call.caller().address(), topic, index, catalogs::findCurrent);
+                    ConsulConsumers.recordWatch(call, topic, authorized, change);
+                    return call.awaitWithTimeout(options.jitteredWaitMillis(random), change)
                             .thenCompose(woken -> read(call, topic, needs));
                 });
     }
@@ -166,6 +168,7 @@ record ConsulBlockingQueries(
     private CompletableFuture<AuthorizedConsulCatalog> awaitMirror(
             ConsulRequest call, BlockingQueryTopic topic, ConsulReadOptions options, RequiredPermission... needs) {
         return read(call, topic, needs).thenCompose(authorized -> {
+            ConsulConsumers.recordRead(call, topic, authorized);
             ConsulCatalog catalog = authorized.catalog();
             MirrorQueryIndex known = MirrorQueryIndex.fromHeader(options.index(), catalog);
             boolean ahead = known.index()
@@ -181,6 +184,7 @@ record ConsulBlockingQueries(
                     known.index(),
                     catalog.build().number(),
                     catalogs::findCurrent);
+            ConsulConsumers.recordWatch(call, topic, authorized, change);
             long waitMillis = options.jitteredWaitMillis(random);
             return call.awaitWithTimeout(ahead ? Math.min(waitMillis, MIRROR_AHEAD_WAIT_MILLIS) : waitMillis, change)
                     .thenCompose(woken -> read(call, topic, needs));
@@ -246,10 +250,7 @@ record ConsulBlockingQueries(
         if (!allowStale) {
             return catalogs.read(caller, ReadConsistencyParameters.LINEARIZABLE, needs);
         }
-        return catalogs.read(
-                        new ApiCaller(caller.address(), NAMES_READ_TIMEOUT, caller.credentials()),
-                        ReadConsistencyParameters.LINEARIZABLE,
-                        needs)
+        return catalogs.read(caller.withTimeout(NAMES_READ_TIMEOUT), ReadConsistencyParameters.LINEARIZABLE, needs)
                 .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
                         ? failedFuture(failure)
                         : catalogs.read(caller, ReadConsistencyParameters.LOCAL, needs));

@@ -62,6 +62,7 @@ record ConsulFailoverQueries(
                     Function<AuthorizedReadView, List<InstanceRows<InstanceView>>> healthy =
                             from -> connect ? List.of() : healthy(from, key);
                     AuthorizedReadView best = candidates.chooseByCount(healthy.andThen(TrafficGroup::count), 1);
+                    best.recordRead(key);
                     FailoverCandidates.Group chosen =
                             new FailoverCandidates.Group(best, TrafficGroup.select(healthy.apply(best)));
                     chosen.from().requireKnown(() -> !chosen.healthy().isEmpty());

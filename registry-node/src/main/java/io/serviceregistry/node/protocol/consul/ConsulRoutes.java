@@ -12,6 +12,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulDatacenters;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
@@ -127,7 +128,9 @@ record ConsulRoutes(List<ConsulOperation> operations, ConsulDatacenters datacent
     private static ApiCaller caller(ServiceRequestContext context, QueryParams query, RequestHeaders headers) {
         String token = query.get("token", "");
         return HttpCallerResolver.ofCompatibilityApi(
-                context, token.isBlank() ? String.join(",", headers.getAll("x-consul-token")) : token);
+                context,
+                ConsumerProtocol.CONSUL,
+                token.isBlank() ? String.join(",", headers.getAll("x-consul-token")) : token);
     }
 
     private static ConsulInstanceData.Node node(String name, ApiCaller caller) {

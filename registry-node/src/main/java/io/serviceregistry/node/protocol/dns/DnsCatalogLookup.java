@@ -9,6 +9,7 @@ import io.serviceregistry.node.api.view.FailoverCandidates;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.section.DnsConfig;
+import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
@@ -130,8 +131,11 @@ final class DnsCatalogLookup {
 
     /** Looks up a parsed name. The future fails if admission control rejects the query or the read fails. */
     CompletableFuture<LookupResult> find(InetAddress sender, ParsedDnsName subject) {
-        // A UDP source address can be spoofed, so DNS must not use up that address's rate limit for the other APIs.
-        ApiCaller caller = new ApiCaller("dns:" + sender.getHostAddress(), TIMEOUT, RequestCredentials.NONE);
+        ApiCaller caller = new ApiCaller(
+                ConsumerProtocol.DNS_ADDRESS_PREFIX + sender.getHostAddress(),
+                TIMEOUT,
+                RequestCredentials.NONE,
+                ConsumerProtocol.DNS);
         return switch (subject.scope()) {
             case ONE_CLUSTER -> findInCluster(caller, subject);
             case FAILOVER -> findWithFailover(caller, subject);

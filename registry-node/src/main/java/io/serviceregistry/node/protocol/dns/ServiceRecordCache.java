@@ -34,11 +34,12 @@ final class ServiceRecordCache {
         this.config = config;
     }
 
-    /** Returns the records for a service name, or empty if it has no healthy instance that the caller may see. */
+    /** Returns the records for a service name, or empty if it has no healthy instance that the caller may see. Records the consumer. */
     Optional<ServiceRecordSet.Selection> find(AuthorizedReadView from, ParsedDnsName subject) {
         ServiceKey chosen = null;
         String tag = "";
-        for (ParsedDnsName candidate : candidates(subject)) {
+        List<ParsedDnsName> candidates = candidates(subject);
+        for (ParsedDnsName candidate : candidates) {
             ServiceKey service =
                     CaseInsensitiveLookup.find(from, key(candidate)).orElse(null);
             if (service != null && (chosen == null || !tagNames.mayShadow(from, chosen, service))) {
@@ -46,7 +47,13 @@ final class ServiceRecordCache {
                 tag = candidate.tag();
             }
         }
-        return chosen == null ? Optional.empty() : listed(from.view(), chosen).find(tag);
+        if (chosen == null) {
+            // Without instances, the catalog cannot show where the tag ends.
+            candidates.forEach(candidate -> from.recordRead(key(candidate)));
+            return Optional.empty();
+        }
+        from.recordRead(chosen);
+        return listed(from.view(), chosen).find(tag);
     }
 
     /** Returns true if the caller lacks the permission to learn whether the service exists. */

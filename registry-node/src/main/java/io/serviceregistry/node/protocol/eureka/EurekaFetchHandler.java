@@ -47,6 +47,7 @@ final class EurekaFetchHandler {
     private final EurekaListEncoder encoder;
     private final EurekaVipIndex vips;
     private final EurekaApplicationSummaries summaries;
+    private final EurekaConsumers consumers = new EurekaConsumers();
 
     /** Creates the handler. {@code maxBytes} limits the caches from which responses are assembled. */
     EurekaFetchHandler(Executor thread, int maxBytes) {
@@ -82,8 +83,10 @@ final class EurekaFetchHandler {
             Future<?> deadline = timer.schedule(timeOut, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             var unused = shared.whenComplete((response, failure) -> deadline.cancel(false));
         }
-        return shared.thenCompose(
-                        response -> MemoryLimitedResponses.sendShared(ctx, response.headers(), response.body()))
+        return shared.thenCompose(response -> {
+                    regions.forEach(region -> consumers.recordRead(query, region.view()));
+                    return MemoryLimitedResponses.sendShared(ctx, response.headers(), response.body());
+                })
                 .exceptionally(failure -> unavailable(ApiErrors.cause(failure)).toHttpResponse());
     }
 
@@ -101,6 +104,7 @@ final class EurekaFetchHandler {
     private Content content(Key key, List<EurekaRegionView> regions) {
         EurekaQuery query = key.query();
         EurekaQuery.Result local = query.evaluate(regions.get(0), vips, summaries);
+        consumers.onResult(query, regions.get(0).view(), local);
         // on a wrongly empty list, a client would drop its cached instances
         regions.get(0).view().from().requireKnown(() -> !local.hash().isEmpty());
         EurekaQuery.Result result = regions.stream()

@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.protocol.eureka.model.EurekaJsonObject;
 import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
@@ -27,7 +28,7 @@ record EurekaRequest(ApiCaller caller, RequestHeaders headers, Map<String, Strin
 
     /** Parses a request. {@code segments} are the segments of the route's path pattern. */
     static EurekaRequest of(ServiceRequestContext ctx, List<String> segments) {
-        ApiCaller caller = HttpCallerResolver.ofCompatibilityApi(ctx, null);
+        ApiCaller caller = HttpCallerResolver.ofCompatibilityApi(ctx, ConsumerProtocol.EUREKA, null);
         StringTokenizer parts = new StringTokenizer(RawRequestPath.unescape(ctx.path()), "/");
         Map<String, String> pathParameters = new HashMap<>();
         for (String segment : segments) {
@@ -36,8 +37,8 @@ record EurekaRequest(ApiCaller caller, RequestHeaders headers, Map<String, Strin
                 pathParameters.put(segment.substring(1), RawRequestPath.decodeSegment(part));
             }
         }
-        ApiCaller withTimeout = new ApiCaller(caller.address(), TIMEOUT, caller.credentials());
-        return new EurekaRequest(withTimeout, ctx.request().headers(), pathParameters, LenientQueryString.parse(ctx));
+        return new EurekaRequest(
+                caller.withTimeout(TIMEOUT), ctx.request().headers(), pathParameters, LenientQueryString.parse(ctx));
     }
 
     /** Returns a path parameter, or an empty string if the route has none of that name. */

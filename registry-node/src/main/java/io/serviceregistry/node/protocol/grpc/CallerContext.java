@@ -10,7 +10,9 @@ import io.grpc.ServerInterceptor;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.value.TrustedProxies;
+import io.serviceregistry.node.consumer.ConsumerProtocol;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +23,10 @@ import java.util.concurrent.CompletionStage;
  * context.
  */
 public final class CallerContext implements ServerInterceptor {
+    /** The header with which a node of another cluster marks the calls of its mirrors. It only labels the consumer. */
+    public static final Metadata.Key<String> MIRROR =
+            Metadata.Key.of("registry-mirror", Metadata.ASCII_STRING_MARSHALLER);
+
     /** The end of an in-process call, whose context is never cancelled. */
     static final Context.Key<CompletionStage<?>> ENDED = Context.key("ended");
 
@@ -28,9 +34,10 @@ public final class CallerContext implements ServerInterceptor {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> FORWARDED_FOR =
             Metadata.Key.of(TrustedProxies.HEADER, Metadata.ASCII_STRING_MARSHALLER);
-    private static final Context.Key<String> ADDRESS = Context.keyWithDefault("caller-address", "");
-    private static final Context.Key<RequestCredentials> CREDENTIALS =
-            Context.keyWithDefault("caller-credentials", RequestCredentials.NONE);
+
+    /** The caller, whose timeout is replaced when an operation starts. */
+    private static final Context.Key<ApiCaller> CALLER =
+            Context.keyWithDefault("caller", new ApiCaller("", Duration.ZERO, RequestCredentials.NONE));
 
     private final TrustedProxies proxies;
 
@@ -40,12 +47,12 @@ public final class CallerContext implements ServerInterceptor {
 
     /** Returns the caller of the current gRPC call. */
     public static ApiCaller current() {
-        return new ApiCaller(ADDRESS.get(), CallTimeout.current(), CREDENTIALS.get());
+        return CALLER.get().withTimeout(CallTimeout.current());
     }
 
     /** Returns the caller of the current streaming call, with a timeout that covers only the start of the stream. */
     public static ApiCaller forStreamStart() {
-        return new ApiCaller(ADDRESS.get(), CallTimeout.forStreamStart(), CREDENTIALS.get());
+        return CALLER.get().withTimeout(CallTimeout.forStreamStart());
     }
 
     /** Returns a future that completes when the current gRPC call has ended or was cancelled. */
@@ -59,9 +66,9 @@ public final class CallerContext implements ServerInterceptor {
         return cancelled;
     }
 
-    /** Returns the current gRPC context with the given caller address and credentials added. */
-    static Context withCaller(String address, RequestCredentials credentials) {
-        return Context.current().withValues(ADDRESS, address, CREDENTIALS, credentials);
+    /** Returns the current gRPC context with the given caller added. */
+    static Context withCaller(ApiCaller caller) {
+        return Context.current().withValue(CALLER, caller);
     }
 
     @Override
@@ -74,6 +81,8 @@ public final class CallerContext implements ServerInterceptor {
         RequestCredentials credentials = RequestCredentials.of(
                 Objects.requireNonNullElse(headers.getAll(AUTHORIZATION), List.of()),
                 call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-        return Contexts.interceptCall(withCaller(address, credentials), call, headers, next);
+        ConsumerProtocol protocol = headers.containsKey(MIRROR) ? ConsumerProtocol.FEDERATION : ConsumerProtocol.GRPC;
+        return Contexts.interceptCall(
+                withCaller(new ApiCaller(address, Duration.ZERO, credentials, protocol)), call, headers, next);
     }
 }

@@ -78,8 +78,7 @@ public final class InProcessGrpcInvoker implements ApiMethodInvoker {
             com.google.protobuf.Descriptors.MethodDescriptor method,
             Message request,
             ResponseReader reader) {
-        Context calling = CallerContext.withCaller(from.address(), from.credentials())
-                .withValue(ResponseMemoryInterceptor.RESERVATION, reservation);
+        Context calling = CallerContext.withCaller(from).withValue(ResponseMemoryInterceptor.RESERVATION, reservation);
         Context before = calling.attach();
         try {
             return open(definition(method), method.getOutputType(), request, reader);

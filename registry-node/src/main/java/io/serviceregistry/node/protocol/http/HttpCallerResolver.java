@@ -8,6 +8,7 @@ import io.netty.util.AttributeKey;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.value.TrustedProxies;
+import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.net.http.HttpTlsHandler;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -23,6 +24,9 @@ public final class HttpCallerResolver {
 
     private static final AttributeKey<InetAddress> ADDRESS = AttributeKey.valueOf(HttpCallerResolver.class, "ADDRESS");
 
+    /** Starts the {@code Accept} header of the web UI. Any other header would need a CORS preflight, which older nodes reject. */
+    private static final String WEB_UI_MEDIA_TYPE = "application/vnd.registry.ui";
+
     private HttpCallerResolver() {}
 
     /** Returns the decorator that determines the address of each caller. */
@@ -34,8 +38,19 @@ public final class HttpCallerResolver {
         };
     }
 
+    /** Returns the caller of a request that does not make it a consumer of any service. */
     public static ApiCaller of(ServiceRequestContext request) {
-        return caller(request, RequestCredentials.of(authorization(request), session(request)));
+        return of(request, ConsumerProtocol.NONE);
+    }
+
+    /** Returns a caller that is listed as a consumer of the services that it reads, unless it is the web UI. */
+    public static ApiCaller of(ServiceRequestContext request, ConsumerProtocol protocol) {
+        boolean webUi =
+                request.request().headers().get(HttpHeaderNames.ACCEPT, "").startsWith(WEB_UI_MEDIA_TYPE);
+        return caller(
+                request,
+                webUi ? ConsumerProtocol.NONE : protocol,
+                RequestCredentials.of(authorization(request), session(request)));
     }
 
     /**
@@ -43,14 +58,17 @@ public final class HttpCallerResolver {
      *
      * @param token a token from the protocol's own location, which takes precedence over {@code Authorization}; null or blank if absent
      */
-    public static ApiCaller ofCompatibilityApi(ServiceRequestContext request, @Nullable String token) {
-        return caller(request, RequestCredentials.ofThirdParty(token, authorization(request), session(request)));
+    public static ApiCaller ofCompatibilityApi(
+            ServiceRequestContext request, ConsumerProtocol protocol, @Nullable String token) {
+        return caller(
+                request, protocol, RequestCredentials.ofThirdParty(token, authorization(request), session(request)));
     }
 
-    private static ApiCaller caller(ServiceRequestContext request, RequestCredentials credentials) {
+    private static ApiCaller caller(
+            ServiceRequestContext request, ConsumerProtocol protocol, RequestCredentials credentials) {
         InetAddress address = Objects.requireNonNullElse(
                 request.attr(ADDRESS), request.remoteAddress().getAddress());
-        return new ApiCaller(address.getHostAddress(), TIMEOUT, credentials);
+        return new ApiCaller(address.getHostAddress(), TIMEOUT, credentials, protocol);
     }
 
     private static List<String> authorization(ServiceRequestContext request) {

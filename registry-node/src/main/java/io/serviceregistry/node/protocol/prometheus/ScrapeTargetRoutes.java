@@ -8,6 +8,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.InstancesResult;
+import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
@@ -57,7 +58,7 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
         return CompletableFuture.completedFuture(ctx.queryParams())
                 .thenApply(ScrapeTargetParameters::read)
                 .thenCompose(params -> discovery
-                        .instances(HttpCallerResolver.of(ctx), params.query())
+                        .instances(HttpCallerResolver.of(ctx, ConsumerProtocol.PROMETHEUS), params.query())
                         .thenCompose(result -> MemoryLimitedResponses.build(
                                 ctx, estimate(result), () -> page(ctx, result, params.endpoint()))))
                 .exceptionally(failure -> ProblemMapper.httpResponse(failure, CallKind.READ));

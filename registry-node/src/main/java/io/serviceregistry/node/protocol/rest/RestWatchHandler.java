@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.common.ApiMethodInvoker;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
@@ -54,7 +55,7 @@ record RestWatchHandler(
             ctx.clearRequestTimeout(); // the stream ends when the client disconnects or stops reading
             SseReconnectPolicy reconnect = SseReconnectPolicy.of(request.headers(), jitter);
             ResumePointTracker ids = new ResumePointTracker(watch.build());
-            return start(ctx, watch, new SseWatchResponse(ctx, printer, ids, reconnect));
+            return start(ctx, ConsumerProtocol.SSE, watch, new SseWatchResponse(ctx, printer, ids, reconnect));
         });
     }
 
@@ -81,7 +82,7 @@ record RestWatchHandler(
             }
             ctx.setRequestTimeout(TimeoutMode.SET_FROM_NOW, START_TIMEOUT.plus(wait));
             LongPollResponse poll = new LongPollResponse(ctx, printer, new ResumePointTracker(watch.build()));
-            HttpResponse response = start(ctx, watch, poll);
+            HttpResponse response = start(ctx, ConsumerProtocol.REST, watch, poll);
             var timeout = ctx.eventLoop().schedule(poll::onWaitElapsed, wait.toMillis(), TimeUnit.MILLISECONDS);
             var unused = response.whenComplete().handle((done, failure) -> timeout.cancel(false));
             return response;
@@ -105,10 +106,14 @@ record RestWatchHandler(
         return watch;
     }
 
-    private HttpResponse start(ServiceRequestContext ctx, WatchRequest.Builder watch, StreamedWatchResponse out) {
+    private HttpResponse start(
+            ServiceRequestContext ctx,
+            ConsumerProtocol protocol,
+            WatchRequest.Builder watch,
+            StreamedWatchResponse out) {
         RequestMetricsDecorator.markLongLived(ctx);
         var reservation = MemoryLimitedResponses.reservation(ctx);
-        out.start(calls.open(HttpCallerResolver.of(ctx), reservation, binding.method(), watch.build(), out));
+        out.start(calls.open(HttpCallerResolver.of(ctx, protocol), reservation, binding.method(), watch.build(), out));
         return out.response();
     }
 

@@ -14,6 +14,7 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.protocol.common.ApiMethodInvoker;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
@@ -68,7 +69,7 @@ record UnaryRestHandler(
         }
         var reservation = MemoryLimitedResponses.reservation(ctx);
         return calls.call(
-                        HttpCallerResolver.of(ctx),
+                        HttpCallerResolver.of(ctx, ConsumerProtocol.REST),
                         reservation,
                         binding.method(),
                         message.build(),

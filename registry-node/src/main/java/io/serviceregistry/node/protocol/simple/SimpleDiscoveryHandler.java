@@ -16,7 +16,9 @@ import io.serviceregistry.node.api.operation.DiscoveryOperations.ServiceResult;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.ServicesResult;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
+import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.view.InstanceSelector;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
@@ -61,7 +63,9 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
             Consumer<ServicesResult> onPage =
                     counts ? page -> addCounts(services, page) : page -> addAddresses(services, page);
             return MemoryLimitedResponses.reservation(ctx)
-                    .build(LIST_BYTES, () -> readPages(HttpCallerResolver.of(ctx), read, "", onPage))
+                    .build(
+                            LIST_BYTES,
+                            () -> readPages(HttpCallerResolver.of(ctx, ConsumerProtocol.SIMPLE), read, "", onPage))
                     .thenCompose(readPages -> readPages)
                     .thenApply(first ->
                             StalenessHeader.addTo(ok(ctx, counts ? counts(services) : services), first.from()));
@@ -74,14 +78,17 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
             BiFunction<List<InstanceView>, SimpleInstanceJson, JsonNode> toJson) {
         return SimpleApiResponses.respond(CallKind.READ, () -> {
             DiscoverParameters params = DiscoverParameters.read(service, ctx.queryParams());
-            return lookUp(HttpCallerResolver.of(ctx), params).thenCompose(result -> {
-                long size = Math.min(params.limit(), result.from().view().sizeOf(result.service()));
-                Supplier<HttpResponse> response = () -> select(result, params)
-                        .map(instances ->
-                                StalenessHeader.addTo(ok(ctx, toJson.apply(instances, json(result))), result.from()))
-                        .orElseGet(() -> SimpleApiResponses.notFound("no instance of " + service + " is registered"));
-                return MemoryLimitedResponses.build(ctx, size * INSTANCE_BYTES, response);
-            });
+            return lookUp(HttpCallerResolver.of(ctx, ConsumerProtocol.SIMPLE), params)
+                    .thenCompose(result -> {
+                        long size =
+                                Math.min(params.limit(), result.from().view().sizeOf(result.service()));
+                        Supplier<HttpResponse> response = () -> select(result, params)
+                                .map(instances -> StalenessHeader.addTo(
+                                        ok(ctx, toJson.apply(instances, json(result))), result.from()))
+                                .orElseGet(() ->
+                                        SimpleApiResponses.notFound("no instance of " + service + " is registered"));
+                        return MemoryLimitedResponses.build(ctx, size * INSTANCE_BYTES, response);
+                    });
         });
     }
 
@@ -137,6 +144,7 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
     }
 
     private void addAddresses(ObjectNode services, ServicesResult page) {
+        page.from().recordNamespaceRead(InstanceValidator.DEFAULT_NAMESPACE);
         page.services().forEach(each -> {
             ArrayNode addresses = services.putArray(each.service().service());
             callable.of(page.from(), each.service(), InstanceSelector.ALL)

@@ -5,6 +5,7 @@ import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.operation.AuthorizedStream;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.BidiStreamMethod;
@@ -168,7 +169,10 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
     private void admit(XdsMessageReader node, XdsRequest first) {
         XdsClientInfo client = XdsClientInfo.parse(node, caller.address());
         ApiCaller withToken = new ApiCaller(
-                caller.address(), caller.timeout(), caller.credentials().withFallbackToken(XdsClientInfo.token(node)));
+                caller.address(),
+                caller.timeout(),
+                caller.credentials().withFallbackToken(XdsClientInfo.token(node)),
+                ConsumerProtocol.XDS);
         Runnable releaseRequest = server.reserveRequest(first);
         var unused = CompletableFuture.completedFuture(withToken)
                 .thenCompose(identified -> server.admit(identified, this))

@@ -103,6 +103,7 @@ final class XdsMirrorReader {
                         mirror.view(),
                         OptionalLong.of(mirror.ageMillis().orElse(ViewFreshness.UNKNOWN_AGE_MILLIS)),
                         local.permissions(),
-                        new CatalogOrigin(remote, mirror.clusterId(), mirror.stale())));
+                        new CatalogOrigin(remote, mirror.clusterId(), mirror.stale()),
+                        local.ticket()));
     }
 }

@@ -32,6 +32,7 @@ final class XdsStream {
     private final AuthorizedStream access;
     private final XdsClientInfo client;
     private final XdsWildcard wildcard;
+    private final XdsConsumerWatches watches;
     private final Map<XdsResourceType, XdsSubscription> subscriptions = new EnumMap<>(XdsResourceType.class);
     private final Map<XdsResourceType, Long> nameBytes = new EnumMap<>(XdsResourceType.class);
     private Permissions permissions = Permissions.NONE;
@@ -48,6 +49,7 @@ final class XdsStream {
         this.access = access;
         this.client = client;
         this.wildcard = new XdsWildcard(client, server.counters(), server.pushes);
+        this.watches = new XdsConsumerWatches(server.mirrors, client.namespace());
     }
 
     /** Applies a request, or throws the error with which the stream must be closed. */
@@ -57,6 +59,7 @@ final class XdsStream {
         nameBytes.put(request.type(), XdsSubscription.estimatedBytes(request.names()));
         XdsSubscription subscription = subscriptions.computeIfAbsent(request.type(), this::newSubscription);
         boolean added = subscription.onRequest(request);
+        long previousBytes = heapBytes;
         reserveHeap();
         if (request.type() == XdsResourceType.ENDPOINTS) {
             resumeWildcard(subscription.names());
@@ -69,6 +72,10 @@ final class XdsStream {
                 });
         if (added) {
             trackMissingPermissions(from);
+        }
+        // Skips acknowledgements, which repeat all names. A removed name shows in the reserved heap.
+        if (added || heapBytes != previousBytes || watches.hasWildcard() != listsServices()) {
+            recordWatches(from);
         }
     }
 
@@ -120,6 +127,7 @@ final class XdsStream {
         server.follower.checkLinks(from);
         if (!from.permissions().equals(permissions)) {
             permissions = from.permissions();
+            recordWatches(from);
             invalidate();
         }
         access.findRevocation(from).ifPresent(revoked -> {
@@ -137,6 +145,7 @@ final class XdsStream {
         subscriptions.values().forEach(pushes()::remove);
         subscriptions.clear();
         server.resizeSubscriptions(heapBytes, 0);
+        watches.close();
         access.close();
     }
 
@@ -244,6 +253,13 @@ final class XdsStream {
         call.send(encoded);
         subscription.onSent(nonce);
         response.markSent();
+    }
+
+    private void recordWatches(AuthorizedReadView from) {
+        watches.update(
+                from,
+                Stream.ofNullable(subscriptions.get(XdsResourceType.ENDPOINTS)).flatMap(XdsSubscription::names),
+                listsServices());
     }
 
     private void trackMissingPermissions(AuthorizedReadView from) {

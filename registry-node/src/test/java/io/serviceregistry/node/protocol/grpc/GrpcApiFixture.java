@@ -20,6 +20,7 @@ import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
 import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.BlockingReader;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
+import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.GrantOperations;
@@ -98,6 +99,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -221,6 +223,12 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new RegistrationOperations(submissions, log, admission),
                 discovery,
                 watches,
+                new ConsumerLister(
+                        CLUSTER,
+                        "n1",
+                        admission,
+                        (node, range, timeout) -> CompletableFuture.failedFuture(new TimeoutException()),
+                        Runnable::run),
                 administration,
                 new StatusOverrideLister("local", reads, admission),
                 new BackupOperations("1.2.3", reads, admission, new ManualClock()),

@@ -69,6 +69,7 @@ class GrpcAuthorizationTest {
             new Row("SetWeightOverride", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
             new Row("ClearWeightOverride", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
             new Row("ListWeightOverrides", RequiredPermission.OPERATE, ApiRequestKind.READ),
+            new Row("ListConsumers", RequiredPermission.HISTORY, ApiRequestKind.LOOK),
             new Row("GetDiagnostics", RequiredPermission.OPERATE, ApiRequestKind.LOOK),
             new Row("ListHistory", RequiredPermission.HISTORY, ApiRequestKind.READ),
             new Row("Backup", RequiredPermission.ADMIN, ApiRequestKind.BACK_UP),

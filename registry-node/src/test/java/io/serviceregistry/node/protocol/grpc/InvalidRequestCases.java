@@ -118,6 +118,7 @@ final class InvalidRequestCases {
             Map.entry("TransactRequest", "request_id { client_id: 'c' sequence: 1 } writes { key: 'a' }"),
             Map.entry("ListMissingRightsRequest", ""),
             Map.entry("GetDiagnosticsRequest", ""),
+            Map.entry("ListConsumersRequest", "service: 'payments'"),
             Map.entry("ListRemotesRequest", ""),
             Map.entry(
                     "SetRemoteRequest",
@@ -329,6 +330,10 @@ final class InvalidRequestCases {
             ListGrantsRequest | page_size | page_size: 101 | page_size
             ListGrantsRequest | page_token | page_token: 'x' | page token
             SetAccessModeRequest | mode | !mode | mode
+            ListConsumersRequest | namespace | namespace: 'a b' | namespace
+            ListConsumersRequest | service | service: '*' | service
+            ListConsumersRequest | page_size | page_size: 1001 | page_size
+            ListConsumersRequest | page_token | page_token: 'x' | page token
             ListHistoryRequest | namespace | namespace: 'a b' | namespace
             ListHistoryRequest | service | service: '*' | service
             ListHistoryRequest | instance_id | instance_id: 'a b' | instance_id

@@ -50,7 +50,7 @@ public final class EurekaVipIndex {
     public static List<String> aliasesOf(EurekaInstance instance) {
         List<String> aliases = allOf(instance)
                 .filter(vip -> !vip.isEmpty())
-                .map(vip -> PORT.matcher(vip).replaceFirst(""))
+                .map(EurekaVipIndex::withoutPort)
                 .distinct()
                 .toList();
         if (aliases.size() > MAX_ALIASES) {
@@ -58,6 +58,10 @@ public final class EurekaVipIndex {
                     "vipAddress, secureVipAddress", aliases.size() + " VIPs", "at most " + MAX_ALIASES);
         }
         return aliases;
+    }
+
+    public static String withoutPort(String vip) {
+        return PORT.matcher(vip).replaceFirst("");
     }
 
     /** Returns the ids of a service's instances that have a VIP. {@code version} must change whenever the service does. */

@@ -5,8 +5,12 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.api.cluster.ClusterEvent;
 import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.consumer.ConsumerTracker;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.mapper.ConsumerProtoMapper;
 import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.common.ImplicitPresenceFields;
@@ -14,6 +18,8 @@ import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.GetDiagnosticsRequest;
 import io.serviceregistry.proto.v1.GetDiagnosticsResponse;
+import io.serviceregistry.proto.v1.ListConsumersRequest;
+import io.serviceregistry.proto.v1.ListConsumersResponse;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -22,15 +28,23 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Serves the gRPC {@code DiagnosticsService}: the reports of {@link DiagnosticOperations}, and the node's status and events. */
+/** Serves the gRPC {@code DiagnosticsService}: a node's reports, status and events, and the consumers of a service. */
 final class DiagnosticsGrpcService extends DiagnosticsServiceGrpc.DiagnosticsServiceImplBase {
+    /** Estimated response size for each consumer or node. */
+    private static final long ROW_BYTES = 256;
+
     private final DiagnosticOperations diagnostics;
+    private final ConsumerLister consumers;
     private final AdminOperations administration;
     private final ResponseHeaderMapper headers;
 
     DiagnosticsGrpcService(
-            DiagnosticOperations diagnostics, AdminOperations administration, ResponseHeaderMapper headers) {
+            DiagnosticOperations diagnostics,
+            ConsumerLister consumers,
+            AdminOperations administration,
+            ResponseHeaderMapper headers) {
         this.diagnostics = diagnostics;
+        this.consumers = consumers;
         this.administration = administration;
         this.headers = headers;
     }
@@ -39,6 +53,30 @@ final class DiagnosticsGrpcService extends DiagnosticsServiceGrpc.DiagnosticsSer
     public void getDiagnostics(GetDiagnosticsRequest request, StreamObserver<GetDiagnosticsResponse> observer) {
         UnaryResponder.readSized(
                 observer, this::collect, GetDiagnosticsResponse::getSerializedSize, response -> response);
+    }
+
+    @Override
+    public void listConsumers(ListConsumersRequest request, StreamObserver<ListConsumersResponse> observer) {
+        UnaryResponder.readSized(
+                observer,
+                caller -> consumers.page(
+                        caller,
+                        new ServiceKey(request.getNamespace(), request.getService()),
+                        Integer.toUnsignedLong(request.getPageSize()),
+                        request.getPageToken()),
+                page -> ROW_BYTES * (page.consumers().size() + page.nodes().size()),
+                page -> ListConsumersResponse.newBuilder()
+                        .setHeader(headers.of(page.view()))
+                        .addAllConsumers(page.consumers().stream()
+                                .map(ConsumerProtoMapper::consumer)
+                                .toList())
+                        .addAllNodes(page.nodes().stream()
+                                .map(ConsumerProtoMapper::node)
+                                .toList())
+                        .setRetentionMillis(Math.toIntExact(ConsumerTracker.RETENTION.toMillis()))
+                        .setHomeCluster(page.homeCluster())
+                        .setNextPageToken(page.nextPageToken())
+                        .build());
     }
 
     private CompletableFuture<GetDiagnosticsResponse> collect(ApiCaller caller) {

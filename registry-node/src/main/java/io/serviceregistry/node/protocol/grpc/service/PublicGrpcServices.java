@@ -54,7 +54,7 @@ public final class PublicGrpcServices {
                         cluster,
                         consensus,
                         headers),
-                new DiagnosticsGrpcService(diagnostics, operations.administration(), headers),
+                new DiagnosticsGrpcService(diagnostics, operations.consumers(), operations.administration(), headers),
                 new AccessGrpcService(operations.granting(), operations.history(), headers),
                 new IncidentGrpcService(operations.history(), operations.administration(), headers),
                 new LockGrpcService(operations.locks(), headers),

@@ -1,0 +1,132 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.api.request.AdmittedRequest;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ApiRequestKind;
+import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.PageSize;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.consumer.ConsumerRange;
+import io.serviceregistry.node.consumer.ConsumerUsage;
+import io.serviceregistry.node.consumer.NodeConsumerReport;
+import io.serviceregistry.node.consumer.NodeConsumerReport.Coverage;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+
+/** Lists the consumers of a service by merging the records of all members. Needs no quorum. Thread-safe and non-blocking. */
+public final class ConsumerLister {
+    /** Maximum number of listings in progress. Each uses a stream of the connections that also carry forwarded writes. */
+    static final int MAX_CONCURRENT = 32;
+
+    /** Maximum time to wait for a member. At most half of the caller's timeout is used, so that the response still arrives. */
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Fetches the records of another member. Thread-safe and non-blocking. */
+    public interface PeerReports {
+        /** Requests a report. The future fails if the node does not respond within the timeout. */
+        CompletableFuture<NodeConsumerReport> fetch(String nodeId, ConsumerRange range, Duration timeout);
+    }
+
+    /**
+     * A page of consumers, and the report of each member.
+     *
+     * @param homeCluster the remote cluster that is the home of the namespace, or empty
+     * @param nextPageToken empty on the last page
+     */
+    public record Page(
+            CatalogView view,
+            List<ConsumerUsage> consumers,
+            List<NodeConsumerReport> nodes,
+            String homeCluster,
+            String nextPageToken) {}
+
+    private final ClusterTopology cluster;
+    private final String nodeId;
+    private final AdmissionControl admission;
+    private final PeerReports peers;
+    private final Executor scans;
+    private final Semaphore slots = new Semaphore(MAX_CONCURRENT);
+
+    /** @param scans reads and merges the records, which takes too long for an event loop */
+    public ConsumerLister(
+            ClusterTopology cluster, String nodeId, AdmissionControl admission, PeerReports peers, Executor scans) {
+        this.cluster = cluster;
+        this.nodeId = nodeId;
+        this.admission = admission;
+        this.peers = peers;
+        this.scans = scans;
+    }
+
+    /**
+     * Returns a page of the consumers that this cluster has served, also if the namespace's home is another cluster.
+     *
+     * @param pageSize 0 for the default
+     */
+    public CompletableFuture<Page> page(ApiCaller caller, ServiceKey service, long pageSize, String pageToken) {
+        ServiceKey key = InstanceValidator.service("", service);
+        int size = PageSize.of(pageSize);
+        PageTokenCodec tokens = PageTokenCodec.ofConsumers(cluster.id(), key);
+        ConsumerRange range = new ConsumerRange(key, pageToken.isEmpty() ? "" : tokens.decode(pageToken), size + 1);
+        // The history also reveals the names and addresses of callers, so the same permission applies.
+        AdmittedRequest ticket = admission
+                .admit(caller, ApiRequestKind.LOOK, RequiredPermission.toReadHistory(key))
+                .ignoringHomes();
+        return admission.authorizeLocally(ticket).thenCompose(allowed -> {
+            if (!slots.tryAcquire()) {
+                throw new TooManyWaitingReadsException(MAX_CONCURRENT);
+            }
+            return CompletableFuture.completedFuture(range)
+                    .thenComposeAsync(wanted -> collect(ticket, wanted), scans)
+                    .thenApplyAsync(reports -> merge(key, reports, size, tokens), scans)
+                    .whenComplete((page, failure) -> slots.release());
+        });
+    }
+
+    private CompletableFuture<List<NodeConsumerReport>> collect(AdmittedRequest ticket, ConsumerRange range) {
+        Duration timeout =
+                ticket.caller().timeoutAtMost(PEER_TIMEOUT.multipliedBy(2)).dividedBy(2);
+        Map<String, CompletableFuture<NodeConsumerReport>> reports = new TreeMap<>();
+        for (ClusterMember member : cluster.members()) {
+            String id = member.id();
+            if (!id.equals(nodeId)) {
+                reports.put(
+                        id,
+                        peers.fetch(id, range, timeout)
+                                .exceptionally(failure -> NodeConsumerReport.missing(id, Coverage.UNREACHABLE)));
+            }
+        }
+        reports.put(nodeId, CompletableFuture.completedFuture(ticket.consumers().report(nodeId, range)));
+        return CompletableFuture.allOf(reports.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(done ->
+                        reports.values().stream().map(CompletableFuture::join).toList());
+    }
+
+    private Page merge(ServiceKey service, List<NodeConsumerReport> reports, int size, PageTokenCodec tokens) {
+        Map<String, ConsumerUsage> merged = new TreeMap<>();
+        for (NodeConsumerReport report : reports) {
+            report.consumers().forEach(row -> merged.merge(row.sortKey(), row, ConsumerUsage::plus));
+        }
+        List<ConsumerUsage> rows = merged.values().stream().limit(size).toList();
+        CatalogView view = admission.view();
+        return new Page(
+                view,
+                rows,
+                reports,
+                view.federation()
+                        .homeOf(service.namespace())
+                        .map(RemoteCluster::name)
+                        .orElse(""),
+                merged.size() > size ? tokens.after(rows.get(size - 1).sortKey()) : "");
+    }
+}

@@ -1,0 +1,312 @@
+package io.serviceregistry.node.consumer;
+
+import io.serviceregistry.node.consumer.NodeConsumerReport.Coverage;
+import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Records the clients that read or watch each service on this node. The records are independent of the catalog, and so outlive the
+ * instances. Thread-safe. A repeated read takes no lock; the lock only guards adding and removing records.
+ *
+ * <p>A record is never evicted, so a flood cannot displace a consumer. A consumer that finds its {@link Pool} full is counted in an overflow
+ * activity instead, which marks the service's report as incomplete for as long as the consumer would have been listed.
+ */
+public final class ConsumerTracker {
+    /** The time for which a consumer is listed after its last use. */
+    public static final Duration RETENTION = Duration.ofNanos(ConsumerActivity.RETENTION_NANOS);
+
+    /** The service name under which the readers of a whole namespace are recorded. */
+    public static final String ALL_SERVICES = "";
+
+    /** The records may use the heap size divided by this. */
+    private static final int HEAP_DIVISOR = 16;
+
+    /** Maximum memory of the records on a large heap. Bounds the duration of a report and of a sweep. */
+    private static final long MAX_BYTES = 128 << 20;
+
+    // Estimated heap without the texts, including the map entries.
+    private static final int CONSUMER_BYTES = 240;
+    private static final int PERMISSIONS_BYTES = 80;
+    private static final int SERVICE_BYTES = 440;
+
+    /** Number of overflow activities for names without a record. Names that share one can only cause a needless warning. */
+    private static final int OVERFLOW_BUCKETS = 256;
+
+    /** Separate memory limits, because any client can invent names, and a DNS client can also invent addresses. */
+    private enum Pool {
+        REGISTERED(10),
+        REGISTERED_DNS(4),
+        UNKNOWN(1),
+        UNKNOWN_DNS(1);
+
+        private final int sixteenths;
+
+        Pool(int sixteenths) {
+            this.sixteenths = sixteenths;
+        }
+
+        static Pool of(boolean registered, ConsumerProtocol protocol) {
+            if (protocol == ConsumerProtocol.DNS) {
+                return registered ? REGISTERED_DNS : UNKNOWN_DNS;
+            }
+            return registered ? REGISTERED : UNKNOWN;
+        }
+    }
+
+    /** The catalog that served a read. */
+    public interface ReadContext {
+        /** Returns the caller's permissions. */
+        Permissions permissions();
+
+        /** Returns true if the service has instances, or for {@link #ALL_SERVICES} the namespace. Not called for a repeated read. */
+        boolean isRegistered(ServiceKey service, boolean ignoreCase);
+    }
+
+    private static final class ConsumerRecord extends ConsumerActivity {
+        final Pool pool;
+
+        /** The permissions at the last read of a whole namespace, which determine the services that the consumer received. */
+        volatile Permissions permissions = Permissions.NONE;
+
+        ConsumerRecord(Pool pool, long nowNanos) {
+            super(nowNanos);
+            this.pool = pool;
+        }
+    }
+
+    private static final class ServiceRecord {
+        final Map<ConsumerId, ConsumerRecord> consumers = new ConcurrentHashMap<>();
+        final long[] usedBytes = new long[Pool.values().length];
+        final Pool pool;
+        final ConsumerActivity overflow;
+
+        /** True if the service had instances when one of its consumers was added. */
+        volatile boolean registered;
+
+        /** True while the overflow bucket may count a consumer from before this record existed. */
+        volatile boolean usesBucket;
+
+        ServiceRecord(Pool pool, long nowNanos) {
+            this.pool = pool;
+            this.overflow = new ConsumerActivity(nowNanos);
+        }
+    }
+
+    private final Map<ServiceKey, ServiceRecord> services = new ConcurrentHashMap<>();
+    private final long[] usedBytes = new long[Pool.values().length];
+    private final ConsumerActivity[] buckets = new ConsumerActivity[2 * OVERFLOW_BUCKETS];
+    private final Clock clock;
+    private final long maxBytes;
+    private final long startNanos;
+
+    public ConsumerTracker(Clock clock) {
+        this(clock, Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR));
+    }
+
+    ConsumerTracker(Clock clock, long maxBytes) {
+        this.clock = clock;
+        this.maxBytes = maxBytes;
+        this.startNanos = clock.monotonicNanos();
+        Arrays.setAll(buckets, index -> new ConsumerActivity(startNanos));
+    }
+
+    /** Records an authorized read. */
+    public void recordRead(ServiceKey service, ConsumerId consumer, ReadContext context) {
+        var unused = touch(service, consumer, context);
+    }
+
+    /** Records an authorized watch, and returns an idempotent task that records its end. The task does not retain {@code context}. */
+    public Runnable recordWatch(List<ServiceKey> watched, ConsumerId consumer, ReadContext context) {
+        List<ConsumerActivity> activities = new ArrayList<>(watched.size());
+        watched.forEach(service -> activities.add(touch(service, consumer, context)));
+        activities.forEach(ConsumerActivity::openWatch);
+        AtomicBoolean open = new AtomicBoolean(true);
+        return () -> {
+            if (open.getAndSet(false)) {
+                long nowNanos = clock.monotonicNanos();
+                activities.forEach(activity -> activity.closeWatch(nowNanos));
+            }
+        };
+    }
+
+    /** Returns a range of a service's consumers. Reads all of them, which may take too long for an event loop. */
+    public NodeConsumerReport report(String nodeId, ConsumerRange range) {
+        long nowNanos = clock.monotonicNanos();
+        ServiceKey wanted = range.service();
+        NavigableMap<String, ConsumerUsage> rows = new TreeMap<>();
+        boolean overflowed = false;
+        for (ServiceKey key :
+                Set.copyOf(List.of(wanted, lowerCase(wanted), new ServiceKey(wanted.namespace(), ALL_SERVICES)))) {
+            ServiceRecord service = services.get(key);
+            overflowed |=
+                    (service == null || service.usesBucket) && !bucket(key).isExpired(nowNanos);
+            if (service == null) {
+                continue;
+            }
+            overflowed |= !service.overflow.isExpired(nowNanos);
+            service.consumers.forEach((id, consumer) -> {
+                boolean applies = isNamespace(key)
+                        ? consumer.permissions.canDiscover(wanted)
+                        : key.equals(wanted) || id.protocol().ignoresCase();
+                if (applies && !consumer.isExpired(nowNanos)) {
+                    addInRange(
+                            rows,
+                            range,
+                            new ConsumerUsage(
+                                    id.caller(),
+                                    id.ipAddress(),
+                                    id.protocol().label(),
+                                    id.cluster(),
+                                    isNamespace(key),
+                                    consumer.watches(),
+                                    TimeUnit.NANOSECONDS.toMillis(consumer.idleNanos(nowNanos)),
+                                    List.of(nodeId)));
+                }
+            });
+        }
+        return new NodeConsumerReport(
+                nodeId,
+                overflowed ? Coverage.OVERFLOWED : Coverage.COMPLETE,
+                Math.min(RETENTION.toMillis(), TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos)),
+                List.copyOf(rows.values()));
+    }
+
+    /** Frees the memory of expired records. Must be called periodically. Takes the lock for one record at a time. */
+    public void sweep() {
+        long nowNanos = clock.monotonicNanos();
+        services.forEach((key, service) -> {
+            service.consumers.forEach((id, consumer) -> {
+                if (consumer.isExpired(nowNanos)) {
+                    removeIfExpired(key, service, id, nowNanos);
+                }
+            });
+            if (service.usesBucket && bucket(key).isExpired(nowNanos)) {
+                service.usesBucket = false;
+            }
+            if (service.consumers.isEmpty()) {
+                removeIfUnused(key, service, nowNanos);
+            }
+        });
+    }
+
+    synchronized long usedBytes() {
+        return Arrays.stream(usedBytes).sum();
+    }
+
+    private ConsumerActivity touch(ServiceKey requested, ConsumerId id, ReadContext context) {
+        long nowNanos = clock.monotonicNanos();
+        boolean ignoreCase = id.protocol().ignoresCase();
+        ServiceKey key = ignoreCase ? lowerCase(requested) : requested;
+        ServiceRecord service = services.get(key);
+        ConsumerActivity activity = service == null ? null : service.consumers.get(id);
+        // A record near its expiry is touched under the lock, because a sweep may be removing it.
+        if (activity != null && activity.idleNanos(nowNanos) < ConsumerActivity.RETENTION_NANOS / 2) {
+            activity.touch(nowNanos);
+        } else {
+            boolean registered = (service != null && service.registered) || context.isRegistered(requested, ignoreCase);
+            synchronized (this) {
+                activity = findOrAdd(key, id, registered, nowNanos);
+                activity.touch(nowNanos);
+            }
+        }
+        if (isNamespace(key)
+                && activity instanceof ConsumerRecord consumer
+                && !consumer.permissions.equals(context.permissions())) {
+            consumer.permissions = context.permissions();
+        }
+        return activity;
+    }
+
+    /** Returns the consumer's record, or an overflow activity if there is no memory for it. The caller must hold the lock. */
+    private ConsumerActivity findOrAdd(ServiceKey key, ConsumerId id, boolean registered, long nowNanos) {
+        Pool pool = Pool.of(registered, id.protocol());
+        int index = pool.ordinal();
+        long poolBytes = maxBytes / 16 * pool.sixteenths;
+        long bytes = bytes(key, id);
+        ServiceRecord service = services.get(key);
+        if (service == null) {
+            if (usedBytes[index] + bytes(key) + bytes > poolBytes) {
+                return bucket(key);
+            }
+            service = new ServiceRecord(pool, nowNanos);
+            service.usesBucket = !bucket(key).isExpired(nowNanos);
+            services.put(key, service);
+            usedBytes[index] += bytes(key);
+        }
+        if (registered) {
+            service.registered = true;
+        }
+        ConsumerRecord consumer = service.consumers.get(id);
+        if (consumer == null) {
+            // One service may use half of a pool, so that a flood of its name leaves memory for the others.
+            if (usedBytes[index] + bytes > poolBytes || service.usedBytes[index] + bytes > poolBytes / 2) {
+                return service.overflow;
+            }
+            consumer = new ConsumerRecord(pool, nowNanos);
+            service.consumers.put(id, consumer);
+            service.usedBytes[index] += bytes;
+            usedBytes[index] += bytes;
+        }
+        return consumer;
+    }
+
+    private synchronized void removeIfExpired(ServiceKey key, ServiceRecord service, ConsumerId id, long nowNanos) {
+        ConsumerRecord consumer = service.consumers.get(id);
+        if (consumer != null && consumer.isExpired(nowNanos)) {
+            service.consumers.remove(id);
+            service.usedBytes[consumer.pool.ordinal()] -= bytes(key, id);
+            usedBytes[consumer.pool.ordinal()] -= bytes(key, id);
+        }
+    }
+
+    private synchronized void removeIfUnused(ServiceKey key, ServiceRecord service, long nowNanos) {
+        if (service.consumers.isEmpty() && service.overflow.isExpired(nowNanos) && services.remove(key, service)) {
+            usedBytes[service.pool.ordinal()] -= bytes(key);
+        }
+    }
+
+    /** Returns the overflow bucket of a name. Namespaces have their own, so that a flood of service names does not mark every report. */
+    private ConsumerActivity bucket(ServiceKey key) {
+        return buckets[Math.floorMod(key.hashCode(), OVERFLOW_BUCKETS) + (isNamespace(key) ? OVERFLOW_BUCKETS : 0)];
+    }
+
+    private static void addInRange(NavigableMap<String, ConsumerUsage> rows, ConsumerRange range, ConsumerUsage row) {
+        String sortKey = row.sortKey();
+        if (sortKey.compareTo(range.after()) > 0) {
+            rows.put(sortKey, row);
+            if (rows.size() > range.limit()) {
+                rows.pollLastEntry();
+            }
+        }
+    }
+
+    private static boolean isNamespace(ServiceKey key) {
+        return key.service().equals(ALL_SERVICES);
+    }
+
+    private static ServiceKey lowerCase(ServiceKey key) {
+        String name = key.service().toLowerCase(Locale.ROOT);
+        return name.equals(key.service()) ? key : new ServiceKey(key.namespace(), name);
+    }
+
+    private static long bytes(ServiceKey key) {
+        return SERVICE_BYTES + 2L * (key.namespace().length() + key.service().length());
+    }
+
+    private static long bytes(ServiceKey key, ConsumerId id) {
+        return CONSUMER_BYTES + (isNamespace(key) ? PERMISSIONS_BYTES : 0L) + id.textLength();
+    }
+}

@@ -1,0 +1,53 @@
+package io.serviceregistry.node.api.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.consumer.NodeConsumerReport;
+import io.serviceregistry.node.consumer.NodeConsumerReport.Coverage;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.ManualReadiness;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests listings while another member does not respond. */
+class ConsumerListerTest {
+    private final CompletableFuture<NodeConsumerReport> peer = new CompletableFuture<>();
+    private final List<Duration> timeouts = new ArrayList<>();
+    private final ConsumerLister lister = new ConsumerLister(
+            GrpcApiFixture.CLUSTER,
+            "n1",
+            AuthFixtures.open(new ManualReadiness()),
+            (node, range, timeout) -> {
+                timeouts.add(timeout);
+                return peer;
+            },
+            Runnable::run);
+
+    @Test
+    void waitingListingsAreLimitedAndEndBeforeTheCallersDeadline() {
+        List<CompletableFuture<ConsumerLister.Page>> waiting =
+                Stream.generate(this::list).limit(ConsumerLister.MAX_CONCURRENT).toList();
+        assertThatThrownBy(list()::join).hasCauseInstanceOf(TooManyWaitingReadsException.class);
+        assertThat(timeouts).containsOnly(Duration.ofMillis(500));
+
+        peer.completeExceptionally(new TimeoutException());
+
+        assertThat(waiting).allMatch(CompletableFuture::isDone);
+        assertThat(list().join().nodes())
+                .extracting(NodeConsumerReport::coverage)
+                .containsExactly(Coverage.COMPLETE, Coverage.UNREACHABLE);
+    }
+
+    private CompletableFuture<ConsumerLister.Page> list() {
+        return lister.page(AuthFixtures.anonymous(Duration.ofSeconds(1)), new ServiceKey("default", "ledger"), 0, "");
+    }
+}
