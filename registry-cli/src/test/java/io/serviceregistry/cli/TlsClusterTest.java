@@ -23,6 +23,12 @@ class TlsClusterTest {
             String n2 = up.member("n2").get("grpc").asText();
             assertThat(runOk(ctl, "watch payments --once --address " + n2).out())
                     .contains("p1");
+            assertThat(runOk(
+                                    ctl,
+                                    "consumers payments --address "
+                                            + up.member("n1").get("grpc").asText())
+                            .out())
+                    .containsPattern("operator:.* grpc +service .* n2");
             assertThat(runOk(ctl, "backup save registry.backup").out()).contains("Saved 1 instances");
 
             Run withoutCa = ctl.run("status", n2, "--dir", "elsewhere");

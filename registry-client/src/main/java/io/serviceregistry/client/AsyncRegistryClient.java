@@ -7,6 +7,7 @@ import io.serviceregistry.client.federation.RemoteLinks;
 import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.model.ClientAccessMapper;
+import io.serviceregistry.client.internal.model.ClientConsumerMapper;
 import io.serviceregistry.client.internal.model.ClientFederationMapper;
 import io.serviceregistry.client.internal.model.ClientImportMapper;
 import io.serviceregistry.client.internal.model.ClientIncidentMapper;
@@ -345,6 +346,11 @@ public final class AsyncRegistryClient {
         return calls().diagnostics(address)
                 .thenApply(response -> new NodeDiagnostics(
                         ClientResponseMapper.header(response.getHeader()), response.getReportsMap()));
+    }
+
+    /** Returns one page of the clients that watch a service or have recently read it in this cluster. Needs no quorum. */
+    public CompletableFuture<ConsumerPage> listConsumers(ConsumersQuery query) {
+        return calls().listConsumers(ClientConsumerMapper.request(query)).thenApply(ClientConsumerMapper::page);
     }
 
     /** Returns one page of the change history of a service: who changed its instances, and why. */

@@ -523,6 +523,11 @@ public final class RegistryClient implements AutoCloseable {
         return join(async.diagnostics(address), false);
     }
 
+    /** Returns one page of the clients that watch a service or have recently read it in this cluster. Needs no quorum. */
+    public ConsumerPage listConsumers(ConsumersQuery query) {
+        return join(async.listConsumers(query), false);
+    }
+
     /** Returns one page of the change history of a service: who changed its instances, and why. */
     public HistoryPage listHistory(HistoryQuery query) {
         return join(async.listHistory(query), false);

@@ -90,6 +90,7 @@ final class HelpExamples {
         whoami --token-file pay.token
         history payments p1
         debug incident.zip
+        consumers payments
         transfer-leadership n2
         upgrade finalize
         chaos --faults 8 --kinds kill,pause

@@ -12,6 +12,7 @@ import io.serviceregistry.cli.command.apply.ExportCliCommand;
 import io.serviceregistry.cli.command.backup.BackupCliCommand;
 import io.serviceregistry.cli.command.backup.ImportBackupCommand;
 import io.serviceregistry.cli.command.backup.ResumeLocksCommand;
+import io.serviceregistry.cli.command.catalog.ConsumersCliCommand;
 import io.serviceregistry.cli.command.catalog.DeregisterCliCommand;
 import io.serviceregistry.cli.command.catalog.DiscoverCliCommand;
 import io.serviceregistry.cli.command.catalog.DrainCliCommand;
@@ -138,6 +139,7 @@ public final class RegistryCtl extends CommandGroup {
                 new LazySubcommand(new KubernetesCliCommand()),
                 new LazySubcommand(new DiscoverCliCommand()),
                 new LazySubcommand(new WatchCliCommand()),
+                new LazySubcommand(new ConsumersCliCommand()),
                 new LazySubcommand(new TemplateCliCommand()),
                 new LazySubcommand(new XdsCommand(), new XdsBootstrapCommand()),
                 new LazySubcommand(new ListServicesCliCommand()),

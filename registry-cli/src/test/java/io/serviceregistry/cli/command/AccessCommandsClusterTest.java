@@ -101,6 +101,26 @@ class AccessCommandsClusterTest {
     }
 
     @Test
+    void onlyItsOwnTeamSeesTheConsumersOfAService() throws Exception {
+        run(0, "token create ledger --allow register,discover:ledger --out ~/ledger.token" + ANA);
+        run(0, "token create billing --allow discover:ledger --out ~/billing.token" + ANA);
+        run(0, "register ledger --id l1 --token-file ledger.token");
+        run(0, "discover ledger --token-file billing.token");
+        run(0, "discover ledger --token-file ledger.token");
+        run(7, "discover vault --token-file billing.token");
+        run(0, "deregister ledger l1 --token-file ledger.token");
+
+        assertThat(run(0, "consumers ledger --limit 1 --token-file ledger.token"))
+                .containsPattern("token:billing +127.0.0.1 +grpc +service +\\w+ ago +n1")
+                .contains("n1 started only", "raise --limit")
+                .doesNotContain("token:ledger");
+        assertThat(run(0, "consumers vault -o json" + ANA))
+                .containsPattern("\"complete\" ?: ?false")
+                .doesNotContain("billing");
+        run(7, "consumers ledger --token-file billing.token");
+    }
+
+    @Test
     void onlyItsOwnTeamSeesTheMetricAndTheHistoryOfARemovedService() throws Exception {
         run(0, "token create cart --allow register,discover:cart --out ~/cart.token" + ANA);
         run(0, "token create other --allow register:cart discover:mail --out ~/other.token" + ANA);

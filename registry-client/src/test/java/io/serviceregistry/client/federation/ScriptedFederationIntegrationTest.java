@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.Status;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.ClusterChoice;
+import io.serviceregistry.client.ConsumersQuery;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.InstanceKey;
@@ -87,6 +88,15 @@ class ScriptedFederationIntegrationTest {
         assertThat(Stream.of(east, west).flatMap(node -> node.received(WatchRequest.class).stream()))
                 .singleElement()
                 .satisfies(request -> assertThat(request.getCluster()).isEmpty());
+    }
+
+    @Test
+    void aListingOfConsumersTriesEveryOlderNode() {
+        RegistryClient client = client(builder -> builder.addresses(west.address()));
+        assertThatThrownBy(() -> client.listConsumers(ConsumersQuery.of("orders")))
+                .isInstanceOf(FeatureLevelTooLowException.class)
+                .hasMessageContaining("records no consumers");
+        assertThat(client.stats().calls().get("ListConsumers").attempts()).isEqualTo(2);
     }
 
     @Test

@@ -289,7 +289,7 @@ public final class GrpcExceptionMapper {
             return Optional.of("supports neither locks nor keys");
         }
         if (text.contains(DiagnosticsServiceGrpc.SERVICE_NAME)) {
-            return Optional.of("collects no diagnostics");
+            return Optional.of(text.contains("ListConsumers") ? "records no consumers" : "collects no diagnostics");
         }
         if (text.contains(IncidentServiceGrpc.SERVICE_NAME)) {
             return Optional.of("cannot search the history, list losses, or list and extend self-preservation");

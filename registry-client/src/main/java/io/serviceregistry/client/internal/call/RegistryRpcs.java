@@ -63,6 +63,8 @@ import io.serviceregistry.proto.v1.GetInstanceResponse;
 import io.serviceregistry.proto.v1.ImportInstanceRequest;
 import io.serviceregistry.proto.v1.ImportInstanceResponse;
 import io.serviceregistry.proto.v1.IncidentServiceGrpc;
+import io.serviceregistry.proto.v1.ListConsumersRequest;
+import io.serviceregistry.proto.v1.ListConsumersResponse;
 import io.serviceregistry.proto.v1.ListGrantsRequest;
 import io.serviceregistry.proto.v1.ListGrantsResponse;
 import io.serviceregistry.proto.v1.ListHistoryRequest;
@@ -403,6 +405,15 @@ public final class RegistryRpcs implements RegistrationRpcs {
                 CallRetrySafety.READ,
                 ListMissingRightsResponse::getHeader);
         return caller.call(call.upToDateIf(response -> false).pinnedTo(address), limits());
+    }
+
+    public CompletableFuture<ListConsumersResponse> listConsumers(ListConsumersRequest request) {
+        var call = new UnaryCallSpec<>(
+                DiagnosticsServiceGrpc.getListConsumersMethod(),
+                request,
+                CallRetrySafety.READ,
+                ListConsumersResponse::getHeader);
+        return caller.call(call.upToDateIf(response -> false), limits());
     }
 
     public CompletableFuture<GetDiagnosticsResponse> diagnostics(String address) {

@@ -264,7 +264,7 @@ final class RetryingCall<Q, R> {
             failCall(finalError.isRetrySafe() || GrpcExceptionMapper.isDefinitive(error) ? error : finalError);
             return;
         }
-        if (call.isFederation() && handleUnsupported(error)) {
+        if (call.skipsOlderNodes() && handleUnsupported(error)) {
             return;
         }
         if (!error.isRetrySafe() || caller.isClosed() || enough || tlsFailsOnAllNodes()) {

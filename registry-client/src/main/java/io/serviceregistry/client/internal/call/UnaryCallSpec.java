@@ -2,6 +2,7 @@ package io.serviceregistry.client.internal.call;
 
 import io.grpc.MethodDescriptor;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.function.Function;
@@ -53,6 +54,11 @@ record UnaryCallSpec<Q, R>(
 
     boolean isAdmin() {
         return AdminServiceGrpc.SERVICE_NAME.equals(method.getServiceName());
+    }
+
+    /** Returns true if the call should move to another node if one runs a release that lacks the method. */
+    boolean skipsOlderNodes() {
+        return isFederation() || method.equals(DiagnosticsServiceGrpc.getListConsumersMethod());
     }
 
     boolean isFederation() {

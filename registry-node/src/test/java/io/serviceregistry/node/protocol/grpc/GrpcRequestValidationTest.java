@@ -19,6 +19,7 @@ import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.protocol.grpc.InvalidRequestCases.Row;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.IncidentServiceGrpc;
@@ -50,6 +51,7 @@ class GrpcRequestValidationTest {
     private static final List<ServiceDescriptor> SERVICES = List.of(
             RegistrationServiceGrpc.getServiceDescriptor(),
             DiscoveryServiceGrpc.getServiceDescriptor(),
+            DiagnosticsServiceGrpc.getServiceDescriptor(),
             AdminServiceGrpc.getServiceDescriptor(),
             AccessServiceGrpc.getServiceDescriptor(),
             LockServiceGrpc.getServiceDescriptor(),
