@@ -24,6 +24,15 @@ class ConsumerActivity {
         }
     }
 
+    /** Records a use and returns true, unless the activity is so close to its expiry that a concurrent sweep could remove it. */
+    final boolean tryTouch(long nowNanos) {
+        boolean recent = idleNanos(nowNanos) < RETENTION_NANOS / 2;
+        if (recent) {
+            touch(nowNanos);
+        }
+        return recent;
+    }
+
     final void openWatch() {
         watches.incrementAndGet();
     }

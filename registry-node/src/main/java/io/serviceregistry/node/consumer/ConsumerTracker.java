@@ -16,10 +16,13 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the clients that read or watch each service on this node. The records are independent of the catalog, and so outlive the
- * instances. Thread-safe. A repeated read takes no lock; the lock only guards adding and removing records.
+ * instances. Thread-safe. The lock guards adding and removing records. A frequent reader never takes it, even if it has no record.
  *
  * <p>A record is never evicted, so a flood cannot displace a consumer. A consumer that finds its {@link Pool} full is counted in an overflow
  * activity instead, which marks the service's report as incomplete for as long as the consumer would have been listed.
@@ -71,7 +74,7 @@ public final class ConsumerTracker {
         /** Returns the caller's permissions. */
         Permissions permissions();
 
-        /** Returns true if the service has instances, or for {@link #ALL_SERVICES} the namespace. Not called for a repeated read. */
+        /** Returns true if the service has instances, or for {@link #ALL_SERVICES} the namespace. */
         boolean isRegistered(ServiceKey service, boolean ignoreCase);
     }
 
@@ -89,7 +92,7 @@ public final class ConsumerTracker {
 
     private static final class ServiceRecord {
         final Map<ConsumerId, ConsumerRecord> consumers = new ConcurrentHashMap<>();
-        final long[] usedBytes = new long[Pool.values().length];
+        final AtomicLongArray usedBytes = new AtomicLongArray(Pool.values().length);
         final Pool pool;
         final ConsumerActivity overflow;
 
@@ -106,7 +109,7 @@ public final class ConsumerTracker {
     }
 
     private final Map<ServiceKey, ServiceRecord> services = new ConcurrentHashMap<>();
-    private final long[] usedBytes = new long[Pool.values().length];
+    private final AtomicLongArray usedBytes = new AtomicLongArray(Pool.values().length);
     private final ConsumerActivity[] buckets = new ConsumerActivity[2 * OVERFLOW_BUCKETS];
     private final Clock clock;
     private final long maxBytes;
@@ -202,8 +205,8 @@ public final class ConsumerTracker {
         });
     }
 
-    synchronized long usedBytes() {
-        return Arrays.stream(usedBytes).sum();
+    long usedBytes() {
+        return IntStream.range(0, usedBytes.length()).mapToLong(usedBytes::get).sum();
     }
 
     private ConsumerActivity touch(ServiceKey requested, ConsumerId id, ReadContext context) {
@@ -212,14 +215,14 @@ public final class ConsumerTracker {
         ServiceKey key = ignoreCase ? lowerCase(requested) : requested;
         ServiceRecord service = services.get(key);
         ConsumerActivity activity = service == null ? null : service.consumers.get(id);
-        // A record near its expiry is touched under the lock, because a sweep may be removing it.
-        if (activity != null && activity.idleNanos(nowNanos) < ConsumerActivity.RETENTION_NANOS / 2) {
-            activity.touch(nowNanos);
-        } else {
+        if (activity == null || !activity.tryTouch(nowNanos)) {
             boolean registered = (service != null && service.registered) || context.isRegistered(requested, ignoreCase);
-            synchronized (this) {
-                activity = findOrAdd(key, id, registered, nowNanos);
-                activity.touch(nowNanos);
+            activity = activity == null ? overflowIfFull(key, service, id, Pool.of(registered, id.protocol())) : null;
+            if (activity == null || !activity.tryTouch(nowNanos)) {
+                synchronized (this) {
+                    activity = findOrAdd(key, id, registered, nowNanos);
+                    activity.touch(nowNanos);
+                }
             }
         }
         if (isNamespace(key)
@@ -233,48 +236,53 @@ public final class ConsumerTracker {
     /** Returns the consumer's record, or an overflow activity if there is no memory for it. The caller must hold the lock. */
     private ConsumerActivity findOrAdd(ServiceKey key, ConsumerId id, boolean registered, long nowNanos) {
         Pool pool = Pool.of(registered, id.protocol());
-        int index = pool.ordinal();
-        long poolBytes = maxBytes / 16 * pool.sixteenths;
-        long bytes = bytes(key, id);
         ServiceRecord service = services.get(key);
+        ConsumerActivity existing = service == null ? null : service.consumers.get(id);
+        existing = existing == null ? overflowIfFull(key, service, id, pool) : existing;
+        if (existing != null) {
+            return existing;
+        }
         if (service == null) {
-            if (usedBytes[index] + bytes(key) + bytes > poolBytes) {
-                return bucket(key);
-            }
             service = new ServiceRecord(pool, nowNanos);
             service.usesBucket = !bucket(key).isExpired(nowNanos);
             services.put(key, service);
-            usedBytes[index] += bytes(key);
+            usedBytes.addAndGet(pool.ordinal(), bytes(key));
         }
         if (registered) {
             service.registered = true;
         }
-        ConsumerRecord consumer = service.consumers.get(id);
-        if (consumer == null) {
-            // One service may use half of a pool, so that a flood of its name leaves memory for the others.
-            if (usedBytes[index] + bytes > poolBytes || service.usedBytes[index] + bytes > poolBytes / 2) {
-                return service.overflow;
-            }
-            consumer = new ConsumerRecord(pool, nowNanos);
-            service.consumers.put(id, consumer);
-            service.usedBytes[index] += bytes;
-            usedBytes[index] += bytes;
-        }
+        ConsumerRecord consumer = new ConsumerRecord(pool, nowNanos);
+        service.consumers.put(id, consumer);
+        service.usedBytes.addAndGet(pool.ordinal(), bytes(key, id));
+        usedBytes.addAndGet(pool.ordinal(), bytes(key, id));
         return consumer;
+    }
+
+    /** Returns the overflow activity that counts a new consumer, or null if there is memory for its record. */
+    private @Nullable ConsumerActivity overflowIfFull(
+            ServiceKey key, @Nullable ServiceRecord service, ConsumerId id, Pool pool) {
+        long poolBytes = maxBytes / 16 * pool.sixteenths;
+        long freeBytes = poolBytes - usedBytes.get(pool.ordinal());
+        if (service == null) {
+            return bytes(key) + bytes(key, id) > freeBytes ? bucket(key) : null;
+        }
+        // One service may use half of a pool, so that a flood of its name leaves memory for the others.
+        long freeShareBytes = poolBytes / 2 - service.usedBytes.get(pool.ordinal());
+        return bytes(key, id) > Math.min(freeBytes, freeShareBytes) ? service.overflow : null;
     }
 
     private synchronized void removeIfExpired(ServiceKey key, ServiceRecord service, ConsumerId id, long nowNanos) {
         ConsumerRecord consumer = service.consumers.get(id);
         if (consumer != null && consumer.isExpired(nowNanos)) {
             service.consumers.remove(id);
-            service.usedBytes[consumer.pool.ordinal()] -= bytes(key, id);
-            usedBytes[consumer.pool.ordinal()] -= bytes(key, id);
+            service.usedBytes.addAndGet(consumer.pool.ordinal(), -bytes(key, id));
+            usedBytes.addAndGet(consumer.pool.ordinal(), -bytes(key, id));
         }
     }
 
     private synchronized void removeIfUnused(ServiceKey key, ServiceRecord service, long nowNanos) {
         if (service.consumers.isEmpty() && service.overflow.isExpired(nowNanos) && services.remove(key, service)) {
-            usedBytes[service.pool.ordinal()] -= bytes(key);
+            usedBytes.addAndGet(service.pool.ordinal(), -bytes(key));
         }
     }
 
