@@ -3,12 +3,14 @@ package io.serviceregistry.node.protocol.grpc.service;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.stub.StreamObserver;
+import io.netty.util.NetUtil;
 import io.serviceregistry.node.api.cluster.ClusterEvent;
 import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.consumer.ConsumerTracker;
+import io.serviceregistry.node.consumer.ConsumerUsage;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.mapper.ConsumerProtoMapper;
 import io.serviceregistry.node.mapper.NodeStatusMapper;
@@ -20,6 +22,7 @@ import io.serviceregistry.proto.v1.GetDiagnosticsRequest;
 import io.serviceregistry.proto.v1.GetDiagnosticsResponse;
 import io.serviceregistry.proto.v1.ListConsumersRequest;
 import io.serviceregistry.proto.v1.ListConsumersResponse;
+import io.serviceregistry.proto.v1.ServiceConsumer;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.io.UncheckedIOException;
 import java.time.Instant;
@@ -68,7 +71,7 @@ final class DiagnosticsGrpcService extends DiagnosticsServiceGrpc.DiagnosticsSer
                 page -> ListConsumersResponse.newBuilder()
                         .setHeader(headers.of(page.view()))
                         .addAllConsumers(page.consumers().stream()
-                                .map(ConsumerProtoMapper::consumer)
+                                .map(DiagnosticsGrpcService::consumer)
                                 .toList())
                         .addAllNodes(page.nodes().stream()
                                 .map(ConsumerProtoMapper::node)
@@ -77,6 +80,17 @@ final class DiagnosticsGrpcService extends DiagnosticsServiceGrpc.DiagnosticsSer
                         .setHomeCluster(page.homeCluster())
                         .setNextPageToken(page.nextPageToken())
                         .build());
+    }
+
+    /** Converts a row. An IPv6 address gets the short form of RFC 5952, in which instances usually register it. */
+    static ServiceConsumer consumer(ConsumerUsage row) {
+        ServiceConsumer consumer = ConsumerProtoMapper.consumer(row);
+        byte[] address = NetUtil.createByteArrayFromIpAddressString(row.address());
+        return address == null
+                ? consumer
+                : consumer.toBuilder()
+                        .setAddress(NetUtil.bytesToIpAddress(address))
+                        .build();
     }
 
     private CompletableFuture<GetDiagnosticsResponse> collect(ApiCaller caller) {
