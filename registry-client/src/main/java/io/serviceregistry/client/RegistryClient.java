@@ -65,8 +65,8 @@ public final class RegistryClient implements AutoCloseable {
     private final ClientRuntime runtime;
     private final AsyncRegistryClient async;
 
-    private RegistryClient(ClientConfig config, ClientCredentials credentials) {
-        this.runtime = new ClientRuntime(config, credentials);
+    private RegistryClient(ClientConfig config, ClientCredentials credentials, boolean listedAsConsumer) {
+        this.runtime = new ClientRuntime(config, credentials, listedAsConsumer);
         this.async = new AsyncRegistryClient(runtime);
     }
 
@@ -672,6 +672,7 @@ public final class RegistryClient implements AutoCloseable {
         private Duration closeTimeout = Duration.ofSeconds(3);
         private @Nullable Duration attemptTimeout;
         private boolean learnMembers = true;
+        private boolean listedAsConsumer = true;
         private @Nullable ClientTls tls;
         private @Nullable BearerToken token;
 
@@ -694,6 +695,15 @@ public final class RegistryClient implements AutoCloseable {
         /** Sets the name of the client in logs, thread names and metrics. The default is "registry-client". */
         public Builder name(String name) {
             this.name = name;
+            return this;
+        }
+
+        /**
+         * Sets whether lookups and watches make this client a {@linkplain RegistryClient#listConsumers consumer} of their services. The
+         * default is true. Disable it in a tool that inspects services without calling them.
+         */
+        public Builder listedAsConsumer(boolean listedAsConsumer) {
+            this.listedAsConsumer = listedAsConsumer;
             return this;
         }
 
@@ -797,7 +807,8 @@ public final class RegistryClient implements AutoCloseable {
             Duration attempt = attemptTimeout == null ? ClientConfig.defaultAttempt(callDeadline) : attemptTimeout;
             return new RegistryClient(
                     new ClientConfig(name, addresses, callDeadline, attempt, closeTimeout, learnMembers, tls),
-                    new ClientCredentials(tls == null ? null : tls.files(), token, tlsByCluster, tokenByCluster));
+                    new ClientCredentials(tls == null ? null : tls.files(), token, tlsByCluster, tokenByCluster),
+                    listedAsConsumer);
         }
     }
 }

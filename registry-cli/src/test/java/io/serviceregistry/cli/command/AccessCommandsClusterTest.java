@@ -108,6 +108,7 @@ class AccessCommandsClusterTest {
         run(0, "discover ledger --token-file billing.token");
         run(0, "discover ledger --token-file ledger.token");
         run(7, "discover vault --token-file billing.token");
+        run(0, "weight set ledger --all --weight 5" + ANA); // looks up the service, but is no consumer
         run(0, "deregister ledger l1 --token-file ledger.token");
 
         assertThat(run(0, "consumers ledger --limit 1 --token-file ledger.token"))

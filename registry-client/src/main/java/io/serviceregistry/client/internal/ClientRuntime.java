@@ -1,5 +1,8 @@
 package io.serviceregistry.client.internal;
 
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.serviceregistry.client.BackupProgress;
 import io.serviceregistry.client.BackupSummary;
 import io.serviceregistry.client.CallObserver;
@@ -33,6 +36,7 @@ import io.serviceregistry.client.internal.view.LiveServiceView;
 import io.serviceregistry.client.internal.watch.CountingWatchStreams;
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
 import io.serviceregistry.client.internal.watch.WatchListenerAdapter;
+import io.serviceregistry.internal.ConsumerHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +73,7 @@ public final class ClientRuntime implements AutoCloseable {
     private final DeregisterOnExitHook exitHook;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    public ClientRuntime(ClientConfig config, ClientCredentials credentials) {
+    public ClientRuntime(ClientConfig config, ClientCredentials credentials, boolean listedAsConsumer) {
         this.config = config;
         environment = ClientEnvironment.forClient(config.name());
         notifier = environment.notifier();
@@ -78,7 +82,9 @@ public final class ClientRuntime implements AutoCloseable {
                 environment.scheduler(),
                 environment.watcher(),
                 notifier,
-                environment.channelOptions(),
+                listedAsConsumer
+                        ? environment.channelOptions()
+                        : environment.channelOptions().andThen(ClientRuntime::markUnlisted),
                 new RpcCounters(),
                 new CopyOnWriteArrayList<>(),
                 new LeaseCounters(),
@@ -91,6 +97,12 @@ public final class ClientRuntime implements AutoCloseable {
         loops = new BackgroundLoop.Group(environment.unqueued(), ClusterConnection.BACKGROUND_BACKOFF);
         exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), BlockingCalls::await);
         credentials.reloadable().forEach(this::scheduleTlsReload);
+    }
+
+    private static void markUnlisted(NettyChannelBuilder channel) {
+        Metadata headers = new Metadata();
+        headers.put(ConsumerHeader.KEY, ConsumerHeader.NONE);
+        channel.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     private void scheduleTlsReload(ClientTlsContexts tls) {

@@ -15,7 +15,7 @@ public enum ConsumerProtocol {
     PROMETHEUS,
     /** A node of another cluster that mirrors a namespace. */
     FEDERATION,
-    /** The web UI or the node itself, whose reads are not recorded. */
+    /** The web UI, an administrative tool or the node itself, whose reads are not recorded. */
     NONE;
 
     /** Precedes the address of a DNS caller. The address can be spoofed, so it must not share a rate limit with the other APIs. */

@@ -48,7 +48,6 @@ class ConsumersClusterTest {
     @ParameterizedTest
     @CsvSource({
         "/v1/namespaces/default/services/@/instances, rest",
-        "/v1/namespaces/default/services/@/instances/i1, rest",
         "/v1/clusters/west/namespaces/default/services/@/instances, rest in west",
         "/v1/failover/namespaces/default/services/@/instances, rest",
         "/discover/@, simple",
@@ -154,16 +153,23 @@ class ConsumersClusterTest {
         }
     }
 
-    @Test
-    void aEurekaQueryThatNamesNoServiceIsListedForTheServiceThatItFinds() throws Exception {
-        clusters.register(EAST, "default", service, service + "-id", "http://10.0.0.1:80");
-        get("/eureka/instances/@-id", "*/*");
+    @ParameterizedTest
+    @ValueSource(strings = {"/eureka/instances/@-id", "/eureka/vips/@-vip"})
+    void aEurekaQueryThatNamesNoServiceIsListedForTheServiceThatItFinds(String path) throws Exception {
+        String instance = """
+            {"instance": {"instanceId": "@-id", "app": "@", "vipAddress": "@-vip", "hostName": "10.0.0.1", "ipAddr": "10.0.0.1",
+             "status": "UP", "port": {"$": 80}, "dataCenterInfo": {"name": "MyOwn"}, "leaseInfo": {"durationInSecs": 3600}}}""";
+        var http = new ClusterHttpClient(clusters.nodes(EAST));
+        assertThat(http.status("POST", "n1", "/eureka/apps/" + service, instance.replace("@", service)))
+                .isEqualTo(204);
+        get(path, "*/*");
 
         assertThat(rows(EAST, false)).containsExactly("eureka");
     }
 
     @Test
-    void theWebUiIsNotListed() throws Exception {
+    void theWebUiAndAReadOfOneInstanceAreNotListed() throws Exception {
+        get("/v1/namespaces/default/services/@/instances/i1", "*/*");
         get("/v1/namespaces/default/services/@/instances", "application/vnd.registry.ui, */*");
         get("/v1/watch:poll?services=@", "application/vnd.registry.ui, */*");
         assertThat(rows(EAST, false)).isEmpty();

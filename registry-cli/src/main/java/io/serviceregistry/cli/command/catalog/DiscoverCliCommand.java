@@ -14,6 +14,7 @@ import io.serviceregistry.cli.output.text.ServiceFormatter;
 import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ClusterResult;
 import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceQuery;
 import org.jspecify.annotations.Nullable;
@@ -74,9 +75,10 @@ public final class DiscoverCliCommand extends CliCommand {
                 .withSelector(selector.value())
                 .withRead(consistency.options(choice));
         ServiceQuery query = zone == null ? allZones : zone.applyTo(allZones);
-        ClusterResult<ServiceInstances> found = session.client()
-                .discovery(choice)
-                .discover(query.withLimit(limit).withPageToken(pageToken));
+        ClusterResult<ServiceInstances> found;
+        try (RegistryClient client = session.connectAsConsumer()) {
+            found = client.discovery(choice).discover(query.withLimit(limit).withPageToken(pageToken));
+        }
         boolean federated = !choice.equals(ClusterChoice.DEFAULT);
         ObjectNode json = ServiceJson.of(namespace.value(), found.value());
         session.print(federated ? ServiceJson.withCluster(json, found) : json, () -> print(found, federated));

@@ -150,9 +150,16 @@ public final class CliInvocationContext {
      */
     public RegistryClient client() {
         if (client == null) {
-            client = connect(addressesForOneCall());
+            client = builder(addressesForOneCall(), credentialsResolver.forDefaultNodes())
+                    .listedAsConsumer(false)
+                    .build();
         }
         return client;
+    }
+
+    /** Creates a client like {@link #client()}, except that it is listed as a consumer of the services that it reads. */
+    public RegistryClient connectAsConsumer() {
+        return connect(addressesForOneCall());
     }
 
     void closeClient() {

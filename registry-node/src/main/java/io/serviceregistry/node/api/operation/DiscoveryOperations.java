@@ -162,7 +162,7 @@ public final class DiscoveryOperations {
             ApiCaller caller, InstanceKey instance, ReadConsistencyParameters read) {
         InstanceKey key = InstanceValidator.key("key", instance);
         return view(caller, AccessScope.of(key.service()), read).thenApply(from -> {
-            from.recordRead(key.service());
+            // Records no consumer, because registrants read their own instances this way.
             Optional<InstanceView> found = from.view().find(key);
             from.requireKnown(found::isPresent);
             return new InstanceResult(from, found.orElseThrow(() -> new NoSuchInstanceException(key, from)));

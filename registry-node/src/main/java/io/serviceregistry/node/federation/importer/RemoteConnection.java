@@ -10,6 +10,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.serviceregistry.internal.ConsumerHeader;
 import io.serviceregistry.internal.HostNameResolver;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.federation.RemoteCluster;
@@ -18,7 +19,6 @@ import io.serviceregistry.node.mirror.MirrorImportException;
 import io.serviceregistry.node.mirror.RemotePosition;
 import io.serviceregistry.node.net.listener.GrpcTransport;
 import io.serviceregistry.node.net.listener.ReloadingSslContext;
-import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.ErrorReason;
@@ -217,7 +217,7 @@ final class RemoteConnection {
     private <Q, R> void start(
             ClientCall<Q, R> call, Q request, Consumer<R> onMessage, BiConsumer<Status, Metadata> onClose) {
         Metadata headers = new Metadata();
-        headers.put(CallerContext.MIRROR, "true");
+        headers.put(ConsumerHeader.KEY, ConsumerHeader.FEDERATION);
         if (!remote.token().isEmpty()) {
             headers.put(AUTHORIZATION, "Bearer " + remote.token());
         }

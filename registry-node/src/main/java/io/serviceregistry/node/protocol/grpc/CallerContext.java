@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.serviceregistry.internal.ConsumerHeader;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.value.TrustedProxies;
@@ -23,9 +24,6 @@ import java.util.concurrent.CompletionStage;
  * context.
  */
 public final class CallerContext implements ServerInterceptor {
-    /** The header with which a node of another cluster marks the calls of its mirrors. It only labels the consumer. */
-    public static final Metadata.Key<String> MIRROR =
-            Metadata.Key.of("registry-mirror", Metadata.ASCII_STRING_MARSHALLER);
 
     /** The end of an in-process call, whose context is never cancelled. */
     static final Context.Key<CompletionStage<?>> ENDED = Context.key("ended");
@@ -81,7 +79,11 @@ public final class CallerContext implements ServerInterceptor {
         RequestCredentials credentials = RequestCredentials.of(
                 Objects.requireNonNullElse(headers.getAll(AUTHORIZATION), List.of()),
                 call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-        ConsumerProtocol protocol = headers.containsKey(MIRROR) ? ConsumerProtocol.FEDERATION : ConsumerProtocol.GRPC;
+        ConsumerProtocol protocol = switch (Objects.requireNonNullElse(headers.get(ConsumerHeader.KEY), "")) {
+            case ConsumerHeader.FEDERATION -> ConsumerProtocol.FEDERATION;
+            case ConsumerHeader.NONE -> ConsumerProtocol.NONE;
+            default -> ConsumerProtocol.GRPC;
+        };
         return Contexts.interceptCall(
                 withCaller(new ApiCaller(address, Duration.ZERO, credentials, protocol)), call, headers, next);
     }
