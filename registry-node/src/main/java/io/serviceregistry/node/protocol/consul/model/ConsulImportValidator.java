@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -55,7 +56,10 @@ public final class ConsulImportValidator {
             throw invalid("an invalid address");
         }
         requireNoConflict(spec, data, view);
-        return data.toOrigin();
+        InstanceKey node = StoredConsulNode.registration(data.node())
+                .key(ConsulOriginFields.nodeNamespace(spec.key().service().namespace()));
+        // A service that records the failed agent of a missing node would be removed at once.
+        return (view.find(node).isPresent() ? data : data.withNode(data.node().withSynced(null))).toOrigin();
     }
 
     private static boolean isComplete(JsonNode json) {
@@ -109,13 +113,18 @@ public final class ConsulImportValidator {
         }
     }
 
-    /** Rejects an id that would make the owner's requests ambiguous, and a missing node that would move the services now on it. */
+    /** Rejects an id that would make the owner's requests ambiguous, and a missing node that would move or fail the services now on it. */
     private static void requireNoConflict(InstanceSpec spec, ConsulInstanceData data, CatalogView view) {
         Optional<String> ofNode = ConsulOriginFields.findNamespaceOfNode(spec);
         String namespace = ofNode.orElse(spec.key().service().namespace());
         boolean createsNode = ofNode.isPresent() && view.find(spec.key()).isEmpty();
         for (InstanceSpec neighbor : othersOnNode(spec.key(), namespace, view)) {
             ConsulInstanceData other = ConsulInstanceData.of(neighbor);
+            if (createsNode
+                    && !other.copied()
+                    && (!spec.checks().isEmpty() || spec.status() != DeclaredInstanceStatus.UP)) {
+                throw conflict(neighbor, "this Consul node without its checks or maintenance mode");
+            }
             if (other.copied() || (other.node().guest() && !data.node().guest())) {
                 continue; // any registrant can be a guest, and must not be able to block an import
             }
