@@ -10,6 +10,7 @@ import io.serviceregistry.client.GrantRequest;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
+import io.serviceregistry.client.ProtocolInstance;
 import io.serviceregistry.client.RegisterCondition;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
@@ -85,6 +86,9 @@ public final class ChangeWriter {
                 .sorted(Comparator.<PlannedChange, Boolean>comparing(
                                 change -> live.permissions().dependsOn(change.current()))
                         .thenComparing(change -> change.action() == Action.DELETE)
+                        // A Consul node precedes the services that take their address and health from it.
+                        .thenComparing(change ->
+                                !(change.resource() instanceof ProtocolInstanceResource node && node.isConsulNode()))
                         .thenComparing(PlannedChange::id))
                 .collect(Collectors.toCollection(ArrayList::new));
         // Only the registry knows its kv.max-value-size. The largest value goes first, so that it is rejected
@@ -109,7 +113,11 @@ public final class ChangeWriter {
             case KEY -> writeKeys(first.id().namespace(), changes);
             case OVERRIDE -> List.of(writeOverride(first, (OverrideResource) first.resource()));
             case WEIGHT -> List.of(writeWeight(first, (WeightResource) first.resource()));
-            case INSTANCE -> List.of(writeInstance(first, (InstanceResource) first.resource()));
+            case INSTANCE ->
+                List.of(
+                        first.resource() instanceof ProtocolInstanceResource imported
+                                ? importInstance(first, imported)
+                                : writeInstance(first, (InstanceResource) first.resource()));
             case GRANT -> List.of(writeGrant(first, (GrantResource) first.resource()));
         };
     }
@@ -187,6 +195,27 @@ public final class ChangeWriter {
         return change;
     }
 
+    private PlannedChange importInstance(PlannedChange change, ProtocolInstanceResource desired) {
+        if (!(change.current() instanceof ProtocolInstanceResource planned)) {
+            client.importInstance(desired.instance());
+            return change;
+        }
+        ProtocolInstanceResource latest = client.previewImport(desired.instance())
+                .map(ProtocolInstanceResource::new)
+                .filter(stored ->
+                        stored.instance().leaseId() == planned.instance().leaseId()
+                                && stored.fields().equals(planned.fields()))
+                .orElseThrow(() -> conflict(change));
+        ProtocolInstance replacement = desired.replacing(latest);
+        if (change.action() == Action.VERIFY) {
+            // An update of the checks keeps the data of the protocol.
+            InstanceResource common = new InstanceResource(replacement.spec(), 0);
+            return writeInstance(new PlannedChange(Action.VERIFY, common, latest.common(), ""), common);
+        }
+        client.importInstance(replacement);
+        return change;
+    }
+
     private PlannedChange writeOverride(PlannedChange change, OverrideResource desired) {
         requireUnchanged(change, live.findOverride(change.id()).orElse(null));
         client.setOverride(desired.toRequest());
@@ -204,6 +233,8 @@ public final class ChangeWriter {
         Grant grant = desired.grant();
         if (change.action() == Action.DELETE) {
             client.revokeGrant(grant.who());
+        } else if (desired.fromBackup() && change.current() instanceof GrantResource stored) {
+            return restoreGrant(change, desired, stored);
         } else {
             client.setGrant(new GrantRequest(
                     grant.who(),
@@ -213,6 +244,21 @@ public final class ChangeWriter {
                     change.current() == null ? desired.tokenHash() : ""));
         }
         return change;
+    }
+
+    /** Sends the backup's hash with an existing grant, so that a new token of the same name never gets the rules of the old one. */
+    private PlannedChange restoreGrant(PlannedChange change, GrantResource desired, GrantResource stored) {
+        boolean verify = change.action() == Action.VERIFY;
+        Grant grant = verify ? stored.grant() : desired.grant();
+        try {
+            client.setGrant(new GrantRequest(grant.who(), grant.rules(), grant.note(), null, desired.tokenHash()));
+            return verify ? new PlannedChange(Action.UNCHANGED, desired, stored, "") : change;
+        } catch (RegistryException e) {
+            if (e.reason() != ErrorReason.TOKEN_EXISTS) {
+                throw e;
+            }
+            return new PlannedChange(Action.SKIP, desired, stored, "the token now has another secret: revoke it first");
+        }
     }
 
     private void requireUnchanged(PlannedChange change, @Nullable ManagedResource latest) {

@@ -13,13 +13,18 @@ import org.jspecify.annotations.Nullable;
  * A grant. Its ownership mark ends its note. The mark of a token also has the start of the token's hash, which the cluster does not reveal.
  *
  * @param tokenHash the hash with which a missing token is created, or empty
+ * @param fromBackup true if the hash is from a backup. Only a write can compare it with that of an existing token
  */
-public record GrantResource(Grant grant, String tokenHash) implements ManagedResource {
+public record GrantResource(Grant grant, String tokenHash, boolean fromBackup) implements ManagedResource {
 
     static final Rule ADMIN = Rule.parse("admin");
 
     private static final Pattern MARK = Pattern.compile(" ?\\[apply-set ([\\w.-]+):([0-9a-f]{8})([0-9a-f]*)]\\z");
     private static final int HASH_DIGITS = 8;
+
+    public GrantResource(Grant grant, String tokenHash) {
+        this(grant, tokenHash, false);
+    }
 
     public GrantResource markedBy(ApplySet set) {
         String mark = "[apply-set " + set.name() + ':' + checksum() + hashPrefix() + ']';
@@ -56,6 +61,11 @@ public record GrantResource(Grant grant, String tokenHash) implements ManagedRes
     }
 
     @Override
+    public String ownerMark() {
+        return findMark().map(mark -> mark.group(1)).orElse("");
+    }
+
+    @Override
     public boolean isOwnedBy(ApplySet set) {
         return findMark().filter(mark -> mark.group(1).equals(set.name())).isPresent();
     }
@@ -68,9 +78,11 @@ public record GrantResource(Grant grant, String tokenHash) implements ManagedRes
     @Override
     public Optional<String> findObstacle(@Nullable ManagedResource current) {
         if (current == null && tokenHash.isEmpty() && grant.who().startsWith("token:")) {
-            return Optional.of("the token does not exist: add the token-hash that 'token new' prints");
+            return Optional.of("the token does not exist: add the token-hash that 'token new --for-apply' prints,"
+                    + " or restore it with 'backup import FILE --grants " + grant.who() + "'");
         }
         if (current instanceof GrantResource stored
+                && !fromBackup
                 && !tokenHash.isEmpty()
                 && stored.findMark()
                         .filter(mark -> mark.group(3).equals(hashPrefix()))

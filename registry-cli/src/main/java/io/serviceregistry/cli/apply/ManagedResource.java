@@ -7,7 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /** An immutable key, override, instance or grant, as a source describes it or as the cluster stores it. */
 public sealed interface ManagedResource
-        permits KeyResource, OverrideResource, WeightResource, InstanceResource, GrantResource {
+        permits KeyResource,
+                OverrideResource,
+                WeightResource,
+                InstanceResource,
+                ProtocolInstanceResource,
+                GrantResource {
 
     ResourceId id();
 
@@ -22,7 +27,7 @@ public sealed interface ManagedResource
         return false;
     }
 
-    /** Returns a value that identifies the owner among the versions of this key or instance. */
+    /** Returns a value that identifies the owner among the versions of this resource. */
     default String ownerMark() {
         return "";
     }

@@ -14,7 +14,8 @@ public record ResourceSelector(ResourceKind kind, String namespace, String patte
                 && id.namespace().equals(namespace)
                 && (kind == ResourceKind.KEY
                         ? id.name().startsWith(pattern)
-                        : AccessSyntax.matches(pattern, id.name()) || id.name().startsWith(pattern + '/'));
+                        : AccessSyntax.matches(pattern, id.name())
+                                || (kind != ResourceKind.GRANT && id.name().startsWith(pattern + '/')));
     }
 
     @Override

@@ -1,8 +1,7 @@
 package io.serviceregistry.cli.apply.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.cli.apply.InstanceResource;
+import io.serviceregistry.cli.apply.ProtocolInstanceResource;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.Endpoint;
@@ -10,9 +9,10 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.Probe;
+import io.serviceregistry.client.ProtocolInstance;
 import io.serviceregistry.client.ReportedStatus;
+import io.serviceregistry.proto.log.v1.InstanceRecord;
 import io.serviceregistry.proto.log.v1.MetadataEntry;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,12 +24,16 @@ import org.jspecify.annotations.Nullable;
 /** Converts the instance records of a backup to client types. */
 final class BackupInstanceMapper {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** The names under which the Consul API stores TTL checks. */
+    private static final Pattern CONSUL_TTL_CHECK = Pattern.compile("ttl(-\\d+)?");
+
     private static final Pattern ENUM_PREFIX = Pattern.compile("^(STATUS|CHECK_STATUS|PROBE_KIND)_");
 
     private BackupInstanceMapper() {}
 
-    static BackupEntry entry(io.serviceregistry.proto.log.v1.InstanceSpec stored) throws IOException {
+    static BackupEntry entry(InstanceRecord record) {
+        var stored = record.getSpec();
+        String protocol = stored.getOrigin().getDoor();
         InstanceSpec spec = new InstanceSpec(
                 key(stored.getKey()),
                 stored.getEndpointsList().stream()
@@ -40,17 +44,23 @@ final class BackupInstanceMapper {
                 stored.getZone(),
                 stored.getWeight(),
                 ReportedStatus.valueOf(name(stored.getStatus())),
-                stored.getChecksList().stream().map(BackupInstanceMapper::check).toList(),
+                stored.getChecksList().stream()
+                        .map(check -> check(check, protocol))
+                        .toList(),
                 new LeasePolicy(
                         unlessZero(stored.getTtlMillis()),
                         stored.hasRemoveAfterMillis() ? Duration.ofMillis(stored.getRemoveAfterMillis()) : null));
-        InstanceResource resource = new InstanceResource(spec, 0);
         if (!stored.getUnknownFields().asMap().isEmpty()) {
-            return new BackupEntry(resource, "it has fields that need a newer registryctl", "");
+            return new BackupEntry(new InstanceResource(spec, 0), "it has fields that need a newer registryctl");
         }
-        return stored.getOrigin().getDoor().equals("consul")
-                        && resource.findExclusion().isEmpty()
-                ? ofConsul(resource, JSON.readTree(stored.getOrigin().getDocument()))
+        if (protocol.isEmpty()) {
+            return BackupEntry.of(new InstanceResource(spec, 0));
+        }
+        var resource = new ProtocolInstanceResource(
+                new ProtocolInstance(spec, protocol, stored.getOrigin().getDocument(), 0));
+        // Consul lists an expired instance as critical, which is also how its check starts.
+        return record.hasLapsedAtMillis() && !protocol.equals("consul")
+                ? new BackupEntry(resource, "its lease had expired")
                 : BackupEntry.of(resource);
     }
 
@@ -63,20 +73,13 @@ final class BackupInstanceMapper {
         return ENUM_PREFIX.matcher(constant.name()).replaceFirst("");
     }
 
-    /** The public API cannot write Consul's fields. Without them, no Consul client could report check results, which would go stale. */
-    private static BackupEntry ofConsul(InstanceResource resource, JsonNode document) {
-        if (document.path("copied").asBoolean()) {
-            return new BackupEntry(resource, "the Consul bridge manages it", "");
-        }
-        if (resource.spec().checks().stream().anyMatch(check -> check.probe() == null)) {
-            return new BackupEntry(resource, "a Consul client reports its health, and must register it again", "");
-        }
-        return new BackupEntry(resource, "", "imported without its Consul node, service id and Consul-only tags");
-    }
-
-    /** A probed check starts as critical, because its stored result may be outdated. */
-    private static Check check(io.serviceregistry.proto.log.v1.Check check) {
+    /** A probed check and a Consul TTL check start as critical, because their stored results may be outdated. */
+    private static Check check(io.serviceregistry.proto.log.v1.Check check, String protocol) {
         Duration removeAfter = unlessZero(check.getRemoveAfterMillis());
+        if (protocol.equals("consul")
+                && CONSUL_TTL_CHECK.matcher(check.getName()).matches()) {
+            return new Check(check.getName(), CheckStatus.CRITICAL, "", null, removeAfter, 0);
+        }
         return check.hasProbe()
                 ? new Check(check.getName(), CheckStatus.CRITICAL, "", probe(check.getProbe()), removeAfter, 0)
                 : new Check(

@@ -10,10 +10,13 @@ import io.serviceregistry.client.BackupSummary;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Grant;
 import io.serviceregistry.client.OverrideScope;
+import io.serviceregistry.client.Rule;
 import io.serviceregistry.client.StatusOverride;
+import io.serviceregistry.client.Verb;
 import io.serviceregistry.client.WeightOverride;
 import io.serviceregistry.client.WeightScope;
 import io.serviceregistry.client.kv.StoredKey;
+import io.serviceregistry.proto.log.v1.GrantRecord;
 import io.serviceregistry.proto.log.v1.KeyValueRecord;
 import io.serviceregistry.proto.log.v1.OverrideRecord;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
@@ -30,7 +33,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Streams the resources of a verified backup of any release. Holds one record in memory at a time. */
 public final class BackupResourceReader {
@@ -39,6 +44,23 @@ public final class BackupResourceReader {
 
     /** The size of the magic number and the file format version; see backup.proto. */
     private static final int PREFIX_BYTES = Long.BYTES + Integer.BYTES;
+
+    /** The verbs by their stored numbers. */
+    private static final Map<Integer, Verb> VERBS = Map.of(
+            1,
+            Verb.DISCOVER,
+            2,
+            Verb.REGISTER,
+            3,
+            Verb.OPERATE,
+            4,
+            Verb.ADMIN,
+            5,
+            Verb.LOCK,
+            6,
+            Verb.KV_READ,
+            7,
+            Verb.KV_WRITE);
 
     private BackupResourceReader() {}
 
@@ -62,9 +84,7 @@ public final class BackupResourceReader {
                     + Math.max(0, Duration.between(summary.takenAt(), now).toMillis());
             for (SnapshotRecord record = next(file, in); !record.hasEnd(); record = next(file, in)) {
                 switch (record.getRecordCase()) {
-                    case INSTANCE ->
-                        entries.accept(
-                                BackupInstanceMapper.entry(record.getInstance().getSpec()));
+                    case INSTANCE -> entries.accept(BackupInstanceMapper.entry(record.getInstance()));
                     case KEY_VALUE -> entries.accept(BackupEntry.of(key(record.getKeyValue())));
                     case OVERRIDE ->
                         entries.accept(BackupEntry.of(new OverrideResource(override(record.getOverride()), nowMillis)));
@@ -74,7 +94,7 @@ public final class BackupResourceReader {
                     case WEIGHT_OVERRIDE ->
                         entries.accept(
                                 BackupEntry.of(new WeightResource(override(record.getWeightOverride()), nowMillis)));
-                    case GRANT -> entries.accept(grant(record.getGrant().getWho()));
+                    case GRANT -> entries.accept(grant(record.getGrant()));
                     default -> {}
                 }
             }
@@ -89,9 +109,27 @@ public final class BackupResourceReader {
         return record;
     }
 
-    /** Returns a grant by name only. Importing grants would make revoked tokens valid again. */
-    private static BackupEntry grant(String who) {
-        return new BackupEntry(new GrantResource(new Grant(who, List.of(), "", 0), ""), "grants are not imported", "");
+    private static BackupEntry grant(GrantRecord record) {
+        List<Rule> rules = record.getRulesList().stream()
+                .map(rule -> new Rule(
+                        rule.getVerbsList().stream()
+                                .map(number -> VERBS.getOrDefault(number, Verb.UNRECOGNIZED))
+                                .collect(Collectors.toSet()),
+                        rule.getNamespace(),
+                        rule.getService()))
+                .toList();
+        GrantResource resource = new GrantResource(
+                new Grant(record.getWho(), rules, record.getNote(), record.getExpiresAtMillis()),
+                record.getTokenHash(),
+                true);
+        // An unknown field may restrict the grant.
+        boolean understood = record.getUnknownFields().asMap().isEmpty()
+                && record.getRulesList().stream()
+                        .allMatch(rule -> rule.getUnknownFields().asMap().isEmpty()
+                                && VERBS.keySet().containsAll(rule.getVerbsList()));
+        return understood
+                ? BackupEntry.of(resource)
+                : new BackupEntry(resource, "it has fields that need a newer registryctl");
     }
 
     private static KeyResource key(KeyValueRecord record) {

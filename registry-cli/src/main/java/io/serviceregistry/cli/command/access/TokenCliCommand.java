@@ -23,9 +23,9 @@ public final class TokenCliCommand extends CommandGroup {
     @Command(
             name = "new",
             description = {
-                "Generate an operator token and its line for auth.operators.",
+                "Generate a token for auth.operators, or for a grant that apply manages.",
                 "Works offline. The token has all permissions on every node whose auth.operators file"
-                        + " contains the line."
+                        + " contains its line."
             })
     public static final class New extends NamedTokenCommand {
 
@@ -38,20 +38,42 @@ public final class TokenCliCommand extends CommandGroup {
                 description = "Append the token's line to this operators file.")
         private @Nullable Path operators;
 
+        @Option(
+                names = "--for-apply",
+                description = "Print the token's grant for the files of apply, instead of an operator's line.")
+        private boolean forApply;
+
         @Override
         protected void execute() {
             Token token = Token.generate(name);
+            if (forApply && operators != null) {
+                throw new IllegalArgumentException(
+                        "--for-apply and --operators exclude each other: an operator token has all permissions");
+            }
             output.deliver(session, token, () -> {
                 if (operators != null) {
                     OperatorTokensFile.append(operators, token);
                 }
-                return WriteResultJson.empty().put("who", "operator:" + name).put("line", token.operatorLine());
+                return WriteResultJson.empty()
+                        .put("who", forApply ? token.who() : "operator:" + name)
+                        .put("line", forApply ? null : token.operatorLine())
+                        .put("token_hash", token.hash());
             });
-            session.noticeUnlessJson(
-                    operators == null
-                            ? "Add this line to the auth.operators file of each node:\n" + token.operatorLine()
-                            : "Added the token's line to " + operators
-                                    + ". Use this file as auth.operators on each node.");
+            session.noticeUnlessJson(advice(token));
+        }
+
+        private String advice(Token token) {
+            if (operators != null) {
+                return "Added the token's line to " + operators + ". Use this file as auth.operators on each node.";
+            }
+            String grant =
+                    "To give the token limited permissions, add this entry to the grants of apply, and list its rules in allow:\n"
+                            + "- {who: \"" + token.who() + "\", token-hash: \"" + token.hash() + "\", allow: none}";
+            return forApply
+                    ? grant
+                    : grant
+                            + "\nTo give it ALL permissions instead, add this line to the auth.operators file of each node:\n"
+                            + token.operatorLine();
         }
     }
 

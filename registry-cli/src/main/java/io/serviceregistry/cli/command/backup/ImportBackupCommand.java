@@ -1,13 +1,13 @@
 package io.serviceregistry.cli.command.backup;
 
-import io.serviceregistry.cli.apply.ChangePlanner;
 import io.serviceregistry.cli.apply.LiveResourceReader;
+import io.serviceregistry.cli.apply.LockoutGuard;
 import io.serviceregistry.cli.apply.PlannedChange;
-import io.serviceregistry.cli.apply.ResourceId;
 import io.serviceregistry.cli.apply.ResourceKind;
 import io.serviceregistry.cli.apply.ResourceSelector;
-import io.serviceregistry.cli.apply.backup.BackupEntry;
 import io.serviceregistry.cli.apply.backup.BackupResourceReader;
+import io.serviceregistry.cli.apply.backup.BackupSelection;
+import io.serviceregistry.cli.apply.backup.ImportPlanner;
 import io.serviceregistry.cli.command.apply.ChangePlanRunner;
 import io.serviceregistry.cli.command.apply.ResourceSelectionOptions;
 import io.serviceregistry.cli.command.common.CliCommand;
@@ -17,8 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Undo a mistake: copy keys, instances or overrides from a backup into the running cluster.",
+            "Undo a mistake: copy keys, instances, overrides or grants from a backup into the running cluster.",
             "Creates the selected resources that are missing, and deletes nothing. It is safe to repeat. 'backup inspect --list' shows the names in a backup."
         })
 public final class ImportBackupCommand extends CliCommand {
@@ -46,55 +45,58 @@ public final class ImportBackupCommand extends CliCommand {
                     "Select the status and weight overrides of SERVICE, SERVICE/ID or zone:ZONE. The name may end in the wildcard *. Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
+    @Option(
+            names = "--grants",
+            paramLabel = "WHO",
+            description =
+                    "Select a grant, such as token:NAME. Its token becomes valid again, even if it was revoked on purpose. The name may end in the wildcard *. Repeatable.")
+    private List<String> grants = new ArrayList<>();
+
+    @Option(names = "--with-ttl", description = "Also import the selected Consul and Eureka instances that have a TTL.")
+    private boolean withTtl;
+
     @Option(names = "--overwrite", description = "Also replace the selected resources that differ from the backup.")
     private boolean overwrite;
+
+    @Option(
+            names = "--allow-lockout",
+            description = "Overwrite a grant even if the caller loses permissions that the import needs.")
+    private boolean allowLockout;
 
     @Mixin
     private ChangePlanRunner runner = new ChangePlanRunner();
 
     @Override
     protected void execute() throws IOException {
-        List<BackupEntry> entries = readSelected();
+        BackupSelection selected = readSelected();
         LiveResourceReader live = new LiveResourceReader(session.client());
-        ChangePlanner planner = new ChangePlanner(live.current(entries.stream()
-                .filter(entry -> entry.exclusion().isEmpty())
-                .map(BackupEntry::resource)
-                .toList()));
+        ImportPlanner planner = new ImportPlanner(session.client(), live, session.clock(), overwrite, withTtl);
+        List<PlannedChange> plan = planner.plan(selected);
         runner.run(
                 session,
                 live,
-                entries.stream().map(entry -> plan(planner, entry)).toList(),
-                Map.of());
+                allowLockout ? plan : LockoutGuard.protect(live, plan),
+                plan.stream().collect(Collectors.toMap(PlannedChange::id, change -> file.toString())));
+        planner.requireComplete();
     }
 
-    private List<BackupEntry> readSelected() throws IOException {
+    private BackupSelection readSelected() throws IOException {
         List<ResourceSelector> selectors = selection.selectors();
         overrides.forEach(
                 name -> selectors.add(new ResourceSelector(ResourceKind.OVERRIDE, selection.namespace(), name)));
+        grants.forEach(who -> selectors.add(new ResourceSelector(ResourceKind.GRANT, "", who)));
         if (selectors.isEmpty()) {
-            throw new IllegalArgumentException("select what to import with --keys, --service or --overrides");
+            throw new IllegalArgumentException("select what to import with --keys, --service, --overrides or --grants");
         }
         BackupSummary summary = BackupCliCommand.verified(session, file);
-        Map<ResourceId, BackupEntry> entries = new TreeMap<>();
-        BackupResourceReader.read(file, summary, session.clock().now(), entry -> {
-            ResourceId id = entry.resource().id();
-            if (selectors.stream().anyMatch(selector -> selector.matches(id))) {
-                entries.put(id, entry);
-            }
-        });
-        ResourceSelectionOptions.requireMatches(selectors, entries.keySet(), file.toString());
+        BackupSelection selected = new BackupSelection(selectors);
+        BackupResourceReader.read(file, summary, session.clock().now(), selected::offer);
+        ResourceSelectionOptions.requireMatches(
+                selectors,
+                selected.entries().stream().map(entry -> entry.resource().id()).toList(),
+                file.toString());
         session.noticeUnlessJson("Backup of cluster " + TerminalEscaper.escape(summary.clusterId()) + ", taken at "
                 + summary.takenAt() + '.');
-        return List.copyOf(entries.values());
-    }
-
-    private PlannedChange plan(ChangePlanner planner, BackupEntry entry) {
-        if (!entry.exclusion().isEmpty()) {
-            return new PlannedChange(PlannedChange.Action.SKIP, entry.resource(), null, entry.exclusion());
-        }
-        PlannedChange change = planner.restore(entry.resource(), overwrite);
-        return change.reason().isEmpty()
-                ? new PlannedChange(change.action(), change.resource(), change.current(), entry.warning())
-                : change;
+        return selected;
     }
 }

@@ -13,13 +13,22 @@ import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /** One real node with TLS, access control and keys, and the means to run commands against it. In a command, ~ stands for its folder. */
 final class SharedSecureNode implements AutoCloseable {
@@ -28,25 +37,33 @@ final class SharedSecureNode implements AutoCloseable {
     final RegistryClient client;
     private final Node node;
     private final String address;
+    private final int httpPort;
+    private final HttpClient http;
 
     SharedSecureNode() throws Exception {
-        List<Integer> ports = FreePorts.find(3);
+        List<Integer> ports = FreePorts.find(4);
+        httpPort = ports.get(3);
         address = "127.0.0.1:" + ports.get(0);
         run(0, "certs init ~/certs --cluster prod n1=127.0.0.1");
         run(0, "token new ana --out ~/ana.token --operators ~/operators");
         String yaml = """
                 cluster:
                   id: prod
-                  members: [{id: n1, grpc: "%s", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d"}]
+                  members: [{id: n1, grpc: "%s", peer: "127.0.0.1:%d", raft: "127.0.0.1:%d", http: "127.0.0.1:%d"}]
                 node: {id: n1, data-dir: "~/data"}
                 tls: {mode: required, cert: "~/certs/n1/node.pem", key: "~/certs/n1/node.key", ca: "~/certs/ca.pem"}
                 auth: {operators: "~/operators", mode: closed}
                 kv: {enabled: true, max-value-size: 128KiB}
                 checks: {allow: loopback}
-                """.formatted(address, ports.get(1), ports.get(2));
+                consul: {enabled: true, namespace: compat}
+                eureka: {enabled: true, namespace: compat}
+                """.formatted(address, ports.get(1), ports.get(2), httpPort);
         node = Node.start(
                 NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler());
         client = clientWith("ana.token");
+        http = HttpClient.newBuilder()
+                .sslContext(trusting(folder.resolve("certs/ca.pem")))
+                .build();
         eventually().untilAsserted(() -> run(0, "kv put ready yes"));
     }
 
@@ -67,6 +84,35 @@ final class SharedSecureNode implements AutoCloseable {
                 .tls(ClientTls.trusting(folder.resolve("certs/ca.pem")))
                 .tokenFile(folder.resolve(tokenFile))
                 .build();
+    }
+
+    /** Sends JSON with single quotes as an operator, and returns the response. The Consul and Eureka APIs serve the namespace compat. */
+    String http(int status, String method, String path, String json) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + httpPort + path))
+                .header(
+                        "Authorization",
+                        "Bearer "
+                                + Files.readString(folder.resolve("ana.token")).strip())
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')))
+                .build();
+        HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response::body).isEqualTo(status);
+        return response.body();
+    }
+
+    private static SSLContext trusting(Path ca) throws Exception {
+        KeyStore roots = KeyStore.getInstance("JKS");
+        roots.load(null, null);
+        roots.setCertificateEntry(
+                "ca",
+                CertificateFactory.getInstance("X.509")
+                        .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(ca))));
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(roots);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
     }
 
     Path write(String set, String yaml) throws IOException {
