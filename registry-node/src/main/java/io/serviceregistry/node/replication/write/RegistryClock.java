@@ -5,11 +5,17 @@ package io.serviceregistry.node.replication.write;
  *
  * <p>It follows the monotonic clock, but advances by at most two ticks per reading. The rest of a process pause is discarded for good,
  * because no renewal could be received during the pause. It also stays at most one second ahead of the last applied entry, so it stops
- * while nothing commits. It also stops during an {@link ExpirySuspension}.
+ * while nothing commits. It almost stops during an {@link ExpirySuspension}.
  */
 final class RegistryClock {
     static final long MAX_AHEAD_MILLIS = 1_000;
     private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /**
+     * A suspended clock still advances by a millisecond per second. Self-preservation recognizes a replacement by its registration after the
+     * last renewal of an expired lease, which it cannot do if both have the same timestamp.
+     */
+    private static final long SUSPENDED_SLOWDOWN = 1_000;
 
     private final long maxStepNanos;
     private final ExpirySuspension suspension;
@@ -38,7 +44,8 @@ final class RegistryClock {
 
     /** Returns the registry time in milliseconds. Must be called at least once per tick, except after {@link #expectSleep}. */
     long read(long appliedMillis, long nowNanos) {
-        fractionNanos += suspension.elapse(Math.min(nowNanos - readAtNanos, maxStepNanos + sleepNanos));
+        long stepNanos = Math.min(nowNanos - readAtNanos, maxStepNanos + sleepNanos);
+        fractionNanos += Math.max(suspension.elapse(stepNanos), stepNanos / SUSPENDED_SLOWDOWN);
         sleepNanos = 0;
         readAtNanos = nowNanos;
         timeMillis += fractionNanos / NANOS_PER_MILLI;

@@ -367,7 +367,7 @@ class ProposerTest {
             clock.advance(Duration.ofSeconds(1));
             run(Duration.ofMillis(500), log::commitAll);
 
-            assertThat(registryMillisDuring(Duration.ofMillis(4_400))).isZero();
+            assertThat(registryMillisDuring(Duration.ofMillis(4_400))).isLessThanOrEqualTo(5);
             assertThat(proposer.suspension().reason()).contains("stalled");
             assertThat(registryMillisDuring(Duration.ofSeconds(2))).isGreaterThan(1_400);
         }
@@ -377,7 +377,7 @@ class ProposerTest {
             run(Duration.ofSeconds(30), () -> {});
             run(Duration.ofMillis(500), log::commitAll);
 
-            assertThat(registryMillisDuring(Duration.ofMillis(4_400))).isZero();
+            assertThat(registryMillisDuring(Duration.ofMillis(4_400))).isLessThanOrEqualTo(5);
             assertThat(registryMillisDuring(Duration.ofSeconds(2))).isGreaterThan(1_400);
         }
 

@@ -2,7 +2,10 @@ package io.serviceregistry.node.replication.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -89,6 +92,29 @@ class RegistryClockTest {
             assertThat(read - last).isLessThanOrEqualTo(100);
             last = read;
         }
+    }
+
+    @Test
+    void replacementsThatRegisterDuringASuspensionPreventSelfPreservation() {
+        StateMachineDriver registry = StateMachineDriver.started();
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
+        ExpirySuspension suspension = new ExpirySuspension(Duration.ofSeconds(5));
+        RegistryClock suspended = new RegistryClock(TICK_NANOS, suspension);
+        suspended.start(registry.timeMillis(), 0);
+        suspension.onOverload("n2");
+
+        var killed = registry.registerMany("pay", 8, 15_000, 60_000);
+        for (int tick = 1; tick <= 20; tick++) {
+            registry.advance(suspended.read(registry.timeMillis(), tick * TICK_NANOS) - registry.timeMillis());
+        }
+        for (int i = 0; i < 5; i++) {
+            registry.register("pay/new-" + i);
+        }
+        registry.advance(15_000);
+        registry.expire(killed);
+
+        assertThat(registry.holds("pay")).isFalse();
+        assertThat(registry.healthy("pay")).hasSize(5);
     }
 
     private long readAfter(long nanos, long appliedMillis) {
