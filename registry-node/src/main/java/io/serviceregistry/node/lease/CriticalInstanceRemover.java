@@ -151,7 +151,7 @@ public final class CriticalInstanceRemover implements LeaderTask, ChangeSubscrib
     }
 
     private static long removalAtMillis(Instance instance, CatalogView view) {
-        return instance.criticalRemovalAtMillis(view.image().scalars().graceUntilMillis());
+        return instance.criticalRemovalAtMillis(view.image().scalars().graceUntilMillis(), view.featureLevel());
     }
 
     private static boolean isRemovable(Instance instance) {

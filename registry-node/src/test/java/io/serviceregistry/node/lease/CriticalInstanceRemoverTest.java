@@ -25,6 +25,8 @@ import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CriticalInstanceRemoverTest {
     private static final long AFTER_MILLIS = 10_000;
@@ -138,6 +140,27 @@ class CriticalInstanceRemoverTest {
                 registry.term(), List.of(registry.instance(I0).instance().leaseId())));
         apply(new ReleaseHold(Fixtures.service("shop")));
         assertRemovedAfter(LeaseExpirer.PRESERVED_POLL_MILLIS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 1, 1", "11, 1, 0", "11, 3, 0"})
+    void repeatedElectionsPostponeARemovalOnlyUpToALimitFromLevel11(int level, int critical, int remaining) {
+        apply(new RaiseFeatureLevel(registry.term(), level));
+        register("a", critical, CRITICAL, AFTER_MILLIS);
+        electRepeatedly(AFTER_MILLIS + 600_000);
+        assertThat(registry.image().instances()).isEqualTo(critical);
+
+        electRepeatedly(TO_PASS_MILLIS + MAX_HOLD_MILLIS);
+        assertThat(registry.image().instances()).isEqualTo(remaining);
+    }
+
+    private void electRepeatedly(long millis) {
+        for (long passed = 0; passed < millis; passed += GRACE_MILLIS) {
+            registry.changeLeader();
+            beginTerm();
+            registry.advance(GRACE_MILLIS - TICK_MILLIS);
+            run(TICK_MILLIS);
+        }
     }
 
     private void assertRemovedAfter(long millis) {

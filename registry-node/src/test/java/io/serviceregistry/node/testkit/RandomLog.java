@@ -161,7 +161,7 @@ public final class RandomLog {
         image.services().values().stream()
                 .flatMap(service -> service.instances().values().stream())
                 .forEach(instance -> times.add(
-                        instance.criticalRemovalAtMillis(image.scalars().graceUntilMillis())));
+                        instance.criticalRemovalAtMillis(image.scalars().graceUntilMillis(), image.featureLevel())));
         times.removeIf(time -> time < image.timeMillis() || time > image.timeMillis() + 1_000);
         return times.isEmpty() ? image.timeMillis() : oneOf(times);
     }

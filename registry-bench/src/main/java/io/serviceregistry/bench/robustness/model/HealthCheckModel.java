@@ -17,6 +17,8 @@ record HealthCheckModel(ModelState state) {
     static final String HIDDEN = "(hidden)";
 
     private static final long TIME_TO_REPORT_MILLIS = 60_000;
+    private static final int BOUNDED_GRACE_LEVEL = 11;
+    private static final long MAX_GRACE_MILLIS = 600_000;
 
     /** Returns the feature level that a registration or update with these health checks requires. */
     static int levelOf(List<Check> checks, boolean hasOrigin) {
@@ -76,6 +78,11 @@ record HealthCheckModel(ModelState state) {
                 .anyMatch(check -> {
                     long criticalMillis =
                             state.nowMillis - Math.max(check.getSinceMillis(), instance.getRegisteredAtMillis());
+                    if (state.level >= BOUNDED_GRACE_LEVEL
+                            && criticalMillis
+                                    >= check.getRemoveAfterMillis() + MAX_GRACE_MILLIS + recoveryMillis(check)) {
+                        return true;
+                    }
                     return criticalMillis >= check.getRemoveAfterMillis()
                             && Math.min(criticalMillis, state.nowMillis - state.graceUntilMillis)
                                     >= recoveryMillis(check);

@@ -26,6 +26,9 @@ public record HealthCheck(
     /** Time allowed for a client to find a new leader and report a result: twice the usual heartbeat interval of other protocols. */
     private static final long TIME_TO_REPORT_MILLIS = 60_000;
 
+    /** How long after the removal delay a grace period still counts. Otherwise repeated elections would keep a dead instance forever. */
+    private static final long MAX_GRACE_MILLIS = 600_000;
+
     /** Creates a check that has no probe and never removes its instance. */
     public HealthCheck(String name, CheckStatus status, String output) {
         this(name, status, output, null, NEVER_REMOVE, NO_TIMESTAMP);
@@ -56,10 +59,14 @@ public record HealthCheck(
      * Returns the registry time at which this critical check removes its instance. Re-registering restarts the delay. No result can be
      * logged while there is no leader, so the check also gets enough time to pass after a new leader's grace period.
      */
-    long removalTimeMillis(long registeredAtMillis, long graceUntilMillis) {
+    long removalTimeMillis(long registeredAtMillis, long graceUntilMillis, int featureLevel) {
         long fromMillis = Math.max(sinceMillis, registeredAtMillis);
         long timeToPass = probe == null ? Math.min(removeAfterMillis, TIME_TO_REPORT_MILLIS) : probe.timeToPassMillis();
-        return Math.max(fromMillis + removeAfterMillis, Math.max(fromMillis, graceUntilMillis) + timeToPass);
+        long dueMillis = fromMillis + removeAfterMillis;
+        long graceEndMillis = featureLevel >= FeatureLevel.BOUNDED_CRITICAL_GRACE
+                ? Math.min(graceUntilMillis, dueMillis + MAX_GRACE_MILLIS)
+                : graceUntilMillis;
+        return Math.max(dueMillis, Math.max(fromMillis, graceEndMillis) + timeToPass);
     }
 
     /** Returns true if the check uses none of the fields added in {@link FeatureLevel#PROBES}. */

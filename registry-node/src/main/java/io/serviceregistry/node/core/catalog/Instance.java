@@ -109,10 +109,10 @@ public record Instance(
     }
 
     /** Returns the registry time at which a critical health check removes the instance, or {@link #NO_REMOVAL} if no removal is pending. */
-    public long criticalRemovalAtMillis(long graceUntilMillis) {
+    public long criticalRemovalAtMillis(long graceUntilMillis, int featureLevel) {
         return spec.checks().stream()
                 .filter(HealthCheck::isPendingRemoval)
-                .mapToLong(check -> check.removalTimeMillis(registeredAtMillis, graceUntilMillis))
+                .mapToLong(check -> check.removalTimeMillis(registeredAtMillis, graceUntilMillis, featureLevel))
                 .min()
                 .orElse(NO_REMOVAL);
     }

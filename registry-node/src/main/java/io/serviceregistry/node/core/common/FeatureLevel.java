@@ -66,6 +66,9 @@ public final class FeatureLevel {
     /** The feature level from which the change history records the zone and endpoint of an instance, and whether it was lost. */
     public static final int INSTANCE_TRACES = 11;
 
+    /** The feature level from which elections postpone the removal of a critical instance only for a limited time. */
+    public static final int BOUNDED_CRITICAL_GRACE = 11;
+
     /** The feature level from which an operator can extend self-preservation. */
     public static final int EXTENDED_PRESERVATION = 11;
 

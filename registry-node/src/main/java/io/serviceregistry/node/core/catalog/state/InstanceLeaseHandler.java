@@ -119,7 +119,8 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
             Lease lease = leases.table().find(leaseId);
             if (lease != null
                     && lease.owner() instanceof InstanceKey
-                    && instanceOf(lease).criticalRemovalAtMillis(leases.graceUntilMillis()) <= context.timeMillis()) {
+                    && instanceOf(lease).criticalRemovalAtMillis(leases.graceUntilMillis(), context.featureLevel())
+                            <= context.timeMillis()) {
                 leases.removeUnlessPreserved(lease);
             }
         }
