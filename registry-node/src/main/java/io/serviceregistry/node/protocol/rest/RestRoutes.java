@@ -15,6 +15,7 @@ import io.serviceregistry.proto.v1.Admin;
 import io.serviceregistry.proto.v1.Diagnostics;
 import io.serviceregistry.proto.v1.Discovery;
 import io.serviceregistry.proto.v1.Federation;
+import io.serviceregistry.proto.v1.Incidents;
 import io.serviceregistry.proto.v1.Kv;
 import io.serviceregistry.proto.v1.Locks;
 import io.serviceregistry.proto.v1.Registration;
@@ -33,6 +34,7 @@ public final class RestRoutes implements HttpRoutes {
                     Admin.getDescriptor(),
                     Diagnostics.getDescriptor(),
                     Access.getDescriptor(),
+                    Incidents.getDescriptor(),
                     Locks.getDescriptor(),
                     Kv.getDescriptor(),
                     Federation.getDescriptor())
