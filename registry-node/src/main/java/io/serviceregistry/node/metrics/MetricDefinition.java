@@ -28,6 +28,8 @@ public enum MetricDefinition {
             "registry_state_time_seconds",
             "Replicated registry time; paused without a leader, and while expiry is suspended"),
     INSTANCES("registry_instances", "Registered instances in any status"),
+    /** See docs/reference/web-ui.md#instance-counts. Labels: {@code health} (healthy, held, unhealthy). */
+    INSTANCES_BY_HEALTH("registry_instances_by_health", "Registered instances by health"),
     /** Both instances and sessions have leases. */
     LEASES("registry_leases", "Leases, including expired ones not yet removed"),
     SESSIONS("registry_sessions", "Open sessions"),

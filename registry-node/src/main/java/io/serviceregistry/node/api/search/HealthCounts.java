@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.view.CatalogView;
 import java.util.Comparator;
 
 /** The numbers of instances by status, and of failing health checks, in a group of instances. Not thread-safe while it is being filled. */
@@ -21,15 +22,24 @@ public final class HealthCounts {
     private final int[] byStatus = new int[STATUSES];
     private int total;
     private int healthy;
+    private int held;
     private int warningChecks;
     private int criticalChecks;
 
     HealthCounts() {}
 
+    /** Counts all instances of a view. Must not run on an event loop. */
+    public static HealthCounts of(CatalogView view) {
+        HealthCounts counts = new HealthCounts();
+        view.image().services().values().forEach(service -> view.views(service).forEach(counts::add));
+        return counts;
+    }
+
     @SuppressWarnings("EnumOrdinal") // the array is never stored or sent
     void add(InstanceView instance) {
         total++;
-        healthy += instance.countsAsHealthy() ? 1 : 0;
+        healthy += instance.status().healthy() ? 1 : 0;
+        held += instance.preserved() ? 1 : 0;
         byStatus[instance.status().ordinal()]++;
         for (HealthCheck check : instance.instance().spec().checks()) {
             warningChecks += check.status() == CheckStatus.WARNING ? 1 : 0;
@@ -41,9 +51,14 @@ public final class HealthCounts {
         return total;
     }
 
-    /** Returns the number of instances that a lookup of healthy instances returns. */
+    /** Returns the number of instances that are UP or WARN, like the service summaries of the API. Excludes the held ones. */
     public int healthy() {
         return healthy;
+    }
+
+    /** Returns the number of expired instances that self-preservation retains. */
+    public int held() {
+        return held;
     }
 
     @SuppressWarnings("EnumOrdinal")

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.prometheus;
 
+import io.serviceregistry.node.api.search.HealthCounts;
 import io.serviceregistry.node.api.search.UnavailableService;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -7,7 +8,7 @@ import io.serviceregistry.node.metrics.GaugeSeries;
 import io.serviceregistry.node.metrics.MetricDefinition;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.metrics.ScrapeResponse;
-import io.serviceregistry.node.protocol.common.ConsulOriginFields;
+import io.serviceregistry.node.protocol.common.ReportedOutages;
 import io.serviceregistry.node.time.Clock;
 import java.util.List;
 import java.util.Locale;
@@ -19,13 +20,10 @@ public record MetricsScraper(NodeMetrics metrics, Supplier<CatalogView> views, C
     /** Limits the series that an outage of many services creates in Prometheus. The totals count all services. */
     static final int MAX_NAMED_SERVICES = 100;
 
-    private static final String CONSUL_NODE_NAMESPACE_PREFIX = ConsulOriginFields.nodeNamespace("");
-
     /** Returns the metrics in the format that an {@code Accept} header prefers. Must not run on an event loop. */
     public ScrapeResponse scrape(String accept, Predicate<ServiceKey> visible) {
-        List<UnavailableService> services = UnavailableService.listIn(views.get(), clock.wallMillis()).stream()
-                .filter(service -> !service.key().namespace().startsWith(CONSUL_NODE_NAMESPACE_PREFIX))
-                .toList();
+        CatalogView view = views.get();
+        List<UnavailableService> services = ReportedOutages.listIn(view, clock.wallMillis());
         GaugeSeries totals = new GaugeSeries(MetricDefinition.SERVICES_UNAVAILABLE);
         for (UnavailableService.Cause cause : UnavailableService.Cause.values()) {
             long count = services.stream().filter(each -> each.cause() == cause).count();
@@ -44,7 +42,15 @@ public record MetricsScraper(NodeMetrics metrics, Supplier<CatalogView> views, C
                         each.key().service(),
                         "service_namespace",
                         each.key().namespace()));
-        return metrics.scrape(accept, totals, named);
+        return metrics.scrape(accept, totals, named, instancesByHealth(HealthCounts.of(view)));
+    }
+
+    private static GaugeSeries instancesByHealth(HealthCounts counts) {
+        GaugeSeries series = new GaugeSeries(MetricDefinition.INSTANCES_BY_HEALTH);
+        series.add(counts.healthy(), "health", "healthy");
+        series.add(counts.held(), "health", "held");
+        series.add(counts.total() - counts.healthy() - counts.held(), "health", "unhealthy");
+        return series;
     }
 
     private static String label(UnavailableService.Cause cause) {

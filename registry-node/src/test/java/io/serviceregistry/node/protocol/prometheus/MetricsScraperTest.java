@@ -48,6 +48,10 @@ class MetricsScraperTest {
 
         registry.register("cart/b");
         assertThat(scrape().names()).doesNotContain(NAMED);
+        assertThat(scrape().sum("registry_instances_by_health", "health", "healthy"))
+                .isOne();
+        assertThat(scrape().sum("registry_instances_by_health", "health", "unhealthy"))
+                .isOne();
         assertThat(scrape().sum(TOTAL)).isZero();
     }
 
