@@ -3,6 +3,8 @@
 import {authorization, token} from './token.js';
 
 export const ORIGIN = location.origin;
+/** Identifies the UI, so that nodes do not list it as a consumer. Unlike a custom header, it needs no CORS preflight. */
+const ACCEPT = 'application/vnd.registry.ui, */*';
 
 /** An error response from a node, or a network failure. */
 export class ApiError extends Error {
@@ -63,7 +65,7 @@ export async function send(origin, path, {method = 'GET', body, signal} = {}) {
       method,
       signal,
       body: body === undefined ? undefined : JSON.stringify(body),
-      headers: {...authorization(origin), ...(body === undefined ? {} : {'content-type': 'application/json'})},
+      headers: {accept: ACCEPT, ...authorization(origin), ...(body === undefined ? {} : {'content-type': 'application/json'})},
       cache: 'no-store',
       credentials: 'omit',
       redirect: 'error',

@@ -84,16 +84,19 @@ export class Catalog {
 }
 
 function count(instances) {
-  const counts = {total: 0, healthy: 0, statuses: {}, warning_checks: 0, critical_checks: 0, held: false, overridden: 0, modified_at_millis: 0, reason: ''};
+  const counts = {total: 0, healthy: 0, statuses: {}, warning_checks: 0, critical_checks: 0, held: false, held_instances: 0, overridden: 0,
+    revision: 0, modified_at_millis: 0, reason: ''};
   for (const instance of instances) {
     counts.total++;
-    counts.healthy += instance.healthy ? 1 : 0;
+    counts.healthy += instance.healthy && !instance.held ? 1 : 0;
+    counts.held_instances += instance.held ? 1 : 0;
     counts.statuses[instance.status] = (counts.statuses[instance.status] ?? 0) + 1;
     counts.warning_checks += checksIn(instance, 'WARNING').length;
     counts.critical_checks += checksIn(instance, 'CRITICAL').length;
     counts.held ||= instance.held;
     counts.overridden += instance.override ? 1 : 0;
-    if (Number(instance.modified_at_millis) >= counts.modified_at_millis) {
+    if (Number(instance.modified_revision) >= counts.revision) {
+      counts.revision = Number(instance.modified_revision);
       counts.modified_at_millis = Number(instance.modified_at_millis);
       counts.reason = instance.reason;
     }

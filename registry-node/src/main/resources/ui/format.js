@@ -1,4 +1,5 @@
 // Formats values for display.
+import {state} from './state.js';
 
 const UNITS = [['d', 86_400_000], ['h', 3_600_000], ['m', 60_000], ['s', 1_000]];
 
@@ -45,14 +46,35 @@ export function number(value) {
   return Number(value).toLocaleString('en-US');
 }
 
+/** Returns a date whose UTC fields are those of the displayed time zone. */
+function shifted(date) {
+  return new Date(date.getTime() - (state.localTime ? date.getTimezoneOffset() * 60_000 : 0));
+}
+
+/** Returns the displayed time zone at a date, such as "UTC" or "UTC+05:30". */
+export function timeZone(date = new Date()) {
+  const offset = shifted(date) - date;
+  return offset === 0 ? 'UTC' : `UTC${offset < 0 ? '-' : '+'}${new Date(Math.abs(offset)).toISOString().slice(11, 16)}`;
+}
+
+/** Formats the time of day with its time zone. */
 export function time(date) {
-  return date.toLocaleTimeString('en-GB');
+  return `${shifted(date).toISOString().slice(11, 19)} ${timeZone(date)}`;
+}
+
+export function hourAndMinute(date) {
+  return time(date).slice(0, 5);
 }
 
 /** Formats the time of day, and also the date if it is not today. */
 export function dateTime(date) {
-  const isToday = date.toDateString() === new Date().toDateString();
-  return isToday ? time(date) : `${date.toLocaleDateString('en-GB', {day: 'numeric', month: 'short'})} ${time(date)}`;
+  const [day, today] = [date, new Date()].map(each => shifted(each).toISOString().slice(0, 10));
+  return day === today ? time(date) : `${day} ${time(date)}`;
+}
+
+/** Parses the value of a datetime-local field in the displayed time zone. Returns Unix milliseconds, or 0 if the field is empty. */
+export function parseDateTime(text) {
+  return Math.max(1, Date.parse(state.localTime ? text : `${text}Z`)) || 0;
 }
 
 export function plural(count, noun) {

@@ -71,12 +71,12 @@ function changesQuery() {
   return query;
 }
 
-/** Returns the cluster events of each reachable node, with times converted to the browser's clock. */
+/** Returns the cluster events of each reachable node, with times converted to the browser's clock. A mass expiry keeps its stored time. */
 async function loadClusterEvents() {
   const responses = await Promise.allSettled(readableOrigins().map(origin => get(origin, '/v1/cluster-events', 2_000)));
   return responses.filter(each => each.status === 'fulfilled').map(({value: {header, events, wall_millis: wall}}) => {
     const offset = Date.now() - Number(wall);
-    return {node: header.node_id, events: events.map(event => ({...event, at: Number(event.wall_millis) + offset}))};
+    return {node: header.node_id, events: events.map(event => ({...event, at: Number(event.wall_millis) + (event.mass_expiry ? 0 : offset)}))};
   });
 }
 
@@ -86,8 +86,8 @@ function merge({changes, next_page_token: more, oldest_revision: oldest, header}
   const rows = changes.map(change => ({change, ...clock.at(Number(change.registry_time_millis))}));
   // Omits cluster events that are older than the last loaded change, because the changes between them are missing.
   const end = more ? rows[rows.length - 1].at : 0;
-  const all = [...rows, ...clusterEvents.filter(event => event.at >= end).map(event => ({event, at: event.at}))];
-  const nodes = observed.map(each => ({node: each.node, since: Math.min(...each.events.map(event => event.at))}));
+  const all = [...rows, ...clusterEvents.filter(event => event.at >= end || event.mass_expiry).map(event => ({event, at: event.at}))];
+  const nodes = observed.map(each => ({node: each.node, since: Math.min(...each.events.filter(event => !event.mass_expiry).map(event => event.at), Date.now())}));
   return {rows: all.sort((a, b) => b.at - a.at), more: Boolean(more), oldest, node: header?.node_id, nodes};
 }
 
@@ -97,6 +97,7 @@ function deduplicate(observed) {
   const merged = [];
   for (const event of all) {
     const same = merged.findLast(each => each.kind === event.kind && each.node_id === event.node_id && each.term === event.term
+        && each.mass_expiry?.zone === event.mass_expiry?.zone
         && each.held_service === event.held_service && (event.term !== '0' || event.at - each.at < MERGE_WINDOW_MILLIS));
     if (same) {
       same.by = [...new Set([...same.by, ...event.by])].sort();

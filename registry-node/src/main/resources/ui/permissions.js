@@ -28,27 +28,26 @@ export function mayDiscover() {
   return !isEnforced() || rulesWith('DISCOVER').length > 0;
 }
 
-/** Returns the service patterns on which the user has a verb in the current namespace, or null if the verb is unrestricted. */
-export function allowedServices(verb) {
+/** Returns the service patterns on which the user has a verb in a namespace, or null if the verb is unrestricted. */
+export function allowedServices(verb, namespace = state.route.namespace) {
   if (!isEnforced()) {
     return null;
   }
-  const patterns = rulesWith(verb).filter(rule => covers(rule.namespace || 'default', state.route.namespace)).map(rule => rule.service);
+  const patterns = rulesWith(verb).filter(rule => covers(rule.namespace || 'default', namespace)).map(rule => rule.service);
   return patterns.includes('*') ? null : [...new Set(patterns)].sort();
 }
 
-/** Describes the permission that the user lacks on a service, lock or key, or on all in the current namespace. Returns '' if none is missing. */
-export function missingPermission(verb, service) {
-  const {namespace} = state.route;
-  const patterns = allowedServices(verb);
+/** Describes the permission that the user lacks on a service, lock or key, or on all in a namespace. Returns '' if none is missing. */
+export function missingPermission(verb, service, namespace = state.route.namespace) {
+  const patterns = allowedServices(verb, namespace);
   return patterns === null || patterns.some(pattern => service === undefined || covers(pattern, service))
       ? ''
       : `${callerName()} lacks ${verb} on ${service === undefined ? `the ${SUBJECTS[verb] ?? 'services'} of namespace ${namespace}` : `${namespace}/${service}`}`;
 }
 
-/** Returns true if the user may read the stored history of a service. */
+/** Returns true if the user may read the stored history and the consumers of a service, or of any if none is given. */
 export function mayReadHistory(service) {
-  const has = verb => !missingPermission(verb, service);
+  const has = verb => (service === undefined ? !isEnforced() || rulesWith(verb).length > 0 : !missingPermission(verb, service));
   return has('OPERATE') || (has('REGISTER') && has('DISCOVER'));
 }
 

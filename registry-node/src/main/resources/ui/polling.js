@@ -1,9 +1,10 @@
 // Polls the data that the watch does not deliver. A page polls only what it shows, and a hidden tab polls nothing.
 import {get, instancePath, mirrorPath, namespacePath, servicePath} from './api.js';
+import {parseDateTime} from './format.js';
 import {loadHistory} from './history.js';
 import {isAdmin, mayDiscover, mayReadHistory, missingPermission} from './permissions.js';
 import {recordAge, votersMissing} from './quorum.js';
-import {PAGE_ROWS, changed, homeOf, resource, state, syncClock} from './state.js';
+import {LOSSES_LEVEL, PAGE_ROWS, changed, featureLevel, homeOf, resource, state, syncClock} from './state.js';
 import {decodeValue} from './values.js';
 import {readableOrigins} from './watch.js';
 
@@ -18,24 +19,32 @@ const TICK_MILLIS = 250;
 const SLOWDOWN = 10;
 const MAX_INTERVAL_MILLIS = 30_000;
 const HISTORY_ROWS = 50;
+/** Maximum number of consumer addresses that are looked up among the hosts. More could exceed the length limit of a URL. */
+const MAX_CONSUMER_HOSTS = 50;
 
 const sleepers = new Set();
 let refreshes = 0;
 
 export function startPolling() {
   repeat(loadCaller, () => 10_000);
-  repeat(loadMembers, () => (state.route.page === 'cluster' ? 2_000 : 10_000));
+  repeat(loadMembers, () => (showsCluster(state.route) ? 2_000 : 10_000));
   repeat(() => state.authError === null && loadLeases(), () => 5_000);
   repeat(() => state.authError === null && loadHistory(), () => TICK_MILLIS);
   poll('namespaces', 10_000, () => mayDiscover() && '/v1/namespaces?page_size=1000&read.consistency=local');
-  poll('metrics', 10_000, ({page}) => page === 'cluster' && '/v1/ui/metrics');
-  poll('unhealthy', 2_000, ({page}) => page === 'cluster' && catalogQuery('unhealthy', {}));
+  poll('metrics', 10_000, route => showsCluster(route) && '/v1/ui/metrics');
+  poll('unhealthy', 3_000, ({page}) => page === 'overview' && catalogQuery('unhealthy', {}));
+  poll('overview', 3_000, ({page}) => page === 'overview' && catalogQuery('overview', {}));
+  poll('removals', 3_000, removalsPath);
+  poll('losses', 3_000, lossesPath);
+  poll('holds', 3_000, holdsPath, loadHolds);
+  poll('consumers', 5_000, consumersPath);
+  poll('consumerHosts', 30_000, consumerHostsPath);
   poll('hosts', 3_000, ({page}) => page === 'hosts' && catalogQuery('hosts', {q: state.filter.text.trim(), unhealthy: state.filter.unhealthy}));
   poll('search', 3_000, searchPath);
   poll('changeHistory', 3_000, changeHistoryPath);
   poll('overrides', 2_000, ({page, namespace}) => page === 'overrides' && !missingPermission('OPERATE')
       && `/v1/overrides?${new URLSearchParams({namespace, page_size: 1000, 'read.consistency': 'local'})}`);
-  poll('weights', 2_000, weightOverridesPath, loadWeightOverrides);
+  poll('weights', 2_000, weightOverridesPath, path => loadAllPages(path, page => page.overrides));
   poll('locks', 2_000, ({page}) => page === 'locks' && !missingPermission('LOCK') && lockListPath(page));
   poll('sessions', 2_000, ({page}) => page === 'sessions' && !missingPermission('LOCK') && lockListPath(page));
   poll('keys', 2_000, ({page}) => page === 'keys' && !missingPermission('KV_READ') && lockListPath(page), loadKeys);
@@ -64,10 +73,55 @@ export function lockListPath(list) {
   return `${namespacePath(namespace)}/${list}?${new URLSearchParams({...prefix, page_size: PAGE_ROWS, page_token: after, 'read.consistency': 'local'})}`;
 }
 
-/** Returns the request path for the stored history of the current service or instance, or false if the page shows none. */
-export function changeHistoryPath({namespace, service, instanceId = ''}) {
-  const query = {instance_id: instanceId, page_size: HISTORY_ROWS, page_token: state.filter.historyPages.at(-1) ?? '', 'read.consistency': 'local'};
-  return service !== undefined && !homeOf(namespace) && mayReadHistory(service) && `${servicePath(namespace, service)}/history?${new URLSearchParams(query)}`;
+/** Returns the request path for the stored history of all namespaces or of the current service or instance, or false if the page shows none. */
+export function changeHistoryPath({page, namespace, service, instanceId = ''}) {
+  if ((service === undefined ? page !== 'history' : homeOf(namespace)) || !mayReadHistory(service)) {
+    return false;
+  }
+  const {zone, from, until, historyPages} = state.filter;
+  const query = {instance_id: instanceId, page_size: HISTORY_ROWS, page_token: historyPages.at(-1) ?? '', 'read.consistency': 'local'};
+  if (service !== undefined && !zone && !from && !until) {
+    return `${servicePath(namespace, service)}/history?${new URLSearchParams(query)}`; // nodes of release 1.0.0 have only this route
+  }
+  const times = {min_at_unix_millis: parseDateTime(from), max_at_unix_millis: until ? parseDateTime(until) + 59_999 : 0}; // includes the last minute
+  const [name, inNamespace = ''] = service === undefined ? state.filter.service.trim().split('/').reverse() : [service, namespace];
+  return `/v1/history?${new URLSearchParams({...query, ...times, namespace: inNamespace, service: name, zone: zone.trim()})}`;
+}
+
+function showsCluster({page}) {
+  return page === 'overview' || page === 'cluster';
+}
+
+/** Returns true on a page with instances of this cluster that the user may discover. */
+function showsInstances({page, namespace, service}, ...pages) {
+  return pages.includes(page) && !homeOf(namespace) && !missingPermission('DISCOVER', service);
+}
+
+function removalsPath(route) {
+  const {namespace, service = ''} = route;
+  return showsInstances(route, 'services', 'service') && `/v1/ui/removals?${new URLSearchParams({namespace, service})}`;
+}
+
+export function lossesPath(route) {
+  const {page, namespace, service} = route;
+  const scope = page === 'losses' ? mayDiscover() && {zone: state.filter.zone.trim()} : showsInstances(route, 'service') && {namespace, service};
+  return scope && featureLevel() >= LOSSES_LEVEL
+      && `/v1/losses?${new URLSearchParams({...scope, page_size: Math.min(state.rows, MAX_RESULTS), 'read.consistency': 'local'})}`;
+}
+
+function holdsPath({page, namespace, service}) {
+  const scope = page === 'overview' ? mayDiscover() && {} : page === 'service' && state.catalog?.services.get(service)?.counts.held && {namespace, service};
+  return scope && `/v1/holds?${new URLSearchParams({...scope, page_size: 1000, 'read.consistency': 'local'})}`;
+}
+
+export function consumersPath({page, namespace, params, service = params.service}) {
+  return ((page === 'service' && !homeOf(namespace)) || (page === 'mirror' && service)) && mayReadHistory(service)
+      && `${servicePath(namespace, service)}/consumers?page_size=${Math.min(state.rows, MAX_RESULTS)}`;
+}
+
+function consumerHostsPath() {
+  const addresses = [...new Set(resource('consumers').value?.consumers.map(each => each.address))].filter(Boolean).slice(0, MAX_CONSUMER_HOSTS);
+  return addresses.length > 0 && catalogQuery('hosts', {names: addresses.sort().join(' ')});
 }
 
 /** Returns the request path for the weight overrides of the current namespace, or false if the page shows none. */
@@ -102,6 +156,9 @@ function poll(name, intervalMillis, pathOf, load = path => get(state.connection.
       error: error.text ?? String(error),
       reason: error.reason,
     }));
+    if (!result.error && result.value.now_unix_millis) {
+      state.wallOffsetMillis = result.value.now_unix_millis - Date.now();
+    }
     const now = performance.now();
     last.dueAt = now + Math.min(MAX_INTERVAL_MILLIS, Math.max(intervalMillis, result.error ? 0 : SLOWDOWN * (now - startedAt)));
     if (pathOf(state.route) === path) {
@@ -187,14 +244,19 @@ async function loadGrants(path) {
   return {grants, revision: Number(page.header.revision)};
 }
 
-async function loadWeightOverrides(path) {
-  const overrides = [];
+async function loadAllPages(path, itemsOf) {
+  const items = [];
   let page = {next_page_token: ''};
   do {
     page = await get(state.connection.origin, `${path}&page_token=${page.next_page_token}`);
-    overrides.push(...page.overrides);
+    items.push(...itemsOf(page));
   } while (page.next_page_token !== '');
-  return overrides;
+  return items;
+}
+
+/** Loads the services in self-preservation, each with the registry time at which it ends. */
+function loadHolds(path) {
+  return loadAllPages(path, ({header, holds}) => holds.map(hold => ({...hold, endsAt: Number(header.registry_time_millis) + Number(hold.remaining_millis)})));
 }
 
 /** Loads a page of keys, and decodes their values once instead of at every rendering. */

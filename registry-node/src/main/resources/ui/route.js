@@ -1,6 +1,7 @@
 // Parses and builds the URL fragments of the UI, such as #/services/default/payments/p1 and #/events/default?service=payments.
 
-const TOP_LEVEL_PAGES = ['cluster', 'services', 'hosts', 'search', 'overrides', 'locks', 'sessions', 'keys', 'federation', 'events', 'tokens'];
+const TOP_LEVEL_PAGES = ['overview', 'cluster', 'services', 'hosts', 'search', 'overrides', 'locks', 'sessions', 'keys', 'federation', 'events', 'history', 'losses',
+  'tokens'];
 
 /** Parses a URL fragment. The page is "notFound" if the fragment is invalid. */
 export function parseRoute(hash) {
@@ -20,7 +21,7 @@ function parsePath(path) {
   } catch {
     return {page: 'notFound', namespace: 'default'};
   }
-  const [page = 'cluster', namespace = 'default', service, instanceId, ...rest] = segments;
+  const [page = 'overview', namespace = 'default', service, instanceId, ...rest] = segments;
   if (page === 'services' && service !== undefined && rest.length === 0) {
     return {page: instanceId === undefined ? 'service' : 'instance', namespace, service, instanceId};
   }

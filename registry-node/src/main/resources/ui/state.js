@@ -2,11 +2,14 @@
 
 /** Number of rows that a table shows at first, and that "Show more" adds. */
 export const PAGE_ROWS = 200;
+/** The feature level from which the history records zones, addresses and losses. */
+export const LOSSES_LEVEL = 11;
 
-const EMPTY_FILTER = {text: '', unhealthy: false, expanded: false, status: '', service: '', instance: '', reason: '', within: '', historyPages: []};
+const EMPTY_FILTER = {text: '', unhealthy: false, expanded: [], status: '', service: '', instance: '', reason: '', within: '', zone: '', from: '', until: '',
+  historyPages: []};
 
 export const state = {
-  route: {page: 'cluster', namespace: 'default', params: {}},
+  route: {page: 'overview', namespace: 'default', params: {}},
   /**
    * The watch connection. `phase` is connecting, live, reconnecting, denied, or foreign if the namespace has another home.
    * `since` is the time at which it was lost.
@@ -45,6 +48,10 @@ export const state = {
   dialog: null,
   toast: '',
   theme: document.documentElement.dataset.theme,
+  /** True if times are shown in the time zone of the browser. The default is UTC, as in registryctl. */
+  localTime: localStorage.getItem('localTime') === 'true',
+  /** How far the wall clock of the connected node is ahead of the browser's. */
+  wallOffsetMillis: 0,
   /** The owner of the last status override, which is the default for the next one. */
   owner: '',
 };
@@ -73,6 +80,22 @@ export function resource(name) {
   return state.resources[name] ?? {path: null, value: null, error: ''};
 }
 
+/** Returns true once the first request for each of the resources has succeeded or failed. */
+export function hasLoaded(...names) {
+  return names.every(name => resource(name).path !== null);
+}
+
+/** Returns the feature level of the cluster, or undefined if no node has reported it. */
+export function featureLevel() {
+  const levels = (state.members?.members ?? []).filter(each => each.status).map(each => each.status.feature_level || 1);
+  return levels.length === 0 ? undefined : Math.max(...levels);
+}
+
+/** Returns the current time by the wall clock of the connected node. */
+export function wallNow() {
+  return Date.now() + state.wallOffsetMillis;
+}
+
 /** Returns the remote clusters in failover order, each as {remote, mirrors}. */
 export function remotes() {
   return resource('remotes').value?.remotes ?? [];
@@ -85,8 +108,8 @@ export function homeOf(namespace) {
 
 /** Clears the state that belongs to the previous page, and applies the filter in the URL of the current one. */
 export function resetPage() {
-  const {service = '', instance = '', q: text = ''} = state.route.params;
-  Object.assign(state, {filter: {...EMPTY_FILTER, service, instance, text}, rows: PAGE_ROWS, dialog: null, signIn: null, newToken: null, history: null});
+  const {service = '', instance = '', zone = '', q: text = ''} = state.route.params;
+  Object.assign(state, {filter: {...EMPTY_FILTER, service, instance, zone, text}, rows: PAGE_ROWS, dialog: null, signIn: null, newToken: null, history: null});
   state.resources = {namespaces: state.resources.namespaces, remotes: state.resources.remotes};
 }
 

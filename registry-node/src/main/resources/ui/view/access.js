@@ -86,6 +86,13 @@ export function deniedNotice(verb, service) {
   return missing === '' ? null : el.p({class: 'notice info denied'}, `Access denied: ${missing}.`);
 }
 
+/** Explains the permissions that the history and the consumers of the current service require. */
+export function historyDeniedNote(subject, service = state.route.service) {
+  const {namespace} = state.route;
+  const scope = service === undefined ? 'a service' : `${namespace}/${service}`;
+  return el.p({class: 'dim'}, `To see the ${subject}, ${callerName()} needs both REGISTER and DISCOVER, or OPERATE, on ${scope}.`);
+}
+
 /** Returns a note if the user has a permission on only some services of the current namespace, and otherwise null. */
 export function partialNote(verb) {
   const patterns = allowedServices(verb);

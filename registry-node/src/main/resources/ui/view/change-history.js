@@ -1,34 +1,56 @@
-// The stored history of a service or an instance. Unlike the events page, it is replicated and survives restarts.
+// The stored history of all namespaces, a service or an instance. Unlike the recent events, it is replicated and survives restarts.
 import {el} from '../dom.js';
-import {dateTime, enumName, number, reason} from '../format.js';
-import {callerName, mayDiscover, mayReadHistory} from '../permissions.js';
+import {dateTime, enumName, number, reason, timeZone} from '../format.js';
+import {mayDiscover, mayReadHistory} from '../permissions.js';
 import {changeHistoryPath} from '../polling.js';
 import {changed, resource, state} from '../state.js';
-import {badge, dash, instanceLink, table} from './components.js';
+import {historyDeniedNote} from './access.js';
+import {badge, dash, endpointText, eventsHeader, filterField, instanceLink, section, serviceLink, table} from './components.js';
 
 const TONES = {REGISTERED: 'good', RECOVERED: 'good', LAPSED: 'bad', EXPIRED: 'bad', HELD: 'warn', OVERRIDDEN: 'accent'};
 /** Explains the changes that the registry stores without a description. */
 const DEFAULT_DETAILS = {LAPSED: 'The lease was not renewed within its TTL.', EXPIRED: 'The lease had expired.'};
 
+export function historyPage() {
+  return el.section(null, eventsHeader(),
+      el.div({class: 'tools'}, filterField('service', 'Service', 'NAME or NAMESPACE/NAME'), filters()),
+      mayReadHistory() ? changes() : historyDeniedNote('history'));
+}
+
 export function historySection() {
-  const {namespace, service} = state.route;
-  const {value, error} = resource('changeHistory');
   if (state.catalog === null && mayDiscover()) {
     return null; // the instances above would move the section when they arrive
   }
-  return el.section({key: 'history'}, el.h2(null, 'History'), mayReadHistory(service) ? [
+  return section('History', '', mayReadHistory(state.route.service) ? [el.div({class: 'tools'}, filters()), changes()] : historyDeniedNote('history'));
+}
+
+function filters() {
+  return [
+    state.route.page !== 'instance' && filterField('zone', 'In zone', 'Exact name', 'text'),
+    filterField('from', `From (${timeZone()})`, '', 'datetime-local'),
+    filterField('until', `Until (${timeZone()})`, '', 'datetime-local'),
+  ];
+}
+
+function changes() {
+  const {value, error} = resource('changeHistory');
+  return [
     error ? el.p({class: 'notice warn'}, `Failed to load the history: ${error}`) : null,
     value ? entryTable(value.entries) : error ? null : el.p({class: 'dim'}, 'Loading the history…'),
     pageButtons(value?.next_page_token),
-  ] : el.p({class: 'dim'}, `To see the history, ${callerName()} needs both REGISTER and DISCOVER, or OPERATE, on ${namespace}/${service}.`));
+  ];
 }
 
 /** Returns a sentence about the latest change if that change removed an instance, and otherwise ''. */
 export function removalSentence(subject) {
-  const last = isLoaded() && state.filter.historyPages.length === 0 ? resource('changeHistory').value?.entries[0] : undefined;
+  const last = isLoaded() && !isFiltered() && state.filter.historyPages.length === 0 ? resource('changeHistory').value?.entries[0] : undefined;
   return last && ['EXPIRED', 'DEREGISTERED'].includes(kind(last))
       ? ` ${subject} was ${reason(last.reason)}${last.caller ? ` by ${last.caller}` : ''} (${when(last)}).`
       : '';
+}
+
+function isFiltered() {
+  return ['service', 'zone', 'from', 'until'].some(name => state.filter[name] !== '');
 }
 
 function isLoaded() {
@@ -37,17 +59,27 @@ function isLoaded() {
 
 function entryTable(entries) {
   if (entries.length === 0) {
-    return el.p({class: 'dim'}, 'The history has no changes. Old ones may have been discarded.');
+    return el.p({class: 'dim'}, `The history has no ${isFiltered() ? 'matching ' : ''}changes. Old ones may have been discarded.`);
   }
-  const {namespace, service, page} = state.route;
-  const columns = ['Time', page === 'service' && 'Instance', 'Change', 'Details', 'By', {text: 'Revision', class: 'right'}].filter(Boolean);
-  return table(columns, entries.map(entry => el.tr({key: `${entry.revision} ${entry.instance_id}`},
+  const {page} = state.route;
+  const columns = ['Time', page === 'history' && 'Service', page !== 'instance' && 'Instance', 'Zone', 'Address', 'Change', 'Details', 'By', {text: 'Revision', class: 'right'}];
+  return table(columns.filter(Boolean), entries.map(row), {label: 'History'});
+}
+
+function row(entry) {
+  const {page} = state.route;
+  const {namespace, service} = page === 'history' ? entry : state.route;
+  const key = {namespace, service, instance_id: entry.instance_id};
+  return el.tr({key: `${entry.revision} ${namespace} ${service} ${entry.instance_id}`},
       el.td({class: 'number dim'}, when(entry)),
-      page === 'service' ? el.th({scope: 'row', class: 'clip', title: entry.instance_id}, instanceLink({namespace, service, instance_id: entry.instance_id})) : null,
+      page === 'history' && el.td(null, serviceLink(key)),
+      page !== 'instance' && el.th({scope: 'row', class: 'short', title: entry.instance_id}, instanceLink(key)),
+      el.td(null, entry.zone || dash()),
+      el.td({class: 'short', title: entry.endpoint}, entry.endpoint ? endpointText(entry.endpoint) : dash()),
       el.td(null, badge(reason(entry.reason), TONES[kind(entry)])),
       el.td({class: 'wrap detail'}, entry.detail || DEFAULT_DETAILS[kind(entry)] || dash()),
       el.td(null, entry.caller || 'the registry', el.span({class: 'dim'}, entry.address ? ` from ${entry.address}` : '')),
-      el.td({class: 'number right dim minor'}, number(entry.revision)))), {label: 'History'});
+      el.td({class: 'number right dim minor'}, number(entry.revision)));
 }
 
 function pageButtons(nextToken) {

@@ -1,9 +1,10 @@
-// Small charts of the metric history that the connected node has recorded in the last hour.
+// Charts of the last hour: the metrics that the connected node has recorded, and the losses in the replicated history.
 import {el} from '../dom.js';
-import {duration, number, time} from '../format.js';
-import {resource} from '../state.js';
+import {duration, hourAndMinute, number, timeZone} from '../format.js';
+import {resource, wallNow} from '../state.js';
 
 const HOUR_MILLIS = 3_600_000;
+const TICK_MILLIS = 900_000;
 const WIDTH = 600;
 const HEIGHT = 100;
 
@@ -16,6 +17,15 @@ const CHARTS = [
   {title: 'Expiries per minute', format: number, bars: true, series: [['lease_expiries', 'expired', 'bad'], ['removals', 'removed', 'quiet']]},
   {title: 'Request latency', format: latency, series: [['p99_millis', 'p99', 'accent'], ['p50_millis', 'median', 'quiet']]},
 ];
+
+const LOSSES = {title: 'Lost instances per minute', format: number, bars: true, series: [['lost', 'still lost', 'bad'], ['resolved', 'returned or replaced', 'quiet']]};
+
+export function overviewCharts({minutes}) {
+  const losses = minutes.map(minute => ({...minute, age_millis: wallNow() - minute.at_unix_millis - 60_000, duration_millis: 60_000}));
+  const none = {age_millis: 0, duration_millis: 0, lost: 0, resolved: 0};
+  return el.section({key: 'charts', 'aria-label': 'Last hour'}, el.h2(null, 'Last hour'),
+      el.div({class: 'charts large'}, chart(LOSSES, losses.length > 0 ? losses : [none]), chart(CHARTS[0], resource('metrics').value?.points ?? [])));
+}
 
 export function charts() {
   const {value, error} = resource('metrics');
@@ -43,12 +53,19 @@ function chart({title, format, bars, series}, points) {
         return el.span(null, series.length > 1 ? el.span({class: `${tone}-text`, 'aria-hidden': 'true'}, '■ ') : null,
             el.b(null, summary), el.span({class: 'dim'}, ` ${label}`));
       }))),
-      el.p({class: 'axis'}, format(max)),
+      el.p({class: 'axis'}, el.span(null, format(max)), el.span(null, timeZone())),
       el.svg({viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img', 'aria-label': `${title} in the last hour`},
           series.map(([name, , tone], i) => el.g({class: `${tone}-text`}, bars ? barsOf(points, name, y, i, series.length) : lineOf(points, name, y))),
           points.map(point => tooltip(point, series.filter(([name]) => point[name] !== undefined)
               .map(([name, label]) => `${format(point[name])} ${label}`)))),
-      el.p({class: 'axis'}, el.span(null, '1h ago'), el.span(null, 'now')));
+      timeAxis());
+}
+
+/** Labels every quarter of an hour with the time of day. */
+function timeAxis() {
+  const now = wallNow();
+  const ages = Array.from({length: HOUR_MILLIS / TICK_MILLIS}, (_, i) => now % TICK_MILLIS + i * TICK_MILLIS).reverse();
+  return el.p({class: 'axis ticks'}, ages.map(age => el.span({style: {left: `${100 * x(age) / WIDTH}%`}}, hourAndMinute(new Date(now - age)))));
 }
 
 /** Rounds the maximum of an axis up to 1, 2 or 5 times a power of ten. */
@@ -79,5 +96,5 @@ function barsOf(points, name, y, index, seriesCount) {
 
 function tooltip({age_millis: age, duration_millis: length}, values) {
   return el.rect({class: 'hover', x: x(age + length), y: 0, width: WIDTH / 60, height: HEIGHT},
-      el.title(null, `${time(new Date(Date.now() - age - length)).slice(0, 5)}: ${values.join(', ') || 'no requests'}`));
+      el.title(null, `${hourAndMinute(new Date(wallNow() - age - length))} ${timeZone()}: ${values.join(', ') || 'no requests'}`));
 }

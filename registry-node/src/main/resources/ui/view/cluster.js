@@ -1,19 +1,13 @@
-// The cluster page: a summary, charts, the unhealthy services of all namespaces, the nodes and the namespaces.
+// The cluster page: a summary, charts, the nodes and the namespaces.
 import {ORIGIN} from '../api.js';
 import {el} from '../dom.js';
 import {duration, number, plural} from '../format.js';
-import {isEnforced, mayDiscover} from '../permissions.js';
+import {mayDiscover} from '../permissions.js';
 import {votersMissing} from '../quorum.js';
 import {to} from '../route.js';
-import {changed, originOf, resource, state} from '../state.js';
-import {acrossNamespaces} from './access.js';
+import {hasLoaded, originOf, resource, state} from '../state.js';
 import {charts} from './charts.js';
-import {badge, dash, empty, healthCells, lastChange, registrationHint, selfPreservationBadge, sorted, table, withResource} from './components.js';
-import {openRelease} from './dialog.js';
-import {moreResults} from './search.js';
-
-/** Number of unhealthy services that are shown until the user expands the list. */
-const COLLAPSED_ROWS = 10;
+import {badge, dash, empty, sorted, table} from './components.js';
 
 /** A node that lags by more than this many log entries is highlighted. A smaller lag is normal. */
 const MAX_NORMAL_LAG = 1_000;
@@ -21,12 +15,12 @@ const MAX_NORMAL_LAG = 1_000;
 export function clusterPage() {
   const {members, membersError, connection} = state;
   // Renders all sections at once, so that the layout does not shift while they load.
-  const isLoaded = members !== null && (!mayDiscover() || ['namespaces', 'unhealthy'].every(name => resource(name).path !== null));
+  const isLoaded = members !== null && (!mayDiscover() || hasLoaded('namespaces'));
   return el.section(null,
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Cluster'), members ? el.span({class: 'dim'}, members.header.cluster_id) : null),
       membersError && !connection.allUnreachable ? el.p({class: 'notice bad'}, `Failed to load the members: ${membersError}`) : null,
       isLoaded
-          ? [tiles(members.members), charts(), unhealthyServices(), selfPreservation(members.members), nodes(members.members), namespaces()]
+          ? [tiles(members.members), charts(), nodes(members.members), namespaces()]
           : empty('Loading the cluster status…'));
 }
 
@@ -89,39 +83,17 @@ function consistency(members) {
   return verified === 0 ? ['not checked', 'first consistency check pending'] : ['consistent', `checked at log index ${number(verified)}`, 'good'];
 }
 
-function unhealthyServices() {
-  const total = resource('unhealthy').value?.total;
-  return el.section(null,
-      el.h2(null, 'Unhealthy services', el.span({class: 'heading-note dim'}, `${total > 0 ? `${number(total)} ` : ''}in all namespaces, including warnings`)),
-      acrossNamespaces(() => withResource('unhealthy', 'unhealthy services', unhealthyList)));
-}
-
-function unhealthyList({services, total, examined}) {
-  if (examined === 0) {
-    return empty(el.p(null, `No services are ${isEnforced() ? 'visible to you' : 'registered'}.`), registrationHint());
-  }
-  if (total === 0) {
-    return el.p({class: 'all-clear'}, el.span({class: 'good-text', 'aria-hidden': 'true'}, '● '), `None. All instances of ${plural(examined, 'service')} are up.`);
-  }
-  const isCollapsed = !state.filter.expanded && total > COLLAPSED_ROWS;
-  const expand = () => {
-    state.filter.expanded = true;
-    changed();
-  };
+/** Describes the problems of the registry's own nodes. */
+export function nodeProblems() {
+  const members = state.members?.members ?? [];
+  const [replicas, where] = consistency(members);
   return [
-    table([{text: 'Service', class: 'clip'}, 'Namespace', {text: 'Healthy', class: 'right'}, '', 'Status', 'Last change'],
-        (isCollapsed ? services.slice(0, COLLAPSED_ROWS) : services).map(unhealthyRow), {label: 'Unhealthy services'}),
-    isCollapsed ? el.p({class: 'more'}, el.button({type: 'button', onClick: expand}, 'Show more')) : moreResults(services.length < total, 'services'),
-  ];
-}
-
-function unhealthyRow(counts) {
-  const {namespace, service, held} = counts;
-  return el.tr({key: `${namespace}/${service}`},
-      el.th({scope: 'row', class: 'clip', title: service}, el.a({href: to('services', namespace, service)}, service), held ? selfPreservationBadge() : null),
-      el.td(null, namespace),
-      healthCells(counts),
-      el.td(null, lastChange(counts)));
+    ...members.map(({node_id: id, status}) => (!status ? `node ${id} is unreachable`
+        : !status.ready ? `node ${id} is not ready (${status.not_ready_reason})`
+        : status.repairing ? `node ${id} is repairing its log`
+        : Number(status.disk_slow_millis) > 0 && `node ${id} has a slow disk`)),
+    replicas === 'diverged' && `the replicas have diverged ${where}`,
+  ].filter(Boolean);
 }
 
 const NODE_COLUMNS = [
@@ -201,21 +173,6 @@ function replicaStatus(nodeId, status) {
   return isOverdue
       ? el.span({class: 'warn-text'}, `▲ not checked since index ${number(verified)}`)
       : verified === 0 ? el.span({class: 'dim'}, 'not checked yet') : 'consistent';
-}
-
-function selfPreservation(members) {
-  const services = [...new Set(members.flatMap(each => each.status?.held_services ?? []))].sort();
-  return services.length === 0 ? null : el.section(null,
-      el.h2(null, 'Services in self-preservation'),
-      table(['Service', 'Effect', ''], services.map(selfPreservationRow), {label: 'Services in self-preservation'}));
-}
-
-function selfPreservationRow(key) {
-  const [namespace, service] = key.split('/');
-  return el.tr({key},
-      el.th({scope: 'row'}, el.a({href: to('services', namespace, service), class: 'mono'}, key)),
-      el.td(null, 'Expired instances are still returned as healthy, and are not removed.'),
-      el.td({class: 'right'}, el.button({type: 'button', onClick: () => openRelease(namespace, service)}, 'End self-preservation…')));
 }
 
 const NAMESPACE_COLUMNS = [

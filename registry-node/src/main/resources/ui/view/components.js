@@ -1,9 +1,9 @@
 // Components that several pages share.
 import {el} from '../dom.js';
-import {duration, isWebAddress, number, plural, reason, status} from '../format.js';
+import {dateTime, duration, isWebAddress, number, plural, reason, status} from '../format.js';
 import {isEnforced} from '../permissions.js';
 import {currentWith, to} from '../route.js';
-import {PAGE_ROWS, changed, originOf, registryNow, remotes, resource, state} from '../state.js';
+import {PAGE_ROWS, changed, originOf, registryNow, remotes, resource, state, wallNow} from '../state.js';
 
 /** The [tone, icon, tooltip] of each instance, check and mirror status. The icon distinguishes them without relying on color. */
 const STATUS_STYLES = {
@@ -14,6 +14,8 @@ const STATUS_STYLES = {
   'OUT OF SERVICE': ['quiet', '○'],
   DOWN: ['bad', '✕'],
   LAPSED: ['bad', '◌', 'The lease has expired.'],
+  HELD: ['warn', '◌', 'The lease has expired, but self-preservation retains the instance.'],
+  REMOVED: ['bad', '✕', 'Lost in the last hour, removed by the registry, and not replaced.'],
   PASSING: ['good', '●'],
   WARNING: ['warn', '▲'],
   CRITICAL: ['critical', '✕'],
@@ -23,6 +25,10 @@ const STATUS_STYLES = {
 };
 
 const STATUSES = ['UP', 'WARN', 'STARTING', 'DRAINING', 'OUT_OF_SERVICE', 'DOWN', 'LAPSED'].map(each => `EFFECTIVE_STATUS_${each}`);
+
+/** Number of rows that a table shows until the user expands it, if it shares the page with others. */
+const COLLAPSED_ROWS = 8;
+const EVENT_TABS = {events: 'Recent events', history: 'Stored history', losses: 'Lost instances'};
 
 export function chip(value, count) {
   const [tone, icon, title] = STATUS_STYLES[value] ?? ['quiet', '·'];
@@ -37,7 +43,7 @@ export function badge(text, tone = 'quiet', title) {
 }
 
 export function selfPreservationBadge() {
-  return badge('self-preservation', 'warn', 'Many leases expired at once, so the expired instances are still returned as healthy.');
+  return badge('self-preservation', 'warn', 'Many leases expired at once, so lookups still return the expired instances.');
 }
 
 /** Returns separate badges for the numbers of critical and warning health checks. */
@@ -54,14 +60,21 @@ function meter(label, value, max, tone) {
       el.span({style: {width: `${max === 0 ? 0 : Math.min(100, 100 * value / max)}%`}}));
 }
 
-/** Returns three table cells for a group of instances: the healthy count, a bar, and the counts by status. */
+/**
+ * Returns three table cells for a group of instances: the healthy and registered counts, a bar, and the counts by status. The bar and the
+ * statuses include the lost instances that were removed.
+ */
 export function healthCells(counts) {
-  const {total, healthy, statuses} = counts;
-  const tone = healthy === 0 ? 'bad' : statuses.EFFECTIVE_STATUS_UP === total ? 'good' : 'warn';
+  const {total, healthy, held_instances: held = 0, removed = 0} = counts;
+  const statuses = {...counts.statuses, EFFECTIVE_STATUS_LAPSED: (counts.statuses.EFFECTIVE_STATUS_LAPSED ?? 0) - held};
+  const tone = healthy === 0 ? 'bad' : statuses.EFFECTIVE_STATUS_UP === total + removed ? 'good' : 'warn';
   return [
-    el.td({class: `number right ${healthy < total ? `${tone}-text` : ''}`}, `${number(healthy)} / ${number(total)}`),
-    el.td({class: 'minor'}, meter('healthy instances', healthy, total, tone)),
-    el.td(null, el.span({class: 'chips'}, STATUSES.filter(each => statuses[each]).map(each => statusChip(each, statuses[each]))),
+    el.td({class: `number right ${healthy < Math.max(1, total + removed) ? `${tone}-text` : ''}`}, `${number(healthy)} / ${number(total)}`),
+    el.td({class: 'minor'}, meter('healthy instances', healthy, total + removed, tone)),
+    el.td(null,
+        el.span({class: 'chips'}, STATUSES.filter(each => statuses[each]).map(each => statusChip(each, statuses[each])),
+            held > 0 && chip('HELD', held), removed > 0 && chip('REMOVED', removed)),
+        total === 0 && badge('no instances left', 'critical'),
         checkBadges({...counts, warning_checks: statuses.EFFECTIVE_STATUS_WARN ? 0 : counts.warning_checks})), // WARN already shows warnings
   ];
 }
@@ -84,8 +97,15 @@ export function ago(millis) {
   return el.span({title: `Registry time ${millis} ms`}, elapsed < 1_000 ? 'just now' : `${duration(elapsed)} ago`);
 }
 
-export function lastChange({reason: value, modified_at_millis: modifiedAt}) {
-  return el.span({class: 'nowrap'}, reason(value), el.span({class: 'dim'}, ' ', ago(modifiedAt)));
+/** Formats a wall-clock time with its age. */
+export function pointInTime(unixMillis) {
+  return el.span({class: 'number'}, dateTime(new Date(Number(unixMillis))), el.span({class: 'dim'}, ` (${duration(wallNow() - unixMillis)} ago)`));
+}
+
+/** Describes the last change of an instance or a service. For a service, that may be the removal of an instance. */
+export function lastChange({reason: value, modified_at_millis: modifiedAt, removal}) {
+  const when = removal ? el.span({title: dateTime(new Date(removal.at_unix_millis))}, `${duration(wallNow() - removal.at_unix_millis)} ago`) : ago(modifiedAt);
+  return el.span({class: 'nowrap'}, reason(removal?.reason ?? value), el.span({class: 'dim'}, ' ', when));
 }
 
 /** Returns the remaining time of a lease, which counts down between two polls. */
@@ -124,6 +144,38 @@ export function instanceLink({namespace, service, instance_id: id}) {
   return el.a({href: to('services', namespace, service, id), class: 'mono'}, id);
 }
 
+/** Returns a link to a service. It names the namespace unless that is the default one. */
+export function serviceLink({namespace, service}) {
+  return el.a({href: to('services', namespace, service)}, namespace === 'default' ? service : `${namespace}/${service}`);
+}
+
+export function section(title, note, ...children) {
+  return el.section({key: title}, el.h2(null, title, note ? el.span({class: 'heading-note dim'}, note) : null), ...children);
+}
+
+/** Returns links to sibling pages, from [page, title] pairs. */
+export function tabs(pages) {
+  return el.nav({class: 'tabs', 'aria-label': 'Lists'}, pages.map(([page, title]) =>
+    el.a({href: to(page, state.route.namespace), 'aria-current': page === state.route.page ? 'page' : undefined}, title)));
+}
+
+export function eventsHeader() {
+  return el.header({class: 'page'}, el.h1({tabindex: -1}, 'Events'), tabs(Object.entries(EVENT_TABS)));
+}
+
+/** Returns a table that shows only its first rows until the user expands it. `footer` follows the whole table. */
+export function collapsible(label, columns, items, toRow, footer = null) {
+  const isCollapsed = items.length > COLLAPSED_ROWS && !state.filter.expanded.includes(label);
+  const expand = () => {
+    state.filter.expanded = [...state.filter.expanded, label];
+    changed();
+  };
+  return [
+    table(columns, (isCollapsed ? items.slice(0, COLLAPSED_ROWS) : items).map(toRow), {label}),
+    isCollapsed ? el.p({class: 'more'}, el.button({type: 'button', 'aria-label': `Show more: ${label}`, onClick: expand}, 'Show more')) : footer,
+  ];
+}
+
 /** Returns the rows of the items that are currently shown. */
 export function visibleRows(items, toRow) {
   return items.slice(0, state.rows).map(toRow);
@@ -160,9 +212,10 @@ export function selectField(label, name, options, selected) {
 }
 
 /** Returns a text field that is bound to `state.filter[name]`. */
-export function filterField(name, label, placeholder) {
+export function filterField(name, label, placeholder, type = 'search') {
   return field(label, el.input({
-    type: 'search',
+    type,
+    max: type === 'datetime-local' ? '9999-12-31T23:59' : undefined, // otherwise the year takes six digits
     value: state.filter[name],
     placeholder,
     spellcheck: false,
@@ -187,6 +240,7 @@ export function unhealthyCheckbox() {
 
 export function setFilter(name, value) {
   state.filter[name] = value;
+  state.filter.historyPages = []; // A page token is valid only for its own filter.
   state.rows = PAGE_ROWS;
   changed();
 }

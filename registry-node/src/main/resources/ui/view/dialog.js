@@ -5,6 +5,7 @@ import {el} from '../dom.js';
 import {refresh} from '../polling.js';
 import {currentWith} from '../route.js';
 import {changed, originOf, state} from '../state.js';
+import {HOLD_FORMS} from './hold-forms.js';
 import {LOCK_FORMS} from './lock-forms.js';
 import {OVERRIDE_FORMS, toValues} from './override-forms.js';
 import {TOKEN_FORMS} from './token-forms.js';
@@ -15,7 +16,7 @@ import {WEIGHT_FORMS} from './weight-forms.js';
  * `success`, which receive its values. All values are strings, so that they fit into a URL. A form that does not change the catalog also
  * has the function `revision`, which returns the revision to report from the response, or null.
  */
-const FORMS = {...OVERRIDE_FORMS, ...WEIGHT_FORMS, ...TOKEN_FORMS, ...LOCK_FORMS};
+const FORMS = {...OVERRIDE_FORMS, ...HOLD_FORMS, ...WEIGHT_FORMS, ...TOKEN_FORMS, ...LOCK_FORMS};
 
 let lastId = 0;
 let shownId = 0;
@@ -34,10 +35,6 @@ export function openOverride(scope, existing) {
 
 export function openClearOverride(scope) {
   openDialog('clear', toValues(scope));
-}
-
-export function openRelease(namespace, service) {
-  openDialog('release', {on: 'service', namespace, service});
 }
 
 /** Opens the dialog that the URL names, if any, and removes it from the URL so that a reload does not open it again. */

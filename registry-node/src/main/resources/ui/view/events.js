@@ -2,10 +2,12 @@
 import {el} from '../dom.js';
 import {REASONS, dateTime, number, reason} from '../format.js';
 import {MAX_EVENTS} from '../history.js';
-import {to} from '../route.js';
+import {to, toWith} from '../route.js';
 import {PAGE_ROWS, changed, state} from '../state.js';
 import {deniedNotice, partialNote} from './access.js';
-import {badge, empty, filterField, filterSelect, instanceLink, matches, namespaceField, registrationHint, statusChip, table} from './components.js';
+import {badge, collapsible, empty, eventsHeader, filterField, filterSelect, instanceLink, matches, namespaceField, registrationHint, statusChip,
+  table} from './components.js';
+import {massExpiryExtent} from './losses.js';
 
 const TYPES = [['', 'all events'], ['cluster', 'cluster events'], ...Object.entries(REASONS)];
 const TIME_RANGES = [['', 'all retained'], [900_000, 'last 15 minutes'], [3_600_000, 'last hour'], [21_600_000, 'last 6 hours'], [86_400_000, 'last 24 hours']];
@@ -25,15 +27,26 @@ const KINDS = {
 export function eventsPage() {
   const rows = (state.history?.rows ?? []).filter(isShown);
   return el.section(null,
-      el.header({class: 'page'}, el.h1({tabindex: -1}, 'Events')),
+      eventsHeader(),
       el.div({class: 'tools'}, namespaceField(), filterField('service', 'Service', 'Name contains…'), filterField('instance', 'Instance', 'ID contains…'),
           filterSelect('reason', 'Type', TYPES), filterSelect('within', 'Time range', TIME_RANGES)),
       state.historyError ? el.p({class: 'notice warn'}, `Failed to load events: ${state.historyError}`) : null,
       deniedNotice('DISCOVER'),
-      list(rows),
+      massExpiries(rows.filter(({event}) => event?.mass_expiry)),
+      list(rows.filter(({event}) => !event?.mass_expiry)),
       partialNote('DISCOVER'),
       state.history?.more ? more() : null,
       state.history === null ? null : el.p({class: 'dim note'}, sourceNote(state.history)));
+}
+
+/** Lists the mass expiries separately, because each would be buried below its own instance changes. */
+function massExpiries(rows) {
+  const toRow = ({at, event: {mass_expiry: expiry}}) => el.tr(null,
+      el.td({class: 'number dim'}, dateTime(new Date(at))),
+      el.th({scope: 'row', class: 'bad-text'}, expiry.summary),
+      el.td(null, massExpiryExtent(expiry)),
+      el.td({class: 'right'}, el.a({href: toWith({zone: expiry.zone}, 'history')}, 'View history')));
+  return rows.length > 0 && el.div({class: 'count'}, collapsible('Mass expiries', ['Start', 'Mass expiry, in any namespace', 'Extent', ''], rows, toRow));
 }
 
 function list(rows) {
@@ -54,7 +67,7 @@ function isShown({event, at}) {
   }
   const {service, instance, reason: type, within} = state.filter;
   const [namespace, held] = event.held_service === '' ? [state.route.namespace, ''] : event.held_service.split('/');
-  return (type === '' || type === 'cluster' || (type === 'HELD' && held !== ''))
+  return (type === '' || type === 'cluster' || (type === 'HELD' && held !== '') || (type === 'LAPSED' && event.mass_expiry))
       && namespace === state.route.namespace
       && (service.trim() === '' || (held !== '' && matches(service, held)))
       && instance.trim() === ''
@@ -115,7 +128,7 @@ function more() {
 function sourceNote({node, oldest, nodes}) {
   const sources = nodes.map(each => `${each.node} since ${dateTime(new Date(each.since))}`).join(', ');
   return [
-    node ? `Instance changes come from the memory of ${node}, starting at revision ${number(oldest)}. The page of a service has its stored history. ` : '',
+    node ? `Instance changes come from the memory of ${node}, starting at revision ${number(oldest)}. The stored history also has zones and addresses. ` : '',
     sources ? `Cluster events come from the memory of each node: ${sources}.` : '',
   ];
 }

@@ -4,7 +4,7 @@ import {plural} from '../format.js';
 import {to, toWith} from '../route.js';
 import {resource, state} from '../state.js';
 import {acrossNamespaces} from './access.js';
-import {empty, filterField, healthCells, table, unhealthyCheckbox, withResource} from './components.js';
+import {empty, filterField, healthCells, serviceLink, table, unhealthyCheckbox, withResource} from './components.js';
 import {moreResults, searchResults} from './search.js';
 
 export function hostsPage() {
@@ -27,14 +27,16 @@ function list({hosts, more}) {
 }
 
 function row(counts) {
-  const {host, services, service_count: serviceCount} = counts;
+  const {host} = counts;
   return el.tr({key: host},
       el.th({scope: 'row', class: 'clip', title: host}, el.a({href: toWith({host}, 'hosts', state.route.namespace), class: 'mono'}, host)),
       healthCells(counts),
-      el.td({class: 'clip wide'}, el.span(null,
-          services.map(({namespace, service}, i) => [i > 0 ? ', ' : '',
-            el.a({href: to('services', namespace, service)}, namespace === 'default' ? service : `${namespace}/${service}`)]),
-          serviceCount > services.length ? el.span({class: 'dim'}, ` and ${serviceCount - services.length} more`) : null)));
+      el.td({class: 'clip wide'}, servicesOnHost(counts)));
+}
+
+export function servicesOnHost({services, service_count: count}) {
+  return el.span(null, services.map((key, i) => [i > 0 ? ', ' : '', serviceLink(key)]),
+      count > services.length ? el.span({class: 'dim'}, ` and ${count - services.length} more`) : null);
 }
 
 export function hostPage() {

@@ -32,7 +32,7 @@ function details(instance) {
     el.div({class: 'cards'},
         card('Status', facts([
           ['Reported status', enumName(spec.status, 'REPORTED_STATUS_')],
-          ['Healthy', instance.healthy ? 'yes' : 'no'],
+          ['Healthy', !instance.healthy ? 'no' : instance.held ? 'held: lookups still return it' : 'yes'],
           ['Last change', lastChange(instance)],
           ['Revision', number(instance.modified_revision)],
           ['Zone', spec.zone || '–'],

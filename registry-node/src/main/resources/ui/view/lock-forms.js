@@ -2,6 +2,7 @@
 // key is a compare-and-set, so it never overwrites a change that the user has not seen.
 import {ApiError, namespacePath, write} from '../api.js';
 import {el} from '../dom.js';
+import {isOwnedByApplySet} from '../ownership.js';
 import {fromEditable} from '../values.js';
 import {field} from './components.js';
 
@@ -37,7 +38,7 @@ export const LOCK_FORMS = {
     title: 'Edit key',
     text: 'The value is saved only if the key has not changed in the meantime.',
     subject: keySubject,
-    fields: values => [sessionNotice(values), valueFields(values)],
+    fields: values => [sessionNotice(values), ownerNotice(values), valueFields(values)],
     action: 'Save',
     submit: values => putKey(values).catch(onConflict(CHANGED)),
     success: ({key}) => `Saved key ${key}`,
@@ -47,7 +48,7 @@ export const LOCK_FORMS = {
     title: 'Delete key',
     text: 'The key is deleted only if it has not changed in the meantime. The store keeps no history, so this cannot be undone.',
     subject: keySubject,
-    fields: sessionNotice,
+    fields: values => [sessionNotice(values), ownerNotice(values)],
     action: 'Delete key',
     submit: ({namespace, key, revision = '0'}) =>
       write('DELETE', `${namespacePath(namespace)}/keys/value?${new URLSearchParams({key, if_revision: revision})}`).catch(onConflict(CHANGED)),
@@ -62,6 +63,11 @@ function keySubject({namespace, key, revision}) {
 
 function sessionNotice({session = '0'}) {
   return session === '0' ? null : el.p({class: 'notice warn'}, `The key is attached to session ${session}, whose client may depend on it.`);
+}
+
+function ownerNotice(values) {
+  return isOwnedByApplySet(values) && el.p({class: 'notice warn'}, el.b(null, 'An apply set owns this key. '),
+      'The next run of registryctl apply reverts this change, unless you also make it in the files of the set.');
 }
 
 function valueFields({value = '', base64}) {

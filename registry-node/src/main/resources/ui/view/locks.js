@@ -1,13 +1,14 @@
 // The "Locks and keys" page, with one tab each for the locks, sessions and keys of a namespace. The node filters and pages the lists.
 import {el} from '../dom.js';
 import {duration, number, plural} from '../format.js';
+import {isOwnedByApplySet} from '../ownership.js';
 import {missingPermission} from '../permissions.js';
 import {lockListPath} from '../polling.js';
-import {currentWith, to} from '../route.js';
-import {resource, state} from '../state.js';
+import {currentWith} from '../route.js';
+import {featureLevel, resource, state} from '../state.js';
 import {toEditable} from '../values.js';
 import {deniedNotice, partialNote} from './access.js';
-import {badge, dash, empty, field, namespaceField, pageLinks, setFilter, table, withResource} from './components.js';
+import {badge, dash, empty, field, namespaceField, pageLinks, setFilter, table, tabs, withResource} from './components.js';
 import {openDialog} from './dialog.js';
 
 /** The tabs by page name, each with the permission that lists its items and the feature level that creates them. */
@@ -34,7 +35,7 @@ const TABS = {
     title: 'Keys',
     verb: 'KV_READ',
     level: 8,
-    columns: [{text: 'Key', class: 'clip'}, {text: 'Value', class: 'clip wide'}, {text: 'Size', class: 'right'}, {text: 'Revision', class: 'right'}, 'Session', ''],
+    columns: [{text: 'Key', class: 'clip'}, {text: 'Value', class: 'clip wide'}, {text: 'Size', class: 'right'}, {text: 'Revision', class: 'right'}, 'Session', 'Owner', ''],
     items: ({entries}) => entries,
     row: keyRow,
     none: 'There are no keys in this namespace.',
@@ -50,8 +51,7 @@ export function locksPage() {
   const readOnly = page === 'keys' && missingPermission('KV_WRITE');
   return el.section(null,
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Locks and keys'),
-          el.nav({class: 'tabs', 'aria-label': 'Lists'}, Object.entries(TABS).map(([name, {title}]) =>
-            el.a({href: to(name, namespace), 'aria-current': name === page ? 'page' : undefined}, title))),
+          tabs(Object.entries(TABS).map(([name, {title}]) => [name, title])),
           page === 'keys' && !unavailable && !readOnly
               ? el.button({type: 'button', class: 'end primary', onClick: () => openDialog('createKey', {namespace, key: state.filter.text})}, 'Create key…')
               : null),
@@ -71,9 +71,8 @@ function disabledNotice() {
 }
 
 function levelNotice({title, level}) {
-  const levels = (state.members?.members ?? []).filter(each => each.status).map(each => each.status.feature_level || 1);
-  const current = Math.max(...levels);
-  return levels.length > 0 && current < level
+  const current = featureLevel();
+  return current < level
       ? el.p({class: 'notice info'}, `${title} require feature level ${level}, but the cluster is at level ${current}. Upgrade all members first.`)
       : null;
 }
@@ -137,7 +136,7 @@ function sessionRow({id, name, ttl_millis: ttl}) {
 
 function keyRow(entry) {
   const {key, size, flags, modified_revision: revision, session_id: session} = entry;
-  const values = {namespace: state.route.namespace, key, revision, session};
+  const values = {namespace: state.route.namespace, key, revision, session, flags};
   const missing = missingPermission('KV_WRITE', key);
   const button = (text, onClick) => el.button({type: 'button', 'aria-label': `${text} ${key}`, disabled: missing !== '', title: missing, onClick}, `${text}…`);
   return el.tr({key},
@@ -146,9 +145,10 @@ function keyRow(entry) {
       el.td({class: 'number right'}, plural(size, 'byte')),
       el.td({class: 'number right'}, revision),
       el.td({class: 'number'}, session === '0' ? dash() : session),
+      el.td(null, isOwnedByApplySet(values) ? badge('apply set', 'accent', 'registryctl apply manages this key.') : dash()),
       el.td({class: 'right actions'},
           button('Delete', () => openDialog('deleteKey', values)),
-          button('Edit', () => openDialog('editKey', {...values, flags, ...toEditable(entry)}))));
+          button('Edit', () => openDialog('editKey', {...values, ...toEditable(entry)}))));
 }
 
 function valueView({value, text}) {

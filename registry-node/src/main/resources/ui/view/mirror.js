@@ -2,9 +2,10 @@
 import {el} from '../dom.js';
 import {duration} from '../format.js';
 import {to} from '../route.js';
-import {state} from '../state.js';
+import {hasLoaded, state} from '../state.js';
 import {deniedNotice, partialNote} from './access.js';
 import {badge, chip, dash, empty, endpointText, healthCells, pageLinks, selfPreservationBadge, statusChip, table, withResource} from './components.js';
+import {consumersSection} from './consumers.js';
 import {toMirror} from './federation.js';
 
 const SERVICE_COLUMNS = [{text: 'Service', class: 'clip wide'}, {text: 'Healthy', class: 'right'}, '', 'Status'];
@@ -24,7 +25,7 @@ export function mirrorPage() {
           service ? instances(response) : services(response),
           pageLinks(service ? {cluster, service} : {cluster}, response.next_page_token),
         ]),
-        service ? null : partialNote('DISCOVER'),
+        service ? hasLoaded('mirror') && consumersSection(service) : partialNote('DISCOVER'),
       ]);
 }
 

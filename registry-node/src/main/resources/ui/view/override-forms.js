@@ -1,5 +1,5 @@
-// The dialog forms that set and clear status overrides and end self-preservation. dialog.js describes the structure of a form.
-import {overridePath, servicePath, write} from '../api.js';
+// The dialog forms that set and clear status overrides. dialog.js describes the structure of a form.
+import {overridePath, write} from '../api.js';
 import {el} from '../dom.js';
 import {plural, status} from '../format.js';
 import {allowedServices, missingPermission} from '../permissions.js';
@@ -34,15 +34,6 @@ export const OVERRIDE_FORMS = {
     action: 'Clear override',
     submit: values => write('DELETE', overridePath(toScope(values))),
     success: values => `Cleared the override of ${nameOf(values)}`,
-  },
-  release: {
-    title: 'End self-preservation',
-    text: 'The expired instances immediately stop counting as healthy, and are removed after their removal delay. '
-        + 'Continue only if they have really stopped, and are not just cut off from the registry.',
-    subject,
-    action: 'End self-preservation',
-    submit: ({namespace, service}) => write('DELETE', `${servicePath(namespace, service)}/hold`),
-    success: ({service}) => `Ended self-preservation of ${service}`,
   },
 };
 

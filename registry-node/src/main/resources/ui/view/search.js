@@ -5,7 +5,8 @@ import {MAX_RESULTS, searchPath} from '../polling.js';
 import {currentWith, to} from '../route.js';
 import {resource, state} from '../state.js';
 import {acrossNamespaces} from './access.js';
-import {badge, checkBadges, dash, empty, endpointText, instanceLink, setFilter, showMore, statusChip, table, withResource} from './components.js';
+import {badge, checkBadges, collapsible, dash, empty, endpointText, instanceLink, lastChange, serviceLink, setFilter, showMore, statusChip, table,
+  withResource} from './components.js';
 
 const EXAMPLES = [
   ['payments canary', 'every word must occur in some field'],
@@ -42,12 +43,30 @@ function examples() {
 /** Returns the instances that match the query of the current page, or `none` if there are no matches. */
 export function searchResults(none) {
   const {path} = resource('search');
-  return el.div({'aria-busy': String(path !== null && path !== searchPath(state.route))}, withResource('search', 'instances', ({instances, total}) => (total === 0 ? none : [
+  return el.div({'aria-busy': String(path !== null && path !== searchPath(state.route))}, withResource('search', 'instances', result => [
+    result.removed?.total > 0 && removedServices(result.removed),
+    result.total > 0 ? instanceList(result) : !result.removed?.total && none,
+  ]));
+}
+
+function removedServices({services, total}) {
+  const toRow = each => el.tr({key: `${each.namespace}/${each.service}`},
+      el.th({scope: 'row', class: 'clip', title: each.service}, serviceLink(each)),
+      el.td(null, badge('no instances left', 'critical')),
+      el.td({class: 'clip', title: each.removal.endpoint}, each.removal.endpoint ? endpointText(each.removal.endpoint) : dash()),
+      el.td(null, each.removal.zone || dash()),
+      el.td(null, lastChange(each)));
+  return el.div({class: 'count'}, collapsible('Unavailable services', ['Unavailable service', 'Status', 'Last address', 'Last zone', 'Last change'], services, toRow,
+      moreResults(services.length < total, 'services')));
+}
+
+function instanceList({instances, total}) {
+  return [
     el.p({class: 'dim count', role: 'status'}, instances.length < total ? `First ${number(instances.length)} of ${plural(total, 'instance')}` : plural(total, 'instance')),
     table([{text: 'Instance', class: 'clip'}, 'Service', 'Namespace', 'Status', {text: 'Address', class: 'clip'}, 'Zone', {text: state.route.page === 'host' ? 'Tags' : 'Tags and matches', class: 'clip'}],
         instances.map(row), {label: 'Instances'}),
     moreResults(instances.length < total, 'instances'),
-  ])));
+  ];
 }
 
 function row(instance) {

@@ -1,16 +1,20 @@
-// The page of one service, with the list of its instances.
+// The page of one service, with its instances, losses, consumers and history.
 import {checksIn} from '../catalog.js';
 import {el} from '../dom.js';
 import {plural} from '../format.js';
-import {MAX_LEASES} from '../polling.js';
+import {missingPermission} from '../permissions.js';
+import {MAX_LEASES, consumersPath, lossesPath} from '../polling.js';
 import {to, toWith} from '../route.js';
 import {sharesOf} from '../shares.js';
-import {state} from '../state.js';
+import {hasLoaded, resource, state} from '../state.js';
 import {deniedNotice} from './access.js';
 import {historySection, removalSentence} from './change-history.js';
-import {badge, checkBadges, dash, empty, endpointText, filterField, instanceLink, lastChange, leaseRemaining, matches, moreButton, selfPreservationBadge,
-  sorted, statusChip, statusFilter, table, visibleRows} from './components.js';
-import {openClearOverride, openDialog, openOverride, openRelease} from './dialog.js';
+import {badge, checkBadges, dash, empty, endpointText, filterField, instanceLink, lastChange, leaseRemaining, matches, moreButton, pointInTime,
+  selfPreservationBadge, sorted, statusChip, statusFilter, table, visibleRows} from './components.js';
+import {consumersSection} from './consumers.js';
+import {openClearOverride, openDialog, openOverride} from './dialog.js';
+import {holdNotice} from './holds.js';
+import {lossesSection} from './losses.js';
 import {weightButton, weightOverridesSection} from './weights.js';
 
 const COLUMNS = [
@@ -35,20 +39,34 @@ export function servicePage() {
               el.a({class: 'button', href: toWith({service: name}, 'events', namespace)}, 'View events'),
               el.button({type: 'button', onClick: () => openDialog('weight', {namespace, service: name, free: 'yes'})}, 'Set weights…'),
               el.button({type: 'button', onClick: () => openOverride({service: {namespace, service: name}})}, 'Override service…'))),
-      service
-          ? instances(namespace, service)
-          : deniedNotice('DISCOVER', name) ?? empty(state.catalog === null
-              ? 'Loading instances…'
-              : `This service has no registered instances.${removalSentence('The last one')}`),
+      service ? instances(service) : deniedNotice('DISCOVER', name) ?? noInstances(),
       weightOverridesSection(),
-      historySection());
+      isLoaded() && [lossesSection(), consumersSection(name), historySection()]);
 }
 
-function instances(namespace, service) {
+/** Returns true once the sections below the instances can be shown without moving each other later. */
+function isLoaded() {
+  const {route, catalog} = state;
+  return (catalog !== null || missingPermission('DISCOVER', route.service) !== '')
+      && (!lossesPath(route) || hasLoaded('losses')) && (!consumersPath(route) || hasLoaded('consumers'));
+}
+
+function noInstances() {
+  if (state.catalog === null || !hasLoaded('removals')) {
+    return empty('Loading instances…');
+  }
+  const {cause, removal} = resource('removals').value?.services[0] ?? {};
+  return cause === 'REMOVED'
+      ? el.p({class: 'notice bad'}, el.b(null, 'This service is unavailable. '),
+          `The registry removed its last instance${removal.zone ? `, in zone ${removal.zone},` : ''} at `, pointInTime(removal.at_unix_millis), '.')
+      : empty(`This service has no registered instances.${removalSentence('The last one')}`);
+}
+
+function instances(service) {
   const shown = service.sorted.filter(isShown);
   const shares = sharesOf(service.sorted);
   return [
-    service.counts.held ? selfPreservationNotice(namespace, service.name) : null,
+    service.counts.held ? holdNotice() : null,
     el.div({class: 'tools'}, filterField('text', 'Filter', 'ID, address, zone, tag or metadata')),
     shown.length === 0
         ? empty('No instances match the filter.')
@@ -64,13 +82,6 @@ function isShown({spec, status}) {
   const {filter} = state;
   return (filter.status === '' || status === filter.status) && (filter.text === '' || matches(filter.text, spec.key.instance_id, spec.zone,
       ...spec.endpoints.map(each => each.uri), ...spec.tags, ...Object.entries(spec.metadata).map(entry => entry.join('='))));
-}
-
-function selfPreservationNotice(namespace, service) {
-  return el.div({class: 'notice warn'},
-      el.p(null, el.b(null, 'This service is in self-preservation. '),
-          'Many of its leases expired at once. The expired instances are still returned as healthy, and are not removed.'),
-      el.button({type: 'button', onClick: () => openRelease(namespace, service)}, 'End self-preservation…'));
 }
 
 function row(instance, shares) {

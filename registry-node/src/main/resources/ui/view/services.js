@@ -3,7 +3,7 @@ import {el} from '../dom.js';
 import {number, plural} from '../format.js';
 import {allowedServices, missingPermission} from '../permissions.js';
 import {to, toWith} from '../route.js';
-import {state} from '../state.js';
+import {hasLoaded, resource, state} from '../state.js';
 import {deniedNotice, partialNote} from './access.js';
 import {badge, empty, filterField, healthCells, lastChange, matches, moreButton, namespaceField, registrationHint, selfPreservationBadge, sorted,
   statusFilter, table, unhealthyCheckbox, visibleRows} from './components.js';
@@ -12,16 +12,16 @@ const MAX_TAGS = 6;
 
 const COLUMNS = [
   {text: 'Service', class: 'clip', by: service => service.name},
-  {text: 'Healthy', class: 'right', by: ({counts}) => counts.healthy / counts.total},
+  {text: 'Healthy', class: 'right', by: ({counts}) => counts.healthy / Math.max(1, counts.total + counts.removed)},
   '',
   {text: 'Status', by: ({counts}) => notUp(counts), descending: true},
   {text: 'Tags', class: 'clip'},
-  {text: 'Last change', by: ({counts}) => counts.modified_at_millis, descending: true},
+  {text: 'Last change', by: ({counts}) => counts.removal?.revision ?? counts.revision, descending: true},
 ];
 
 export function servicesPage() {
   const {namespace} = state.route;
-  const all = state.catalog?.sorted ?? [];
+  const all = state.catalog === null ? [] : withRemovals(state.catalog);
   const shown = all.filter(isShown);
   const count = shown.length === all.length ? plural(all.length, 'service') : `${number(shown.length)} of ${plural(all.length, 'service')}`;
   const query = state.filter.text.trim();
@@ -31,13 +31,24 @@ export function servicesPage() {
           statusFilter(sumStatuses(all))),
       el.div({class: 'tools'}, namespaceField(), filterField('text', 'Filter', 'Service name or tag'), unhealthyCheckbox(),
           query === '' ? null : el.a({class: 'check', href: toWith({q: query}, 'search', namespace)}, 'Search hosts, addresses and metadata too')),
+      resource('removals').error && el.p({class: 'notice warn'}, `Failed to load the removed instances: ${resource('removals').error}`),
       deniedNotice('DISCOVER') ?? list(namespace, all, shown),
       moreButton(shown.length, 'services'),
       partialNote('DISCOVER'));
 }
 
-function notUp({total, statuses}) {
-  return total - (statuses.EFFECTIVE_STATUS_UP ?? 0);
+/** Adds the data that a watch does not deliver: the removals of each service, and in first place the services that have lost all instances. */
+function withRemovals(catalog) {
+  const removals = new Map(resource('removals').value?.services.map(each => [each.service, each]));
+  const dead = [...removals.values()].filter(each => each.cause === 'REMOVED' && !catalog.services.has(each.service));
+  return [...dead.map(counts => ({name: counts.service, tags: [], counts})), ...catalog.sorted.map(({name, tags, counts}) => {
+    const {removed = 0, removal} = removals.get(name) ?? {};
+    return {name, tags, counts: {...counts, removed, removal: removal?.revision >= counts.revision ? removal : undefined}};
+  })];
+}
+
+function notUp({total, removed, statuses}) {
+  return Math.max(1, total + removed) - (statuses.EFFECTIVE_STATUS_UP ?? 0);
 }
 
 function sumStatuses(services) {
@@ -58,7 +69,7 @@ function isShown(service) {
 }
 
 function list(namespace, all, shown) {
-  if (state.catalog === null) {
+  if (state.catalog === null || !hasLoaded('removals')) {
     return empty('Loading services…');
   }
   if (all.length === 0) {

@@ -1,13 +1,14 @@
 // The frame around every page: navigation, connection status, cluster-wide warnings and the theme switch.
 import {ORIGIN, host} from '../api.js';
 import {el} from '../dom.js';
-import {number} from '../format.js';
+import {number, timeZone} from '../format.js';
 import {missingPermission} from '../permissions.js';
 import {dataAge, isStale, outage} from '../quorum.js';
 import {to} from '../route.js';
 import {changed, homeOf, originOf, state} from '../state.js';
 import {canFailOver} from '../watch.js';
 import {isSigningIn, signInPage, userMenu} from './access.js';
+import {historyPage} from './change-history.js';
 import {clusterPage} from './cluster.js';
 import {empty} from './components.js';
 import {dialogView} from './dialog.js';
@@ -16,14 +17,17 @@ import {federationPage, foreignNamespacePage, mirrorWarning} from './federation.
 import {hostPage, hostsPage} from './hosts.js';
 import {instancePage} from './instance.js';
 import {locksPage} from './locks.js';
+import {lossesPage} from './losses.js';
 import {mirrorPage} from './mirror.js';
 import {overridesPage} from './overrides.js';
+import {overviewPage} from './overview.js';
 import {searchPage} from './search.js';
 import {servicePage} from './service.js';
 import {servicesPage} from './services.js';
 import {tokensPage} from './tokens.js';
 
 const PAGES = {
+  overview: overviewPage,
   cluster: clusterPage,
   services: servicesPage,
   service: servicePage,
@@ -38,6 +42,8 @@ const PAGES = {
   federation: federationPage,
   mirror: mirrorPage,
   events: eventsPage,
+  history: historyPage,
+  losses: lossesPage,
   tokens: tokensPage,
   notFound: notFoundPage,
 };
@@ -52,12 +58,14 @@ export function shell() {
   return el.div({class: `shell ${problem ? 'degraded' : ''}`},
       el.a({class: 'skip', href: '#main', onClick: skipToContent}, 'Skip to content'),
       el.header({class: 'top'},
-          el.a({class: 'brand', href: to('cluster')}, el.img({src: 'icon.svg', alt: '', width: 26, height: 26}), 'Service registry'),
-          el.nav({'aria-label': 'Pages'}, link('cluster', 'Cluster'), link('services', 'Services', 'service', 'instance'), link('hosts', 'Hosts', 'host'),
+          el.a({class: 'brand', href: to('overview'), 'aria-label': 'Service registry'},
+              el.img({src: 'icon.svg', alt: '', width: 26, height: 26}), el.span(null, 'Service registry')),
+          el.nav({'aria-label': 'Pages'}, link('overview', 'Overview'), link('services', 'Services', 'service', 'instance'), link('hosts', 'Hosts', 'host'),
               link('search', 'Search'), link('overrides', 'Overrides'), link('locks', 'Locks and keys', 'sessions', 'keys'),
-              link('federation', 'Federation', 'mirror'), link('events', 'Events'), link('tokens', 'Tokens')),
+              link('federation', 'Federation', 'mirror'), link('events', 'Events', 'history', 'losses'), link('cluster', 'Cluster'), link('tokens', 'Tokens')),
           connectionStatus(problem),
           userMenu(),
+          timeZoneButton(),
           themeButton()),
       el.main({id: 'main', tabindex: -1}, isSigningIn() ? signInPage() : isStatusKnown() ? [
         problem ? outageNotice(problem) : warnings(),
@@ -138,6 +146,19 @@ function noFailoverNote() {
           [i > 0 ? ', ' : '', el.a({href: `${originOf(each)}/ui/${location.hash}`, rel: 'noreferrer'}, each.http_address)]), '.');
 }
 
+function timeZoneButton() {
+  return el.button({
+    type: 'button',
+    class: 'theme',
+    title: state.localTime ? 'Show times in UTC' : 'Show times in the time zone of this browser',
+    onClick: () => {
+      state.localTime = !state.localTime;
+      localStorage.setItem('localTime', state.localTime);
+      changed();
+    },
+  }, timeZone());
+}
+
 function themeButton() {
   return el.button({
     type: 'button',
@@ -154,5 +175,5 @@ function themeButton() {
 }
 
 function notFoundPage() {
-  return el.section(null, el.header({class: 'page'}, el.h1({tabindex: -1}, 'Page not found')), empty(el.a({href: to('cluster')}, 'Go to the cluster page')));
+  return el.section(null, el.header({class: 'page'}, el.h1({tabindex: -1}, 'Page not found')), empty(el.a({href: to('overview')}, 'Go to the overview')));
 }

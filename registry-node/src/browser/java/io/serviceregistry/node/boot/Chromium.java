@@ -20,6 +20,9 @@ final class Chromium implements AutoCloseable {
     private static final Path SCREENSHOTS = Path.of("target", "ui-screenshots");
     private static final double TIMEOUT_MILLIS = 60_000;
 
+    /** Differs from UTC all year, so that a time in the wrong zone fails a test. */
+    private static final String TIME_ZONE = "Asia/Kolkata";
+
     private final Playwright playwright;
     private final Browser browser;
     private final List<String> errors = new ArrayList<>();
@@ -52,8 +55,10 @@ final class Chromium implements AutoCloseable {
 
     /** Opens a page in a new profile, and records its errors, such as Content-Security-Policy violations. */
     Page open(ColorScheme scheme, int width, String address) {
-        Page page = browser.newContext(
-                        new Browser.NewContextOptions().setColorScheme(scheme).setViewportSize(width, 900))
+        Page page = browser.newContext(new Browser.NewContextOptions()
+                        .setTimezoneId(TIME_ZONE)
+                        .setColorScheme(scheme)
+                        .setViewportSize(width, 900))
                 .newPage();
         page.setDefaultTimeout(TIMEOUT_MILLIS);
         page.onConsoleMessage(message -> {

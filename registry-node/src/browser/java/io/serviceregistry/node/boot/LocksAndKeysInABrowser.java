@@ -120,6 +120,19 @@ class LocksAndKeysInABrowser {
     }
 
     @Test
+    void warnsThatAnApplySetOwnsAKey() throws Exception {
+        String markOfSetShop = ", \"flags\": 5780534951824546";
+        put("owned/zoë", "", markOfSetShop);
+        put("owned/copy", "", markOfSetShop); // a mark is valid only for its own key
+
+        Page page = open("keys?q=owned/", OPERATOR);
+        assertThat(row(page, "owned/zoë")).containsText("apply set");
+        assertThat(row(page, "owned/copy")).not().containsText("apply set");
+        page.getByLabel("Edit owned/zoë").click();
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("An apply set owns this key");
+    }
+
+    @Test
     void changesKeysOnlyIfNoOtherClientHasChangedThem() throws Exception {
         String key = "edit/a b&c+%";
         Page page = open("keys?q=edit/", OPERATOR);

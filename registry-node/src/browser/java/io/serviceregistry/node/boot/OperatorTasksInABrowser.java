@@ -131,9 +131,12 @@ class OperatorTasksInABrowser {
 
     @Test
     void listsUnhealthyServicesOfAllNamespacesAndDistinguishesWarnings() {
-        Page page = chromium.open(nodes.http("n1") + "/ui/#/cluster");
-        assertThat(page.getByLabel("Unhealthy services").locator("tbody th")).hasText(new String[] {"vault", "orders"});
-        Locator critical = row(page, "vault").locator(".badge");
+        Page page = chromium.open(nodes.http("n1") + "/ui/");
+        Locator unhealthy = page.getByLabel("Unhealthy services")
+                .locator("tbody tr")
+                .filter(new Locator.FilterOptions().setHasNotText("charts/"));
+        assertThat(unhealthy.locator("th")).hasText(new String[] {"staging/vault", "orders"});
+        Locator critical = unhealthy.first().locator(".badge");
         Locator warning = row(page, "orders").locator(".chip.warn");
         assertThat(critical).hasText("✕ 1 critical check");
         assertThat(warning).hasText("▲1WARN");
@@ -152,7 +155,7 @@ class OperatorTasksInABrowser {
                 .untilAsserted(
                         () -> assertThat(nodes.status("n1").getInstances()).isEqualTo(4));
 
-        Page page = chromium.open(nodes.http("n1") + "/ui/");
+        Page page = chromium.open(nodes.http("n1") + "/ui/#/cluster");
         assertThat(page.locator(".chart .legend")).hasText(new Pattern[] {
             Pattern.compile("^4 registered"),
             Pattern.compile("^5 in total"),

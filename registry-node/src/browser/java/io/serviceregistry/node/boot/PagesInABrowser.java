@@ -254,9 +254,8 @@ class PagesInABrowser {
         assertThat(tile(page, "Access control")).containsText("not enforced");
         assertThat(page.locator(".caller")).hasCount(0);
         // Hides the unhealthy services that other tests have registered.
-        page.evaluate(
-                "[...document.querySelectorAll('section > section')].filter(each =>"
-                        + " /^(Namespaces|Unhealthy|Services in self)/.test(each.innerText)).forEach(each => each.hidden = true)");
+        page.evaluate("[...document.querySelectorAll('section > section')].filter(each =>"
+                + " /^Namespaces/.test(each.innerText)).forEach(each => each.hidden = true)");
         assertThat(textsInColor(page, AMBER)).isEmpty();
         assertThat(page.getByRole(AriaRole.TABLE, new Page.GetByRoleOptions().setName("Members")))
                 .not()
@@ -291,12 +290,14 @@ class PagesInABrowser {
         register("n1", "bleeding", "b1", DOWN, "trouble");
         register("n1", "bleeding", "b2", DOWN, "trouble");
         register("n1", "bleeding", "b3", NO_TTL, "trouble");
-        Page page = chromium.open(nodes.http("n2") + "/ui/#/cluster/trouble");
-        assertThat(page.getByLabel("Unhealthy services")).isVisible();
-        page.getByText("Show more").all().forEach(Locator::click); // other tests leave unhealthy services too
-        Locator unhealthy =
-                row(page, "trouble").locator("th").filter(new Locator.FilterOptions().setHasNotText("trouble"));
-        assertThat(unhealthy).hasText(new String[] {"dead", "bleeding", "limping"});
+        Page page = chromium.open(nodes.http("n2") + "/ui/");
+        Locator unhealthy = page.getByLabel("Unhealthy services", exactly());
+        assertThat(unhealthy).isVisible();
+        // Other tests leave unhealthy services too.
+        page.getByLabel("Show more: Unhealthy services").all().forEach(Locator::click);
+        assertThat(unhealthy.getByText("trouble/"))
+                .hasText(new String[] {"trouble/dead", "trouble/bleeding", "trouble/limping"});
+        follow(page, "Cluster");
         page.getByRole(AriaRole.LINK, named("trouble")).click();
         assertThat(page.locator("h1")).hasText("Services");
         Locator names = page.locator(TBODY + " th");
@@ -352,6 +353,7 @@ class PagesInABrowser {
                 "tags": ["blue", "canary", "primary", "v2"], "zone": "eu-central-1a", "lease": {"ttl_millis": 600000}""", "long");
         }
         for (String address : List.of(
+                "overview",
                 "cluster",
                 "services",
                 "services/long/notifications-dispatcher-eu",
@@ -494,11 +496,13 @@ class PagesInABrowser {
                     "h" + i,
                     "\"zone\": \"stormy\", \"lease\": {\"ttl_millis\": 5000, \"remove_after_millis\": 600000}");
         }
-        Page page = chromium.open(nodes.http("n3") + "/ui/#/cluster");
-        row(page, "default/storm").getByText("End self-preservation").click();
+        Page page = chromium.open(nodes.http("n3") + "/ui/");
+        Locator holds =
+                page.getByLabel("Services in self-preservation", exactly()).locator("tr:has-text('stormy')");
+        holds.getByText("End self-preservation").click();
         page.getByRole(AriaRole.BUTTON, named("End self-preservation")).click();
         assertThat(page.locator(".toast")).containsText("Ended self-preservation of storm");
-        assertThat(row(page, "default/storm")).hasCount(0);
+        assertThat(holds).hasCount(0);
     }
 
     @Test

@@ -97,9 +97,11 @@ class PermissionsInABrowser {
         paste(page, " Bearer " + READER + ' ');
         assertThat(page.locator(".caller")).containsText("token:reader");
         page.reload();
-        assertThat(page.locator(".tiles")).containsText("Access controlenforced");
+        assertThat(page.getByLabel("Summary")).containsText("healthy in 1 service,");
         assertThat(page.locator("main")).containsText("token:reader has DISCOVER only on default/pay*");
         Chromium.saveScreenshots(page, "closed");
+        go(page, "cluster");
+        assertThat(page.locator(".tiles")).containsText("Access controlenforced");
     }
 
     private static void explainsMissingPermissions(Page page) {
@@ -118,6 +120,7 @@ class PermissionsInABrowser {
         go(page, "events");
         assertThat(page.locator(TBODY)).containsText("payments");
         go(page, "services/default/payments");
+        assertThat(page.locator("main")).containsText("To see the consumers, token:reader needs");
         page.getByLabel("Override i1").click();
         page.getByText("Set override").click();
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("OPERATE on default/payments");

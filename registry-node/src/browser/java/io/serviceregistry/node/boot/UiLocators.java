@@ -8,8 +8,9 @@ import com.microsoft.playwright.options.AriaRole;
 
 /** Finds elements of the web UI. */
 final class UiLocators {
-    /** Selects the table bodies of a page, except that of the history, which repeats the names of the instances. */
-    static final String TBODY = "table:not([aria-label=History]) tbody";
+    /** Selects the table bodies of a page, except those that accompany its main list and repeat its names. */
+    static final String TBODY =
+            "table:not([aria-label=History], [aria-label^=Lost], [aria-label^=Mass], [aria-label^=Consumers]) tbody";
 
     private UiLocators() {}
 

@@ -63,6 +63,8 @@ class RoutePermissionsClusterTest {
             GET    /v1/ui/metrics                     ANY_GRANT LOOK
             GET    /v1/ui/search                      DISCOVER  READ
             GET    /v1/ui/hosts                       DISCOVER  READ
+            GET    /v1/ui/overview                    DISCOVER  READ
+            GET    /v1/ui/removals                    DISCOVER  READ
             GET    /v1/ui/unhealthy                   DISCOVER  READ
             GET    /health                            PUBLIC    -
             GET    /livez                             PUBLIC    -

@@ -37,6 +37,27 @@ class UiDataClusterTest {
     }
 
     @Test
+    void aServiceWithoutInstancesStaysInTheLists(@Shared SharedNode node) throws Exception {
+        ClusterHttpClient http = new ClusterHttpClient(node.nodes());
+        http.ok("POST", "n1", "/v1/namespaces/ui-dead/services/ui-ledger/instances", """
+                {"instance": {"key": {"instance_id": "l1"}, "zone": "ui-zone", "lease": {"ttl_millis": 1000, "remove_after_millis": 0}}}""");
+
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(http.ok("GET", "n1", "/v1/ui/removals?namespace=ui-dead", "")
+                                .at("/services/0/removal/zone")
+                                .asText())
+                        .isEqualTo("ui-zone"));
+        assertThat(http.ok("GET", "n1", "/v1/ui/overview?limit=1000", "")
+                        .get("unavailable")
+                        .findValuesAsText("service"))
+                .contains("ui-ledger");
+        assertThat(http.ok("GET", "n1", "/v1/ui/search?q=zone:ui-zone", "")
+                        .get("removed")
+                        .findValuesAsText("service"))
+                .containsExactly("ui-ledger");
+    }
+
+    @Test
     void rejectsInvalidParameters(@Shared SharedNode node) throws Exception {
         ClusterHttpClient http = new ClusterHttpClient(node.nodes());
         for (String path : List.of(
@@ -47,6 +68,9 @@ class UiDataClusterTest {
                 "search?q=" + "a".repeat(513),
                 "hosts?unhealthy=maybe",
                 "unhealthy?namespace=default",
+                "overview?limit=0",
+                "hosts?names=a&q=b",
+                "removals?service=a%20b",
                 "metrics?hours=2")) {
             HttpResponse<String> response = http.send("GET", "n1", "/v1/ui/" + path, "");
             assertThat(response.statusCode()).as(path).isEqualTo(400);

@@ -3,7 +3,6 @@ package io.serviceregistry.node.api.search;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
-import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -11,15 +10,12 @@ import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +46,6 @@ public final class CatalogSearchScan {
 
     /** An instance that matches a search, with the tags, metadata entries and secondary addresses that matched. */
     public record Match(InstanceView instance, HealthCounts counts, List<String> values) {}
-
-    /** A service with an instance that is not UP. {@code lastChanged} is its most recently changed instance. */
-    public record UnhealthyService(ServiceKey key, HealthCounts counts, boolean preserved, Instance lastChanged) {}
 
     /** The instances that have an endpoint on one host. */
     public static final class Host {
@@ -141,33 +134,6 @@ public final class CatalogSearchScan {
                 : value.substring(0, value.offsetByCodePoints(0, MAX_VALUE_CHARS)) + '…';
     }
 
-    /** Returns the services with an instance that is not UP, which includes warnings, the worst first. */
-    public Result<UnhealthyService> unhealthyServices() {
-        NavigableSet<UnhealthyService> worst =
-                new TreeSet<>(Comparator.comparing(UnhealthyService::counts, HealthCounts.WORST_FIRST)
-                        .thenComparing(UnhealthyService::key));
-        int total = 0;
-        for (Service service : visibleServices()) {
-            HealthCounts counts = new HealthCounts();
-            Instance lastChanged = null;
-            for (InstanceView instance : instancesOf(service)) {
-                counts.add(instance);
-                if (lastChanged == null || instance.instance().modifiedRevision() > lastChanged.modifiedRevision()) {
-                    lastChanged = instance.instance();
-                }
-            }
-            if (lastChanged != null && counts.inStatus(EffectiveStatus.UP) < counts.total()) {
-                total++;
-                worst.add(new UnhealthyService(
-                        service.key(), counts, from.view().isPreserved(service.key()), lastChanged));
-                if (worst.size() > limit) {
-                    worst.pollLast();
-                }
-            }
-        }
-        return result(List.copyOf(worst), total);
-    }
-
     /**
      * Returns the hosts whose name contains a text, sorted by name.
      *
@@ -182,6 +148,11 @@ public final class CatalogSearchScan {
                     .keySet();
             selected = unhealthy::contains;
         }
+        return hosts(selected);
+    }
+
+    /** Returns the hosts whose name is selected, sorted by name. */
+    public Result<Host> hosts(Predicate<String> selected) {
         NavigableMap<String, Host> hosts = firstHosts(instance -> true, selected);
         return result(hosts.values().stream().limit(limit).toList(), hosts.size());
     }
@@ -207,14 +178,18 @@ public final class CatalogSearchScan {
         return hosts;
     }
 
-    private Iterable<Service> visibleServices() {
+    boolean timedOut() {
+        return timedOut;
+    }
+
+    Iterable<Service> visibleServices() {
         examined = 0;
         return () -> untilTimeout(from.view().image().services().values().stream()
                 .filter(service -> from.permissions().canDiscover(service.key()))
                 .iterator());
     }
 
-    private Iterable<InstanceView> instancesOf(Service service) {
+    Iterable<InstanceView> instancesOf(Service service) {
         examined++;
         return () -> untilTimeout(from.view().iterate(service));
     }

@@ -3,6 +3,7 @@ package io.serviceregistry.node.api.search;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -70,8 +71,23 @@ public final class SearchQuery {
     }
 
     boolean matches(InstanceView instance) {
+        return matches(instance.instance().spec(), instance.status().name());
+    }
+
+    /** Matches the fields that the history keeps of a removed instance. Its status is "removed". */
+    boolean matches(ChangeHistoryRecord removal) {
+        String endpoint = removal.trace().endpoint();
+        return matches(
+                InstanceSpec.builder(removal.key())
+                        .zone(removal.trace().zone())
+                        .endpoints(endpoint.isEmpty() ? List.of() : List.of(new Endpoint("", endpoint)))
+                        .build(),
+                "removed");
+    }
+
+    private boolean matches(InstanceSpec spec, String status) {
         for (Term term : terms) {
-            if (!term.matches(instance)) {
+            if (!term.matches(spec, status)) {
                 return false;
             }
         }
@@ -110,11 +126,10 @@ public final class SearchQuery {
             return new Term(field, value.replace("\"", ""), value.contains("\""));
         }
 
-        boolean matches(InstanceView instance) {
-            InstanceSpec spec = instance.instance().spec();
+        boolean matches(InstanceSpec spec, String status) {
             return switch (field) {
                 case NAMESPACE -> accepts(spec.key().service().namespace());
-                case STATUS -> accepts(instance.status().name());
+                case STATUS -> accepts(status);
                 default ->
                     (covers(Field.SERVICE) && accepts(spec.key().service().service()))
                             || (covers(Field.ID) && accepts(spec.key().instanceId()))

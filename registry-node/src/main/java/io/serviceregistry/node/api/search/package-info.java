@@ -1,5 +1,5 @@
 /**
- * Queries that scan the catalog across namespaces: instance search, hosts and unhealthy services. They read a view that has already been
+ * Queries that scan the catalog across namespaces: instance search, hosts, service health and losses. They read a view that has already been
  * authorized, and skip the services that its caller may not discover.
  */
 @NullMarked

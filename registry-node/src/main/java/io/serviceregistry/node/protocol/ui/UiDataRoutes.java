@@ -12,13 +12,18 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.search.CatalogSearchScan;
+import io.serviceregistry.node.api.search.OutageIndex;
 import io.serviceregistry.node.api.search.SearchQuery;
+import io.serviceregistry.node.api.search.ServiceHealthScan;
+import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogReadSource;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import io.serviceregistry.node.protocol.common.ReportedOutages;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
@@ -26,11 +31,15 @@ import io.serviceregistry.node.protocol.http.ProblemMapper;
 import io.serviceregistry.node.protocol.http.ResponseBody;
 import io.serviceregistry.node.protocol.http.StalenessHeader;
 import io.serviceregistry.node.time.Clock;
+import java.lang.ref.WeakReference;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the catalog queries below {@code /v1/ui/}, which compute on the node what would be too large for the web UI to download. They are not
@@ -44,11 +53,14 @@ public final class UiDataRoutes implements HttpRoutes {
     private static final int MAX_ROWS = 1_000;
 
     /** Estimated size of one row of a response, in bytes. */
-    private static final int ROW_BYTES = 300;
+    private static final int ROW_BYTES = 400;
 
     private static final String QUERY = "q";
     private static final String LIMIT = "limit";
     private static final String UNHEALTHY = "unhealthy";
+    private static final String NAMES = "names";
+    private static final String NAMESPACE = "namespace";
+    private static final String SERVICE = "service";
 
     private static final ResponseHeaders HEADERS = ResponseHeaders.builder(HttpStatus.OK)
             .contentType(MediaType.JSON)
@@ -56,9 +68,17 @@ public final class UiDataRoutes implements HttpRoutes {
             .set(HttpHeaderNames.X_CONTENT_TYPE_OPTIONS, "nosniff")
             .build();
 
+    /** A query whose parameters have been validated. */
+    private interface Scan {
+        UiJson.Body run(AuthorizedReadView from);
+    }
+
     private final CatalogReadSource catalog;
     private final Executor scans;
     private final Clock clock;
+
+    /** Weak, so that it uses no memory while no page is open. */
+    private volatile WeakReference<@Nullable OutageIndex> lastOutages = new WeakReference<>(null);
 
     /**
      * Creates the routes.
@@ -73,55 +93,89 @@ public final class UiDataRoutes implements HttpRoutes {
 
     @Override
     public void addTo(ServerBuilder server) {
-        route(server, "search", List.of(QUERY, LIMIT), ctx -> {
-            SearchQuery query = SearchQuery.parse(QUERY, ctx.queryParams().get(QUERY, ""));
-            return scan(ctx, scan -> scan.instances(query), UiJson::instances);
-        });
-        route(server, "hosts", List.of(QUERY, UNHEALTHY, LIMIT), ctx -> {
-            String text = ctx.queryParams().get(QUERY, "");
-            boolean unhealthyOnly = flag(ctx.queryParams(), UNHEALTHY);
-            return scan(ctx, scan -> scan.hosts(text, unhealthyOnly), UiJson::hosts);
-        });
-        route(
-                server,
-                "unhealthy",
-                List.of(LIMIT),
-                ctx -> scan(ctx, CatalogSearchScan::unhealthyServices, UiJson::services));
+        route(server, "search", List.of(QUERY, LIMIT), this::search);
+        route(server, "hosts", List.of(QUERY, UNHEALTHY, NAMES, LIMIT), this::hosts);
+        route(server, "overview", List.of(LIMIT), this::overview);
+        route(server, "unhealthy", List.of(LIMIT), this::unhealthy);
+        route(server, "removals", List.of(NAMESPACE, SERVICE), this::removals);
     }
 
-    private static void route(
-            ServerBuilder server,
-            String name,
-            List<String> parameters,
-            Function<ServiceRequestContext, CompletableFuture<HttpResponse>> handler) {
+    private Scan search(QueryParams given) {
+        SearchQuery query = SearchQuery.parse(QUERY, given.get(QUERY, ""));
+        int limit = limit(given);
+        return from -> UiJson.instances(
+                new CatalogSearchScan(from, limit, clock).instances(query),
+                health(from, limit).removed(query));
+    }
+
+    /** Selects hosts by a part of their name, or by a list of whole names that are separated by spaces. */
+    private Scan hosts(QueryParams given) {
+        int limit = limit(given);
+        if (given.contains(NAMES)) {
+            requireKnown(given, List.of(NAMES, LIMIT));
+            Set<String> names = Set.copyOf(List.of(given.get(NAMES, "").split(" ", -1)));
+            return from -> UiJson.hosts(new CatalogSearchScan(from, limit, clock).hosts(names::contains));
+        }
+        boolean unhealthyOnly = flag(given, UNHEALTHY);
+        return from ->
+                UiJson.hosts(new CatalogSearchScan(from, limit, clock).hosts(given.get(QUERY, ""), unhealthyOnly));
+    }
+
+    private Scan overview(QueryParams given) {
+        int limit = limit(given);
+        return from -> UiJson.overview(health(from, limit).overview(), clock.wallMillis());
+    }
+
+    private Scan unhealthy(QueryParams given) {
+        int limit = limit(given);
+        return from -> UiJson.services(health(from, limit).unhealthy(), clock.wallMillis());
+    }
+
+    /** Returns all rows, because they complete the list of a whole namespace. The size of the change history limits their number. */
+    private Scan removals(QueryParams given) {
+        String namespace = InstanceValidator.namespace(NAMESPACE, given.get(NAMESPACE, ""));
+        String service = given.get(SERVICE, "");
+        Predicate<ServiceKey> scope = service.isEmpty()
+                ? key -> key.namespace().equals(namespace)
+                : InstanceValidator.service("", new ServiceKey(namespace, service))::equals;
+        return from -> UiJson.services(health(from, Integer.MAX_VALUE).withRemovals(scope), clock.wallMillis());
+    }
+
+    private ServiceHealthScan health(AuthorizedReadView from, int limit) {
+        long now = clock.wallMillis();
+        OutageIndex outages = lastOutages.get();
+        if (outages == null || !outages.isValidFor(from.view(), now)) {
+            outages = OutageIndex.of(from.view(), ReportedOutages.listIn(from.view(), now), now);
+            lastOutages = new WeakReference<>(outages);
+        }
+        return new ServiceHealthScan(from, outages, limit, clock);
+    }
+
+    private void route(ServerBuilder server, String name, List<String> parameters, Function<QueryParams, Scan> parser) {
         server.route()
                 .get("/v1/ui/" + name)
                 .build((ctx, request) -> HttpResponse.of(CompletableFuture.completedFuture(ctx)
                         .thenCompose(unused -> {
                             requireKnown(ctx.queryParams(), parameters);
-                            return handler.apply(ctx);
+                            return respond(ctx, parser.apply(ctx.queryParams()));
                         })
                         .exceptionally(failure ->
                                 ProblemMapper.response(failure, CallKind.READ).toHttpResponse())));
     }
 
-    private <T> CompletableFuture<HttpResponse> scan(
-            ServiceRequestContext ctx,
-            Function<CatalogSearchScan, CatalogSearchScan.Result<T>> query,
-            Function<CatalogSearchScan.Result<T>, ResponseBody.Writer> toJson) {
-        int limit = limit(ctx.queryParams());
+    private CompletableFuture<HttpResponse> respond(ServiceRequestContext ctx, Scan scan) {
         return catalog.view(
                         HttpCallerResolver.of(ctx),
                         ReadConsistencyParameters.LOCAL,
                         RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE))
-                .thenCompose(from -> submit(from, limit, query)
-                        .thenCompose(result -> send(ctx, result.rows().size(), toJson.apply(result)))
+                .thenCompose(from -> submit(from, scan)
+                        .thenCompose(body -> send(ctx, body.rows(), body.writer()))
                         .thenApply(response -> StalenessHeader.addTo(response, from)));
     }
 
-    private <R> CompletableFuture<R> submit(AuthorizedReadView from, int limit, Function<CatalogSearchScan, R> query) {
+    private CompletableFuture<UiJson.Body> submit(AuthorizedReadView from, Scan scan) {
         try {
-            return CompletableFuture.supplyAsync(() -> query.apply(new CatalogSearchScan(from, limit, clock)), scans);
+            return CompletableFuture.supplyAsync(() -> scan.run(from), scans);
             // A pool that cannot start a thread throws OutOfMemoryError.
         } catch (RejectedExecutionException | OutOfMemoryError e) {
             return CompletableFuture.failedFuture(new TooManyWaitingReadsException(MAX_WAITING_SCANS));

@@ -2,25 +2,39 @@ package io.serviceregistry.node.protocol.ui;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.serviceregistry.node.api.incident.MassExpiry;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Host;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Match;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Result;
-import io.serviceregistry.node.api.search.CatalogSearchScan.UnhealthyService;
 import io.serviceregistry.node.api.search.HealthCounts;
+import io.serviceregistry.node.api.search.LossCounts;
+import io.serviceregistry.node.api.search.ServiceHealth;
+import io.serviceregistry.node.api.search.ServiceHealthScan.Minute;
+import io.serviceregistry.node.api.search.ServiceHealthScan.Overview;
+import io.serviceregistry.node.api.search.ServiceHealthScan.ZoneHealth;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.protocol.http.ResponseBody;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 
 /** Writes the JSON responses of {@link UiDataRoutes}. Enum values are spelled as in the REST API. */
 final class UiJson {
     private static final JsonFactory JSON = new JsonFactory();
     private static final String STATUS_PREFIX = "EFFECTIVE_STATUS_";
+    private static final String REASON_PREFIX = "CHANGE_REASON_";
 
     /** Maximum number of tags per search result. More do not fit into a table row. */
     private static final int MAX_TAGS = 6;
+
+    /** Maximum number of zones in a table row. */
+    private static final int MAX_ZONES = 3;
+
+    /** A response, with the number of rows by which its size is estimated. */
+    record Body(int rows, ResponseBody.Writer writer) {}
 
     /** Writes the fields of one JSON object. */
     private interface Fields<T> {
@@ -29,11 +43,12 @@ final class UiJson {
 
     private UiJson() {}
 
-    static ResponseBody.Writer instances(Result<Match> found) {
-        return object(found, (json, result) -> {
+    static Body instances(Result<Match> found, Result<ServiceHealth> removed) {
+        return body(found.rows().size() + removed.rows().size(), found, (json, result) -> {
             json.writeNumberField("total", result.total());
             json.writeBooleanField("timed_out", result.timedOut());
             objects(json, "instances", result.rows(), UiJson::instance);
+            object(json, "removed", removed, UiJson::serviceList);
         });
     }
 
@@ -51,8 +66,8 @@ final class UiJson {
         strings(json, "matches", match.values());
     }
 
-    static ResponseBody.Writer hosts(Result<Host> found) {
-        return object(found, (json, result) -> {
+    static Body hosts(Result<Host> found) {
+        return body(found.rows().size(), found, (json, result) -> {
             json.writeBooleanField("more", result.total() > result.rows().size());
             json.writeBooleanField("timed_out", result.timedOut());
             objects(json, "hosts", result.rows(), UiJson::host);
@@ -66,21 +81,93 @@ final class UiJson {
         objects(json, "services", host.services(), UiJson::serviceKey);
     }
 
-    static ResponseBody.Writer services(Result<UnhealthyService> found) {
-        return object(found, (json, result) -> {
-            json.writeNumberField("total", result.total());
-            json.writeNumberField("examined", result.examined());
-            json.writeBooleanField("timed_out", result.timedOut());
-            objects(json, "services", result.rows(), UiJson::service);
+    static Body overview(Overview found, long nowWallMillis) {
+        int rows = found.unavailable().rows().size()
+                + found.withLosses().rows().size()
+                + found.zones().rows().size()
+                + found.minutes().size();
+        return body(rows, found, (json, overview) -> {
+            json.writeNumberField("now_unix_millis", nowWallMillis);
+            json.writeNumberField("history_starts_at_unix_millis", overview.completeSinceWallMillis());
+            json.writeNumberField("examined", overview.unavailable().examined());
+            json.writeBooleanField("timed_out", overview.unavailable().timedOut());
+            health(json, overview.counts());
+            losses(json, overview.losses());
+            object(json, "unavailable", overview.unavailable(), UiJson::serviceList);
+            object(json, "with_losses", overview.withLosses(), UiJson::serviceList);
+            object(json, "zones", overview.zones(), UiJson::zoneList);
+            objects(json, "mass_expiries", overview.massExpiries(), UiJson::massExpiry);
+            objects(json, "minutes", overview.minutes(), UiJson::minute);
         });
     }
 
-    private static void service(JsonGenerator json, UnhealthyService service) throws IOException {
+    private static void zoneList(JsonGenerator json, Result<ZoneHealth> result) throws IOException {
+        json.writeNumberField("total", result.total());
+        objects(json, "zones", result.rows(), UiJson::zone);
+    }
+
+    private static void zone(JsonGenerator json, ZoneHealth zone) throws IOException {
+        json.writeStringField("zone", zone.zone());
+        health(json, zone.counts());
+        losses(json, zone.losses());
+    }
+
+    private static void massExpiry(JsonGenerator json, MassExpiry expiry) throws IOException {
+        json.writeStringField("summary", expiry.summary());
+        json.writeNumberField("first_at_unix_millis", expiry.firstMillis());
+    }
+
+    private static void minute(JsonGenerator json, Minute minute) throws IOException {
+        json.writeNumberField("at_unix_millis", minute.startWallMillis());
+        json.writeNumberField("lost", minute.lost());
+        json.writeNumberField("resolved", minute.resolved());
+    }
+
+    static Body services(Result<ServiceHealth> found, long nowWallMillis) {
+        return body(found.rows().size(), found, (json, result) -> {
+            json.writeNumberField("now_unix_millis", nowWallMillis);
+            json.writeNumberField("examined", result.examined());
+            json.writeBooleanField("timed_out", result.timedOut());
+            serviceList(json, result);
+        });
+    }
+
+    private static void serviceList(JsonGenerator json, Result<ServiceHealth> result) throws IOException {
+        json.writeNumberField("total", result.total());
+        objects(json, "services", result.rows(), UiJson::service);
+    }
+
+    private static void service(JsonGenerator json, ServiceHealth service) throws IOException {
         serviceKey(json, service.key());
         health(json, service.counts());
-        json.writeBooleanField("held", service.preserved());
-        json.writeNumberField("modified_at_millis", service.lastChanged().modifiedAtMillis());
-        json.writeStringField("reason", "CHANGE_REASON_" + service.lastChanged().reason());
+        losses(json, service.losses());
+        json.writeBooleanField("held", service.counts().held() > 0);
+        json.writeStringField("cause", Objects.toString(service.cause(), ""));
+        if (service.lastChanged() != null) {
+            json.writeNumberField("modified_at_millis", service.lastChanged().modifiedAtMillis());
+            json.writeStringField(
+                    "reason", REASON_PREFIX + service.lastChanged().reason());
+        }
+        if (service.lastRemoval() != null) {
+            object(json, "removal", service.lastRemoval(), UiJson::removal);
+        }
+    }
+
+    /** Omits the caller and the details, which need the permission to read the history. */
+    private static void removal(JsonGenerator json, ChangeHistoryRecord change) throws IOException {
+        json.writeStringField("reason", REASON_PREFIX + change.reason());
+        json.writeNumberField("revision", change.revision());
+        json.writeNumberField("at_unix_millis", change.wallMillis());
+        json.writeStringField("zone", change.trace().zone());
+        json.writeStringField("endpoint", change.trace().endpoint());
+    }
+
+    private static void losses(JsonGenerator json, LossCounts losses) throws IOException {
+        json.writeNumberField("lost", losses.lost());
+        json.writeNumberField("removed", losses.removed());
+        json.writeNumberField("lost_at_unix_millis", losses.lastWallMillis());
+        json.writeNumberField("lost_zone_count", losses.zones().size());
+        strings(json, "lost_zones", losses.zones().stream().limit(MAX_ZONES).toList());
     }
 
     private static void serviceKey(JsonGenerator json, ServiceKey key) throws IOException {
@@ -91,6 +178,7 @@ final class UiJson {
     private static void health(JsonGenerator json, HealthCounts counts) throws IOException {
         json.writeNumberField("total", counts.total());
         json.writeNumberField("healthy", counts.healthy());
+        json.writeNumberField("held_instances", counts.held());
         json.writeObjectFieldStart("statuses");
         for (EffectiveStatus status : EffectiveStatus.values()) {
             if (counts.inStatus(status) > 0) {
@@ -106,14 +194,20 @@ final class UiJson {
         json.writeNumberField("critical_checks", counts.criticalChecks());
     }
 
-    private static <T> ResponseBody.Writer object(T value, Fields<T> fields) {
-        return out -> {
+    private static <T> Body body(int rows, T value, Fields<T> fields) {
+        return new Body(rows, out -> {
             try (JsonGenerator json = JSON.createGenerator(out)) {
                 json.writeStartObject();
                 fields.write(json, value);
                 json.writeEndObject();
             }
-        };
+        });
+    }
+
+    private static <T> void object(JsonGenerator json, String name, T value, Fields<T> fields) throws IOException {
+        json.writeObjectFieldStart(name);
+        fields.write(json, value);
+        json.writeEndObject();
     }
 
     private static <T> void objects(JsonGenerator json, String name, List<T> values, Fields<T> fields)

@@ -10,7 +10,6 @@ import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Host;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Match;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Result;
-import io.serviceregistry.node.api.search.CatalogSearchScan.UnhealthyService;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.Permissions;
@@ -115,14 +114,14 @@ class CatalogSearchScanTest {
         register(spec("default", "search", "s1"));
         register(spec("default", "search", "s2").status(DeclaredInstanceStatus.DRAINING));
 
-        assertThat(scan(10).unhealthyServices().rows())
+        assertThat(unhealthy(view(OptionalLong.empty(), ALL), 10).rows())
                 .extracting(
                         each -> each.key().toString(),
                         each -> each.counts().criticalChecks(),
                         each -> each.counts().warningChecks())
                 .containsExactly(
                         tuple("staging/vault", 1, 0), tuple("default/search", 0, 0), tuple("default/orders", 0, 1));
-        Result<UnhealthyService> first = scan(1).unhealthyServices();
+        Result<ServiceHealth> first = unhealthy(view(OptionalLong.empty(), ALL), 1);
         assertThat(first.rows()).extracting(each -> each.key().service()).containsExactly("vault");
         assertThat(first.total()).isEqualTo(3);
     }
@@ -159,7 +158,7 @@ class CatalogSearchScanTest {
                         .rows())
                 .extracting(Host::name, host -> host.counts().total())
                 .containsExactly(tuple("10.0.0.7", 1), tuple("10.0.0.70", 1));
-        assertThat(new CatalogSearchScan(reader, 10, new ManualClock()).unhealthyServices())
+        assertThat(unhealthy(reader, 10))
                 .extracting(Result::total, Result::examined)
                 .containsExactly(1, 1);
     }
@@ -193,6 +192,11 @@ class CatalogSearchScanTest {
 
         assertThatThrownBy(() -> new CatalogSearchScan(restarted, 10, new ManualClock()).instances(query("nothing")))
                 .isInstanceOf(NotServingException.class);
+    }
+
+    private static Result<ServiceHealth> unhealthy(AuthorizedReadView from, int limit) {
+        return new ServiceHealthScan(from, OutageIndex.of(from.view(), List.of(), 0), limit, new ManualClock())
+                .unhealthy();
     }
 
     private CatalogSearchScan scan(int limit) {

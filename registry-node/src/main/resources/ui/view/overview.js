@@ -1,0 +1,118 @@
+// The first page. It answers "is anything wrong?" for all namespaces, and also counts the instances that were removed.
+import {el} from '../dom.js';
+import {dateTime, number, plural, time} from '../format.js';
+import {isEnforced, mayDiscover} from '../permissions.js';
+import {isStale, outage} from '../quorum.js';
+import {to, toWith} from '../route.js';
+import {hasLoaded, resource, state} from '../state.js';
+import {acrossNamespaces} from './access.js';
+import {overviewCharts} from './charts.js';
+import {nodeProblems} from './cluster.js';
+import {collapsible, dash, empty, healthCells, lastChange, pointInTime, registrationHint, section, serviceLink, withResource} from './components.js';
+import {holdsSection} from './holds.js';
+import {lossesNotRecorded} from './losses.js';
+import {moreResults} from './search.js';
+
+/** Maximum number of services and of mass expiries that the summary names. */
+const MAX_NAMED = 3;
+const HEALTH_COLUMNS = [{text: 'Healthy', class: 'right'}, '', 'Status'];
+const SERVICE_COLUMN = {text: 'Service', class: 'clip'};
+
+export function overviewPage() {
+  // Renders all sections at once, so that the layout does not shift while they load.
+  const isLoaded = !mayDiscover() || hasLoaded('overview', 'unhealthy', 'holds');
+  return el.section(null,
+      el.header({class: 'page'}, el.h1({tabindex: -1}, 'Overview'), el.p({class: 'dim'}, 'All namespaces', state.members && ` of cluster ${state.members.header.cluster_id}`)),
+      isLoaded ? acrossNamespaces(() => withResource('overview', 'the overview', content)) : empty('Loading the overview…'));
+}
+
+function content(overview) {
+  return overview.examined === 0 ? [
+    nodeProblems().length > 0 ? summary(overview) : null,
+    empty(el.p(null, `No services are ${isEnforced() ? 'visible to you' : 'registered'}.`), registrationHint()),
+  ] : [
+    summary(overview),
+    serviceList('Unavailable services', 'a lookup finds no healthy instance', overview.unavailable, ['Lost in', 'Last change', ''], each => [
+      lostZones(each),
+      el.td(null, lastChange(each)),
+      el.td({class: 'right'}, el.a({href: to('services', each.namespace, each.service)}, 'Consumers and history')),
+    ]),
+    zones(overview.zones),
+    overviewCharts(overview),
+    holdsSection(),
+    serviceList('Services that lost instances', 'in the last hour, largest share first', overview.with_losses, ['Lost in', 'Latest loss'], each =>
+      [lostZones(each), el.td(null, pointInTime(each.lost_at_unix_millis))]),
+    withResource('unhealthy', 'unhealthy services', list =>
+      serviceList('Unhealthy services', 'including warnings and maintenance', list, ['Last change'], each => [el.td(null, lastChange(each))])),
+  ];
+}
+
+function summary(overview) {
+  const found = findings(overview);
+  const isCertain = !overview.timed_out && !isStale() && outage() === null && !state.membersError && !resource('overview').error && !lossesNotRecorded();
+  const tone = ['bad', 'warn'].find(each => found.some(([other]) => other === each)) ?? (isCertain ? 'good' : 'quiet');
+  const headline = {bad: 'Services are unavailable', warn: 'Attention needed', good: 'No problems found', quiet: 'No problems found, but the data is incomplete'}[tone];
+  return el.section({class: `card verdict ${tone}-text`, 'aria-label': 'Summary'},
+      el.h2(null, headline, el.span({class: 'heading-note dim'},
+          `${number(overview.healthy)} of ${plural(overview.total, 'registered instance')} healthy in ${plural(overview.examined, 'service')}, `,
+          `as of ${time(new Date(overview.now_unix_millis))}`)),
+      el.ul({class: 'plain'}, found.map(([style, ...text]) =>
+        el.li(null, el.span({class: `mark ${style}-text`, 'aria-hidden': 'true'}, {bad: '✕', warn: '▲', quiet: '○'}[style]), el.span(null, text)))));
+}
+
+/** Returns each problem as [tone, ...text], the most urgent first. */
+function findings({unavailable, with_losses: withLosses, mass_expiries: massExpiries, lost, held_instances: held, statuses, history_starts_at_unix_millis: start}) {
+  const {EFFECTIVE_STATUS_DOWN: down, EFFECTIVE_STATUS_WARN: warn, EFFECTIVE_STATUS_LAPSED: expired} = statuses;
+  const onlyHeld = (resource('holds').value ?? []).filter(each => each.live_instances === 0);
+  const instances = (count, text, status) => [el.a({href: toWith({q: `status:${status}`}, 'search')}, plural(count, 'instance')), count === 1 ? ' is ' : ' are ', text];
+  return [
+    unavailable.total > 0 && ['bad', named('without a healthy instance', unavailable.services, unavailable.total)],
+    onlyHeld.length > 0 && ['warn', named('with only held instances', onlyHeld, onlyHeld.length), ' (every lease has expired)'],
+    ...massExpiries.slice(0, MAX_NAMED).map(each => [lost > 0 ? 'warn' : 'quiet', el.b(null, each.summary), ', starting at ', pointInTime(each.first_at_unix_millis)]),
+    massExpiries.length > MAX_NAMED && ['quiet', el.a({href: to('losses')}, 'Earlier mass expiries')],
+    lost > 0 && ['warn', `${plural(withLosses.total, 'service')} lost `, el.a({href: to('losses')}, plural(lost, 'instance')),
+      ` that ${lost === 1 ? 'has' : 'have'} not returned or been replaced`],
+    held > 0 && ['warn', `Self-preservation holds ${plural(held, 'expired instance')}, which lookups still return`],
+    expired > held && ['warn', instances(expired - held, 'expired, and not yet removed', 'lapsed')],
+    down > 0 && ['warn', instances(down, 'down', 'down')],
+    warn > 0 && ['warn', instances(warn, 'reporting a warning', 'warn')],
+    ...nodeProblems().map(text => ['warn', el.a({href: to('cluster')}, 'Registry'), `: ${text}`]),
+    lossesNotRecorded() && ['quiet', lossesNotRecorded()],
+    start > 0 && ['quiet', `The history is full, and has no losses from before ${dateTime(new Date(start))}`],
+  ].filter(Boolean);
+}
+
+function named(condition, services, total) {
+  return [
+    el.b(null, `${plural(total, 'service')} ${condition}: `),
+    services.slice(0, MAX_NAMED).map((each, i) => [i > 0 ? ', ' : '', serviceLink(each)]),
+    total > MAX_NAMED ? ` and ${number(total - MAX_NAMED)} more` : '',
+  ];
+}
+
+/** Returns a section with the health of each service and further cells, or null if the list is empty. */
+function serviceList(title, note, {services, total}, columns, cells) {
+  const row = each => el.tr({key: `${each.namespace}/${each.service}`},
+      el.th({scope: 'row', class: 'clip', title: each.service}, serviceLink(each)), healthCells(each), cells(each));
+  return total === 0 ? null : section(title, `${number(total)} · ${note}`,
+      collapsible(title, [SERVICE_COLUMN, ...HEALTH_COLUMNS, ...columns], services, row, moreResults(services.length < total, 'services')));
+}
+
+function lostZones({lost_zones: names, lost_zone_count: count}) {
+  return el.td(null, names.map(name => name || 'no zone').join(', ') || dash(), count > names.length ? ` and ${count - names.length} more` : '');
+}
+
+function zones({zones: rows, total}) {
+  return section('Health by zone', '',
+      collapsible('Zones', [{text: 'Zone', class: 'clip'}, ...HEALTH_COLUMNS, 'Latest loss', ''], rows, zoneRow, moreResults(rows.length < total, 'zones')));
+}
+
+function zoneRow(counts) {
+  const {zone, lost, total} = counts;
+  const name = zone || 'no zone';
+  return el.tr({key: zone},
+      el.th({scope: 'row', class: 'clip', title: zone}, total > 0 ? el.a({href: toWith({q: `zone:"${zone}"`}, 'search')}, name) : name),
+      healthCells(counts),
+      el.td(null, lost > 0 ? pointInTime(counts.lost_at_unix_millis) : dash()),
+      el.td({class: 'right'}, lost > 0 ? el.a({href: toWith({zone}, 'losses')}, 'Lost instances') : null));
+}
