@@ -48,7 +48,7 @@ final class RetryingCall<Q, R> {
     private @Nullable RegistryException finalError; // if set, the call only waits for its pending attempts
     private int timeouts;
     private int failures;
-    private @Nullable RegistryException unsupported; // from a node that lacks the federation method or the link
+    private @Nullable RegistryException unsupported; // from a node that lacks the method or the link
     private @Nullable RegistryException nodeError; // last node-specific error, such as NO_LEADER
     private @Nullable RegistryException tlsError; // last TLS handshake failure
 
@@ -322,7 +322,8 @@ final class RetryingCall<Q, R> {
         }
         if (hasUntriedNodes() && !caller.isClosed() && caller.nowNanos() - limits.deadlineAtNanos() < 0) {
             retryAfter(0);
-        } else {
+        } else if (pending.isEmpty() || call.isFederation()) {
+            // A pending attempt may be at a newer node. Federation calls do not wait, because failover has a fallback.
             failCall(unsupported);
         }
         return true;

@@ -20,6 +20,8 @@ import io.serviceregistry.client.testkit.ManualScheduler;
 import io.serviceregistry.client.testkit.TestResponses;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
+import io.serviceregistry.proto.v1.ListConsumersRequest;
+import io.serviceregistry.proto.v1.ListConsumersResponse;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
@@ -96,6 +98,21 @@ class CallExecutorTest {
             scheduler.advance(Duration.ofSeconds(4));
             assertThat(call).isCompletedWithValue(granted);
             assertThat(nodes.sent()).extracting(Sent::address).containsExactly(first, second);
+        }
+
+        @Test
+        void olderNodesDoNotEndTheAttemptAtASlowNewerOne() {
+            var listed = ListConsumersResponse.newBuilder()
+                    .setHeader(found.getHeader())
+                    .build();
+            Status missing = Status.UNIMPLEMENTED.withDescription(
+                    "Method not found: registry.v1.DiagnosticsService/ListConsumers");
+            allNodes(request -> response(missing.asRuntimeException()));
+            nodes.node(first, request -> new Reply.After(Duration.ofSeconds(4), listed));
+            var call = calls.listConsumers(ListConsumersRequest.getDefaultInstance());
+            scheduler.advance(Duration.ofSeconds(4));
+            assertThat(call).isCompletedWithValue(listed);
+            assertThat(nodes.sent()).hasSize(3);
         }
 
         @Test
