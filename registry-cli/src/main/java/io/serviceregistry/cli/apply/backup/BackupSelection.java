@@ -39,7 +39,7 @@ public final class BackupSelection {
     /** Returns true if a service is on a Consul node with a TTL, such as that of an agent. */
     boolean isOnNodeWithTtl(ProtocolInstanceResource service) {
         return service.findConsulNode()
-                .map(otherNodes::get)
+                .flatMap(this::findUnselectedNode)
                 .filter(entry -> ((ProtocolInstanceResource) entry.resource()).hasTtl())
                 .isPresent();
     }
