@@ -6,6 +6,7 @@ import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.AsyncRegistryClient;
 import io.serviceregistry.client.Member;
 import io.serviceregistry.client.Members;
+import io.serviceregistry.client.MembershipRefusedException;
 import io.serviceregistry.client.NodeRole;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.Outcome;
@@ -33,6 +34,12 @@ final class MembershipChangeRunner {
 
     /** Timeout for listing the members. A node waits one second for unresponsive members before it returns the list. */
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(3);
+
+    /**
+     * How long rejections are retried after an attempt that may have invited the node. An invited node closes its ports before it starts
+     * as a member, and the leader rejects a request for a node that it cannot reach.
+     */
+    private static final Duration JOIN_TIME = Duration.ofSeconds(30);
 
     private final CliInvocationContext session;
     private final PollingDeadline overall;
@@ -67,6 +74,7 @@ final class MembershipChangeRunner {
      */
     void run(String node, Goal goal, Function<AsyncRegistryClient, CompletableFuture<AnswerHeader>> change) {
         RegistryException indeterminate = null;
+        PollingDeadline joining = null;
         Duration deadline = session.options().timeout();
         while (true) {
             // Each attempt needs its own client, because a client has one deadline for all its calls.
@@ -77,11 +85,15 @@ final class MembershipChangeRunner {
                 }
                 if (failure.outcome() == Outcome.INDETERMINATE) {
                     indeterminate = failure;
+                    joining = goal == Goal.REMOVED ? null : PollingDeadline.of(session.clock(), JOIN_TIME, INTERVAL);
                 }
                 if (indeterminate != null && isDone(client, node, goal)) {
                     return;
                 }
-                if (!isRetryable(failure)) {
+                boolean mayBeJoining = failure instanceof MembershipRefusedException
+                        && joining != null
+                        && joining.remaining().compareTo(MIN_RETRY) >= 0;
+                if (!isRetryable(failure) && !mayBeJoining) {
                     throw failure;
                 }
                 boolean inTime = overall.pause();
