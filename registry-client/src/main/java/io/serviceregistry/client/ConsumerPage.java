@@ -10,6 +10,7 @@ import java.util.List;
  * @param consumers those that name the service, then those of the whole namespace, then the DNS clients
  * @param nodes all members, sorted by id. Consumers may be missing unless each is {@link Coverage#COMPLETE}
  * @param retention the time for which a consumer stays listed after its last use
+ * @param registered true if the service has an instance of any status in this cluster
  * @param homeCluster the remote cluster that is the home of the namespace and has its own consumers, or empty
  * @param nextPageToken the token of the next page, or empty on the last page
  */
@@ -18,6 +19,7 @@ public record ConsumerPage(
         List<Usage> consumers,
         List<NodeReport> nodes,
         Duration retention,
+        boolean registered,
         String homeCluster,
         String nextPageToken) {
     /**

@@ -113,7 +113,7 @@ class AccessCommandsClusterTest {
 
         assertThat(run(0, "consumers ledger --limit 1 --token-file ledger.token"))
                 .containsPattern("token:billing +127.0.0.1 +grpc +service +\\w+ ago +n1")
-                .contains("n1 started only", "raise --limit")
+                .contains("n1 started only", "has no instances", "raise --limit")
                 .doesNotContain("token:ledger");
         assertThat(run(0, "consumers vault -o json" + ANA))
                 .containsPattern("\"complete\" ?: ?false")

@@ -72,6 +72,12 @@ public final class ConsumersCliCommand extends CliCommand {
             token = page.nextPageToken();
         } while (page.hasNext() && consumers.size() < limit);
         return new ConsumerPage(
-                page.header(), consumers, List.copyOf(nodes.values()), page.retention(), page.homeCluster(), token);
+                page.header(),
+                consumers,
+                List.copyOf(nodes.values()),
+                page.retention(),
+                page.registered(),
+                page.homeCluster(),
+                token);
     }
 }

@@ -12,6 +12,7 @@ public final class ConsumerJson {
         ObjectNode json = WriteResultJson.empty()
                 .put("namespace", namespace)
                 .put("service", service)
+                .put("registered", page.registered())
                 .put("complete", isComplete(page))
                 .put("more", page.hasNext())
                 .put("retention_millis", page.retention().toMillis())

@@ -37,6 +37,8 @@ public final class ConsumerFormatter {
         if (!page.homeCluster().isEmpty()) {
             lines.add("The home of this namespace is the cluster " + page.homeCluster()
                     + ": run this command there too.");
+        } else if (!page.registered()) {
+            lines.add("The service has no instances in this cluster. If it should, check its name and --namespace.");
         }
         if (page.hasNext()) {
             lines.add("There are more consumers: raise --limit.");

@@ -24,7 +24,7 @@ class ConsumerFormatterTest {
     void aListIsCompleteOnlyWithoutAWarning(
             ConsumerPage.Coverage status, int minutes, String home, String nextPage, String warning) {
         var node = new ConsumerPage.NodeReport("n2", status, Duration.ofMinutes(minutes));
-        var page = new ConsumerPage(null, List.of(), List.of(node), Duration.ofHours(1), home, nextPage);
+        var page = new ConsumerPage(null, List.of(), List.of(node), Duration.ofHours(1), true, home, nextPage);
 
         assertThat(ConsumerFormatter.notices(page))
                 .hasSize(warning.isEmpty() ? 0 : 1)

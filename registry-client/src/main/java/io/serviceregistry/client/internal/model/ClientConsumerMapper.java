@@ -33,6 +33,7 @@ public final class ClientConsumerMapper {
                         .toList(),
                 response.getNodesList().stream().map(ClientConsumerMapper::node).toList(),
                 Duration.ofMillis(response.getRetentionMillis()),
+                response.getRegistered(),
                 response.getHomeCluster(),
                 response.getNextPageToken());
     }

@@ -9,6 +9,7 @@ import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.consumer.ConsumerRange;
+import io.serviceregistry.node.consumer.ConsumerTracker;
 import io.serviceregistry.node.consumer.ConsumerUsage;
 import io.serviceregistry.node.consumer.NodeConsumerReport;
 import io.serviceregistry.node.consumer.NodeConsumerReport.Coverage;
@@ -41,6 +42,7 @@ public final class ConsumerLister {
     /**
      * A page of consumers, and the report of each member.
      *
+     * @param registered true if the service has instances
      * @param homeCluster the remote cluster that is the home of the namespace, or empty
      * @param nextPageToken empty on the last page
      */
@@ -48,8 +50,17 @@ public final class ConsumerLister {
             CatalogView view,
             List<ConsumerUsage> consumers,
             List<NodeConsumerReport> nodes,
+            boolean registered,
             String homeCluster,
-            String nextPageToken) {}
+            String nextPageToken) {
+        /** Returns true if no consumer of the whole retention period can be missing from this page. */
+        public boolean isComplete() {
+            return homeCluster.isEmpty()
+                    && nodes.stream()
+                            .allMatch(node -> node.coverage() == Coverage.COMPLETE
+                                    && node.recordedMillis() >= ConsumerTracker.RETENTION.toMillis());
+        }
+    }
 
     private final ClusterTopology cluster;
     private final String nodeId;
@@ -123,6 +134,7 @@ public final class ConsumerLister {
                 view,
                 rows,
                 reports,
+                view.sizeOf(service) > 0,
                 view.federation()
                         .homeOf(service.namespace())
                         .map(RemoteCluster::name)

@@ -7,6 +7,8 @@ import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
 import io.serviceregistry.node.consumer.NodeConsumerReport;
 import io.serviceregistry.node.consumer.NodeConsumerReport.Coverage;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualReadiness;
@@ -17,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests listings while another member does not respond. */
 class ConsumerListerTest {
@@ -45,6 +49,22 @@ class ConsumerListerTest {
         assertThat(list().join().nodes())
                 .extracting(NodeConsumerReport::coverage)
                 .containsExactly(Coverage.COMPLETE, Coverage.UNREACHABLE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "COMPLETE, 60, '', true",
+        "COMPLETE, 59, '', false",
+        "OVERFLOWED, 60, '', false",
+        "COMPLETE, 60, west, false"
+    })
+    void aPageIsCompleteOnlyIfTheHomeClusterCoversTheRetention(
+            Coverage coverage, long minutes, String home, boolean complete) {
+        var node = new NodeConsumerReport("n1", coverage, minutes * 60_000, List.of());
+        var page =
+                new ConsumerLister.Page(new CatalogView(StateImage.empty()), List.of(), List.of(node), true, home, "");
+
+        assertThat(page.isComplete()).isEqualTo(complete);
     }
 
     private CompletableFuture<ConsumerLister.Page> list() {

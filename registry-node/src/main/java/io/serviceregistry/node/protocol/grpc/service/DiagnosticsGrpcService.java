@@ -78,6 +78,8 @@ final class DiagnosticsGrpcService extends DiagnosticsServiceGrpc.DiagnosticsSer
                                 .toList())
                         .setRetentionMillis(Math.toIntExact(ConsumerTracker.RETENTION.toMillis()))
                         .setHomeCluster(page.homeCluster())
+                        .setComplete(page.isComplete())
+                        .setRegistered(page.registered())
                         .setNextPageToken(page.nextPageToken())
                         .build());
     }
