@@ -29,10 +29,11 @@ class ConfigCheckClusterTest {
     void comparesTheSettingsWithEachOtherAndWithTheMachine() throws Exception {
         assertRejected("""
                 backup: {dir: '~/node.yaml/backups'}
+                audit: {file: '~/node.yaml'}
                 dns: {enabled: true, port: 8600}
                 consul: {enabled: true, port: 8600}
                 """, ExitCode.PORT_BUSY, "dns.port");
-        assertThat(new NodeProcessRunner(directory).output()).content().contains("WARN", "backup.dir");
+        assertThat(new NodeProcessRunner(directory).output()).content().contains("WARN", "backup.dir", "audit.file");
     }
 
     @Test
