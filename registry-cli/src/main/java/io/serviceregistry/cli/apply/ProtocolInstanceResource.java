@@ -34,7 +34,7 @@ public record ProtocolInstanceResource(ProtocolInstance instance) implements Man
 
     /** The fields of a document that are state, such as a status or a timestamp, and so are not compared. */
     private static final Pattern STATE = Pattern.compile(
-            "consul (node synced|checks \\d+ beats|maintenance)|eureka (status|overriddenStatus|(leaseInfo )?\\w+Timestamp)");
+            "consul (node synced|checks \\d+ (beats|added)|maintenance)|eureka (status|overriddenStatus|(leaseInfo )?\\w+Timestamp)");
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -55,6 +55,10 @@ public record ProtocolInstanceResource(ProtocolInstance instance) implements Man
         Optional.ofNullable(instance.spec().lease().ttl())
                 .ifPresent(ttl -> fields.put("ttl", HumanDuration.formatExactly(ttl)));
         addFields(instance.protocol(), document(), fields);
+        if (isConsulNode()) {
+            // A node is stored as a placeholder service.
+            fields.keySet().removeIf(name -> name.matches("endpoints|weight|consul service .*"));
+        }
         return fields;
     }
 

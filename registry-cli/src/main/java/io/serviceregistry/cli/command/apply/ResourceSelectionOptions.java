@@ -10,6 +10,7 @@ import io.serviceregistry.client.InstanceKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -45,10 +46,23 @@ public final class ResourceSelectionOptions {
 
     /** Fails if a selector matches none of the resources, which usually means a typing error or the wrong namespace. */
     public static void requireMatches(List<ResourceSelector> selectors, Collection<ResourceId> found, String source) {
-        for (ResourceSelector selector : selectors) {
-            if (found.stream().noneMatch(selector::matches)) {
-                throw new CliException(CliExitCode.NOT_FOUND, "NO_MATCH", source + " has no " + selector);
-            }
+        String missing = selectors.stream()
+                .filter(selector -> found.stream().noneMatch(selector::matches))
+                .map(selector -> selector + hint(selector))
+                .collect(Collectors.joining(", and no "));
+        if (!missing.isEmpty()) {
+            throw new CliException(CliExitCode.NOT_FOUND, "NO_MATCH", source + " has no " + missing);
         }
+    }
+
+    /** Returns a hint if the name looks like one that the registry stores in another form. */
+    private static String hint(ResourceSelector selector) {
+        String name = selector.pattern().split("/", 2)[0];
+        if (selector.kind() == ResourceKind.GRANT && !name.contains(":") && !name.equals("anonymous")) {
+            return " (for a token, write token:" + name + ')';
+        }
+        return selector.kind() == ResourceKind.INSTANCE && !name.matches("[a-z0-9._*-]*")
+                ? " (Eureka names are stored in lower case, and a Consul name such as a:b as a_x003A_b)"
+                : "";
     }
 }

@@ -173,6 +173,7 @@ class ExactImportClusterTest {
         String undo = save("billing") + "-n compat --service billing --with-ttl";
         node.http(200, "DELETE", instance, "");
 
+        assertThat(node.run(3, undo + " --service BILLING --grants ci")).contains("lower case", "token:ci");
         node.run(0, undo);
         assertThat(read(instance)).isEqualTo(before);
         assertThat(read("/eureka/vips/invoices")).contains("b 1");
