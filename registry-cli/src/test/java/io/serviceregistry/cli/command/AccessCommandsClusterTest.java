@@ -164,15 +164,20 @@ class AccessCommandsClusterTest {
         assertThat(run(0, "history --zone z2 --since 1h" + ANA))
                 .contains("outage/two/i10")
                 .doesNotContain("z1");
-        assertThat(run(0, "history one -n outage --until 2020-01-01T00:00+02:00" + ANA))
+        assertThat(run(0, "history outage/one --until 2020-01-01T00:00+02:00" + ANA))
                 .contains("No changes");
+        assertThat(run(0, "history --since 2999-01-01T00:00:00+0200" + ANA)).contains("No changes");
         run(2, "history --since 2020-01-01T00:00" + ANA);
         assertThat(run(7, "hold extend --all --for 2h --token-file one.token")).contains("Skipped outage/two");
         assertThat(run(0, "hold release --zone z0 --dry-run" + ANA)).containsPattern("outage/one +(2h|1h59m)");
         assertThat(run(0, "hold release --zone z1" + ANA)).contains("Skipped outage/two", "Released 0");
         run(2, "hold release" + ANA);
+        run(1, "hold extend --zone typo --for 1h" + ANA);
         run(1, "hold release one typo -n outage" + ANA);
-        assertThat(run(0, "hold release one two -n outage" + ANA)).contains("Released 2 services");
+        assertThat(run(0, "hold extend outage/one outage/two --for 1h" + ANA)).contains("for 2 services");
+        assertThat(scrape("ana.token")).containsPattern("registry_self_preservation_remaining_seconds [1-9]");
+        assertThat(run(0, "hold release --zone z0" + ANA)).contains("outage/one", "Released 1 service");
+        assertThat(run(0, "hold release --all -n outage" + ANA)).contains("outage/two", "Released 1 service");
         assertThat(run(0, "hold list -n outage" + ANA)).contains("No service");
     }
 

@@ -121,7 +121,10 @@ public enum MetricDefinition {
      * (registered, replaced, updated, lapsed, recovered, deregistered, expired, overridden, held).
      */
     CHANGES("registry_changes_total", "Instance changes that this node applied, by reason"),
-    /** Unlike the change reason lapsed, this includes instances without a removal delay, such as those of Eureka. Query one node. */
+    /**
+     * Unlike the change reason lapsed, this includes instances without a removal delay, such as those of Eureka. Query one node. Expiries
+     * that are replayed at startup are counted again.
+     */
     LEASE_EXPIRIES("registry_lease_expiries_total", "Expiries of instance leases that this node applied"),
 
     RENEWALS("registry_renewals_total", "Lease renewals that this node accepted"),

@@ -76,17 +76,18 @@ public final class HistoryCliCommand extends CliCommand {
             throw new IllegalArgumentException("--until: " + until + " (expected: not before --since)");
         }
         String namespace = scope.namespaceFor(service);
+        String name = IncidentScopeOptions.nameOf(service);
         List<HistorySearchPage.Match> entries = new ArrayList<>();
         String token = "";
         do {
             int pageSize = Math.min(limit - entries.size(), PagedListing.PAGE_SIZE);
-            HistoryQuery query = new HistoryQuery(namespace, service, instance, pageSize, token, consistency.options());
+            HistoryQuery query = new HistoryQuery(namespace, name, instance, pageSize, token, consistency.options());
             HistorySearchPage page = session.client().searchHistory(new HistorySearch(query, scope.zone(), from, to));
             entries.addAll(page.matches());
             token = page.nextPageToken();
         } while (!token.isEmpty() && entries.size() < limit);
         boolean more = !token.isEmpty();
-        session.print(IncidentJson.history(namespace, service, entries, more), () -> print(entries, more));
+        session.print(IncidentJson.history(namespace, name, entries, more), () -> print(entries, more));
     }
 
     private @Nullable Instant time(String option, @Nullable String text) {
@@ -96,8 +97,7 @@ public final class HistoryCliCommand extends CliCommand {
         try {
             Instant time = DurationSyntax.parse(text)
                     .map(age -> session.clock().now().minus(age))
-                    .orElseGet(() ->
-                            OffsetDateTime.parse(text.strip().replace(' ', 'T')).toInstant());
+                    .orElseGet(() -> OffsetDateTime.parse(toIso(text)).toInstant());
             return Instant.ofEpochMilli(time.toEpochMilli());
         } catch (DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException(
@@ -116,5 +116,15 @@ public final class HistoryCliCommand extends CliCommand {
         if (more) {
             session.terminal().print("There are older changes: raise --limit.");
         }
+    }
+
+    /** Also accepts a space before the time or the offset, the suffix UTC, and an offset without a colon, as {@code date} prints it. */
+    private static String toIso(String time) {
+        return time.strip()
+                .replaceFirst(" (?=\\d)", "T")
+                .replace(" ", "")
+                .replaceFirst("UTC$", "Z")
+                .replace("UTC", "")
+                .replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2");
     }
 }

@@ -51,7 +51,7 @@ final class HoldSelection {
     List<Hold> read(RegistryClient client) {
         validate();
         return services.isEmpty()
-                ? scope.holds(client, ReadOptions.linearizable()).items()
+                ? readMatching(client)
                 : services.stream()
                         .distinct()
                         .map(service -> readOne(client, service))
@@ -122,13 +122,26 @@ final class HoldSelection {
         }
     }
 
+    /** Fails if a zone selects nothing, because a misspelled zone would otherwise let self-preservation run out unnoticed. */
+    private List<Hold> readMatching(RegistryClient client) {
+        List<Hold> holds = scope.holds(client, ReadOptions.linearizable()).items();
+        if (holds.isEmpty() && !scope.zone().isEmpty()) {
+            throw new CliException(
+                    CliExitCode.FAILED,
+                    "SERVICE_NOT_HELD",
+                    "no service retains instances of the zone " + scope.zone() + "; 'hold list' shows the zones");
+        }
+        return holds;
+    }
+
     private Hold readOne(RegistryClient client, String service) {
         return client.listHolds(scope.query(service, 1, "", ReadOptions.linearizable())).holds().stream()
                 .findFirst()
                 .orElseThrow(() -> new CliException(
                         CliExitCode.FAILED,
                         "SERVICE_NOT_HELD",
-                        namespaceFor(service) + '/' + service + " is not in self-preservation; nothing was changed"));
+                        namespaceFor(service) + '/' + IncidentScopeOptions.nameOf(service)
+                                + " is not in self-preservation; nothing was changed"));
     }
 
     private String count() {

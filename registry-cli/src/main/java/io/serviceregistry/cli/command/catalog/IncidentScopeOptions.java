@@ -22,10 +22,24 @@ final class IncidentScopeOptions {
 
     /** Returns the namespace, or an empty string for all. An empty argument, as from an unset variable, does not select all. */
     String namespaceFor(String service) {
+        int slash = service.indexOf('/');
+        if (slash >= 0) {
+            String prefix = service.substring(0, slash);
+            if (prefix.isEmpty() || nameOf(service).isEmpty() || (namespace != null && !namespace.equals(prefix))) {
+                throw new IllegalArgumentException(
+                        "SERVICE: " + service + " (expected: NAME, or NAMESPACE/NAME without another --namespace)");
+            }
+            return prefix;
+        }
         if (namespace == null) {
             return service.isEmpty() ? "" : InstanceKey.DEFAULT_NAMESPACE;
         }
         return namespace.isEmpty() ? InstanceKey.DEFAULT_NAMESPACE : namespace;
+    }
+
+    /** Returns the name of a service, which may be given as {@code namespace/name}, as these commands print it. */
+    static String nameOf(String service) {
+        return service.substring(service.indexOf('/') + 1);
     }
 
     /** Returns the zone, or an empty string for all. */
@@ -38,7 +52,12 @@ final class IncidentScopeOptions {
 
     IncidentQuery query(String service, int limit, String pageToken, ReadOptions read) {
         return new IncidentQuery(
-                namespaceFor(service), service, zone(), Math.min(limit, PagedListing.PAGE_SIZE), pageToken, read);
+                namespaceFor(service),
+                nameOf(service),
+                zone(),
+                Math.min(limit, PagedListing.PAGE_SIZE),
+                pageToken,
+                read);
     }
 
     PagedListing<HoldPage.Hold> holds(RegistryClient client, ReadOptions read) {

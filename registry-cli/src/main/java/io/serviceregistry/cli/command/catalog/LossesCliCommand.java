@@ -56,11 +56,15 @@ public final class LossesCliCommand extends CliCommand {
             token = page.nextPageToken();
         } while (!token.isEmpty() && losses.size() < limit);
 
+        String namespace = scope.namespaceFor(service);
+        String none = namespace.isEmpty()
+                ? "No lost instances."
+                : "No lost instances match in the namespace " + namespace + ".";
         List<String> lines = new ArrayList<>();
         page.massExpiries().forEach(each -> lines.add(IncidentFormatter.massExpiry(each)));
         lines.addAll(
                 losses.isEmpty()
-                        ? List.of("No lost instances.")
+                        ? List.of(none)
                         : IncidentFormatter.losses(losses).lines(session.style()));
         if (!token.isEmpty()) {
             lines.add("Showing " + losses.size() + " of " + page.total() + " lost instances: raise --limit.");

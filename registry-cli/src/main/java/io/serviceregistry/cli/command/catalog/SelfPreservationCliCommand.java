@@ -111,7 +111,9 @@ public final class SelfPreservationCliCommand extends CommandGroup {
             selection
                     .findOnlyService()
                     .ifPresentOrElse(
-                            service -> releaseOne(selection.namespaceFor(service), service), this::releaseMany);
+                            service ->
+                                    releaseOne(selection.namespaceFor(service), IncidentScopeOptions.nameOf(service)),
+                            this::releaseMany);
         }
 
         private void releaseMany() {

@@ -4,6 +4,7 @@ import io.grpc.MethodDescriptor;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
+import io.serviceregistry.proto.v1.IncidentServiceGrpc;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -58,7 +59,9 @@ record UnaryCallSpec<Q, R>(
 
     /** Returns true if the call should move to another node if one runs a release that lacks the method. */
     boolean skipsOlderNodes() {
-        return isFederation() || method.equals(DiagnosticsServiceGrpc.getListConsumersMethod());
+        return isFederation()
+                || IncidentServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
+                || method.equals(DiagnosticsServiceGrpc.getListConsumersMethod());
     }
 
     boolean isFederation() {

@@ -95,7 +95,7 @@ record PageTokenCodec(String list, String parameterNames) {
                         scope.service(),
                         scope.zone(),
                         otherFilters),
-                "filters");
+                "query");
     }
 
     /** Returns the token codec for the instances that a query selects. */
