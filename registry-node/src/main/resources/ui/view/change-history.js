@@ -10,6 +10,7 @@ import {badge, dash, endpointText, eventsHeader, filterField, instanceLink, sect
 const TONES = {REGISTERED: 'good', RECOVERED: 'good', LAPSED: 'bad', EXPIRED: 'bad', HELD: 'warn', OVERRIDDEN: 'accent'};
 /** Explains the changes that the registry stores without a description. */
 const DEFAULT_DETAILS = {LAPSED: 'The lease was not renewed within its TTL.', EXPIRED: 'The lease had expired.'};
+const HOLD_DETAILS = new Map([['hold began', 'Started: the expired instance is retained.'], ['hold ended', 'Ended: the expired instance is no longer retained.']]);
 
 export function historyPage() {
   return el.section(null, eventsHeader(),
@@ -77,7 +78,7 @@ function row(entry) {
       el.td(null, entry.zone || dash()),
       el.td({class: 'short', title: entry.endpoint}, entry.endpoint ? endpointText(entry.endpoint) : dash()),
       el.td(null, badge(reason(entry.reason), TONES[kind(entry)])),
-      el.td({class: 'wrap detail'}, entry.detail || DEFAULT_DETAILS[kind(entry)] || dash()),
+      el.td({class: 'wrap detail'}, HOLD_DETAILS.get(entry.detail) || entry.detail || DEFAULT_DETAILS[kind(entry)] || dash()),
       el.td(null, entry.caller || 'the registry', el.span({class: 'dim'}, entry.address ? ` from ${entry.address}` : '')),
       el.td({class: 'number right dim minor'}, number(entry.revision)));
 }

@@ -185,7 +185,8 @@ const NAMESPACE_COLUMNS = [
 
 function namespaces() {
   const all = resource('namespaces').value?.namespaces ?? [];
-  return all.length === 0 ? null : el.section(null, el.h2(null, 'Namespaces'), table(NAMESPACE_COLUMNS, sorted('Namespaces', NAMESPACE_COLUMNS, all).map(each =>
+  const note = el.span({class: 'heading-note dim'}, 'registered instances only; the ', el.a({href: to('overview')}, 'overview'), ' also counts the removed ones');
+  return all.length === 0 ? null : el.section(null, el.h2(null, 'Namespaces', note), table(NAMESPACE_COLUMNS, sorted('Namespaces', NAMESPACE_COLUMNS, all).map(each =>
       el.tr({key: each.namespace},
           el.th({scope: 'row'}, el.a({href: to('services', each.namespace)}, each.namespace)),
           el.td({class: 'number right'}, number(each.services)),

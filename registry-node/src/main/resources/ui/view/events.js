@@ -21,7 +21,7 @@ const KINDS = {
   LEADER_ELECTED: ['was elected leader', 'accent', '★'],
   LEADER_LOST: ['lost leadership', 'bad', '✕'],
   HOLD_BEGAN: ['entered self-preservation', 'warn', '▲'],
-  HOLD_ENDED: ['left self-preservation', 'good', '●'],
+  HOLD_ENDED: ['left self-preservation', 'quiet', '○'], // not green, because its time may have run out
 };
 
 export function eventsPage() {

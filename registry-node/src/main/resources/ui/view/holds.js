@@ -16,7 +16,7 @@ export function holdsSection() {
 function list(all) {
   const {zone} = state.filter;
   const zones = [...new Set([zone, ...all.flatMap(each => each.zones)])].filter(Boolean).sort();
-  const shown = all.filter(each => zone === '' || each.zones.includes(zone)).sort((a, b) => a.endsAt - b.endsAt);
+  const shown = all.filter(each => zone === '' || each.zones.includes(zone)).sort((a, b) => a.endsAt - b.endsAt || a.live_instances - b.live_instances);
   // Self-preservation ends for a whole service, so that would also remove its instances in the other zones.
   const releasable = shown.filter(each => zone === '' || each.zones.length === 1);
   return section(TITLE, `${number(all.length)} · lookups still return their expired instances`,

@@ -13,7 +13,7 @@ import {holdsSection} from './holds.js';
 import {lossesNotRecorded} from './losses.js';
 import {moreResults} from './search.js';
 
-/** Maximum number of services and of mass expiries that the summary names. */
+/** Maximum number of services, zones and mass expiries that the summary names. */
 const MAX_NAMED = 3;
 const HEALTH_COLUMNS = [{text: 'Healthy', class: 'right'}, '', 'Status'];
 const SERVICE_COLUMN = {text: 'Service', class: 'clip'};
@@ -55,19 +55,23 @@ function summary(overview) {
   return el.section({class: `card verdict ${tone}-text`, 'aria-label': 'Summary'},
       el.h2(null, headline, el.span({class: 'heading-note dim'},
           `${number(overview.healthy)} of ${plural(overview.total, 'registered instance')} healthy in ${plural(overview.examined, 'service')}, `,
+          overview.removed > 0 && `${number(overview.removed)} more lost and removed, `,
           `as of ${time(new Date(overview.now_unix_millis))}`)),
       el.ul({class: 'plain'}, found.map(([style, ...text]) =>
         el.li(null, el.span({class: `mark ${style}-text`, 'aria-hidden': 'true'}, {bad: '✕', warn: '▲', quiet: '○'}[style]), el.span(null, text)))));
 }
 
 /** Returns each problem as [tone, ...text], the most urgent first. */
-function findings({unavailable, with_losses: withLosses, mass_expiries: massExpiries, lost, held_instances: held, statuses, history_starts_at_unix_millis: start}) {
+function findings(overview) {
+  const {unavailable, with_losses: withLosses, mass_expiries: massExpiries, lost, held_instances: held, statuses, history_starts_at_unix_millis: start} = overview;
+  const failedZones = overview.zones.zones.filter(each => each.zone !== '' && each.healthy === 0 && each.lost > 0);
   const {EFFECTIVE_STATUS_DOWN: down, EFFECTIVE_STATUS_WARN: warn, EFFECTIVE_STATUS_LAPSED: expired} = statuses;
   const onlyHeld = (resource('holds').value ?? []).filter(each => each.live_instances === 0);
   const instances = (count, text, status) => [el.a({href: toWith({q: `status:${status}`}, 'search')}, plural(count, 'instance')), count === 1 ? ' is ' : ' are ', text];
   return [
     unavailable.total > 0 && ['bad', named('without a healthy instance', unavailable.services, unavailable.total)],
     onlyHeld.length > 0 && ['warn', named('with only held instances', onlyHeld, onlyHeld.length), ' (every lease has expired)'],
+    ...failedZones.slice(0, MAX_NAMED).map(({zone}) => ['warn', el.b(null, `Zone ${zone} has no healthy instance left`)]),
     ...massExpiries.slice(0, MAX_NAMED).map(each => [lost > 0 ? 'warn' : 'quiet', el.b(null, each.summary), ', starting at ', pointInTime(each.first_at_unix_millis)]),
     massExpiries.length > MAX_NAMED && ['quiet', el.a({href: to('losses')}, 'Earlier mass expiries')],
     lost > 0 && ['warn', `${plural(withLosses.total, 'service')} lost `, el.a({href: to('losses')}, plural(lost, 'instance')),

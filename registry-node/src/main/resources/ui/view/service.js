@@ -55,9 +55,10 @@ function noInstances() {
   if (state.catalog === null || !hasLoaded('removals')) {
     return empty('Loading instances…');
   }
-  const {cause, removal} = resource('removals').value?.services[0] ?? {};
+  const {cause, removal, lost_at_unix_millis: lostAt} = resource('removals').value?.services[0] ?? {};
   return cause === 'REMOVED'
       ? el.p({class: 'notice bad'}, el.b(null, 'This service is unavailable. '),
+          lostAt > 0 && ['Its latest loss was at ', pointInTime(lostAt), '. '],
           `The registry removed its last instance${removal.zone ? `, in zone ${removal.zone},` : ''} at `, pointInTime(removal.at_unix_millis), '.')
       : empty(`This service has no registered instances.${removalSentence('The last one')}`);
 }

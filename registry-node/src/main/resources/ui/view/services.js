@@ -5,7 +5,7 @@ import {allowedServices, missingPermission} from '../permissions.js';
 import {to, toWith} from '../route.js';
 import {hasLoaded, resource, state} from '../state.js';
 import {deniedNotice, partialNote} from './access.js';
-import {badge, empty, filterField, healthCells, lastChange, matches, moreButton, namespaceField, registrationHint, selfPreservationBadge, sorted,
+import {badge, chip, empty, filterField, healthCells, lastChange, matches, moreButton, namespaceField, registrationHint, selfPreservationBadge, sorted,
   statusFilter, table, unhealthyCheckbox, visibleRows} from './components.js';
 
 const MAX_TAGS = 6;
@@ -24,11 +24,12 @@ export function servicesPage() {
   const all = state.catalog === null ? [] : withRemovals(state.catalog);
   const shown = all.filter(isShown);
   const count = shown.length === all.length ? plural(all.length, 'service') : `${number(shown.length)} of ${plural(all.length, 'service')}`;
+  const removed = all.reduce((sum, {counts}) => sum + counts.removed, 0);
   const query = state.filter.text.trim();
   return el.section(null,
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Services'),
           state.catalog === null || missingPermission('DISCOVER') ? null : el.p({class: 'dim'}, count),
-          statusFilter(sumStatuses(all))),
+          statusFilter(sumStatuses(all)), removed > 0 && chip('REMOVED', removed)),
       el.div({class: 'tools'}, namespaceField(), filterField('text', 'Filter', 'Service name or tag'), unhealthyCheckbox(),
           query === '' ? null : el.a({class: 'check', href: toWith({q: query}, 'search', namespace)}, 'Search hosts, addresses and metadata too')),
       resource('removals').error && el.p({class: 'notice warn'}, `Failed to load the removed instances: ${resource('removals').error}`),

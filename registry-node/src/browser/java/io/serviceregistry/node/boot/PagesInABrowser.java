@@ -496,12 +496,24 @@ class PagesInABrowser {
                     "h" + i,
                     "\"zone\": \"stormy\", \"lease\": {\"ttl_millis\": 5000, \"remove_after_millis\": 600000}");
         }
+        for (String zone : List.of("stormy", "windy")) {
+            register("n1", "gale", zone, """
+                    "zone": "%s", "lease": {"ttl_millis": 5000, "remove_after_millis": 600000}""".formatted(zone));
+        }
         Page page = chromium.open(nodes.http("n3") + "/ui/");
-        Locator holds =
-                page.getByLabel("Services in self-preservation", exactly()).locator("tr:has-text('stormy')");
-        holds.getByText("End self-preservation").click();
+        Locator holds = page.getByLabel("Services in self-preservation", exactly()).locator("tr:has-text('stormy')");
+        assertThat(holds).hasCount(2);
+        assertThat(holds).containsText(new String[] {"stormy, windy"});
+        page.locator("select[name=zone]").selectOption("stormy");
+        page.evaluate("new Promise(requestAnimationFrame)");
+        page.getByRole(AriaRole.BUTTON, named("End all…")).click();
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("Skips 1 service with held instances in another zone");
         page.getByRole(AriaRole.BUTTON, named("End self-preservation")).click();
         assertThat(page.locator(".toast")).containsText("Ended self-preservation of storm");
+        assertThat(holds.locator("th")).hasText(new String[] {"gale"});
+
+        holds.getByText("End self-preservation").click();
+        page.getByRole(AriaRole.BUTTON, named("End self-preservation")).click();
         assertThat(holds).hasCount(0);
     }
 

@@ -164,6 +164,7 @@ class ZoneOutageInABrowser {
         assertThat(summary)
                 .containsText(Pattern.compile(
                         "301 leases expired in eu-1c, starting at [-0-9 ]*" + format("HH:mm:ss", expired) + " UTC "));
+        assertThat(summary).containsText("Zone eu-1c has no healthy instance left");
         assertThat(summary).containsText("299 services lost 301 instances");
         assertThat(rows(page, "Unavailable services").locator("th")).hasText("ledger");
         assertThat(metrics().sum("registry_service_unavailable", "service_name", "ledger"))
