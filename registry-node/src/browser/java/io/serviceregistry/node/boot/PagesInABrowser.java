@@ -501,7 +501,8 @@ class PagesInABrowser {
                     "zone": "%s", "lease": {"ttl_millis": 5000, "remove_after_millis": 600000}""".formatted(zone));
         }
         Page page = chromium.open(nodes.http("n3") + "/ui/");
-        Locator holds = page.getByLabel("Services in self-preservation", exactly()).locator("tr:has-text('stormy')");
+        Locator holds =
+                page.getByLabel("Services in self-preservation", exactly()).locator("tr:has-text('stormy')");
         assertThat(holds).hasCount(2);
         assertThat(holds).containsText(new String[] {"stormy, windy"});
         page.locator("select[name=zone]").selectOption("stormy");
