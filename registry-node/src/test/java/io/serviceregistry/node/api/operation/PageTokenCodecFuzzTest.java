@@ -18,6 +18,7 @@ import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.node.testkit.ParserFuzzer;
+import io.serviceregistry.node.time.SystemClock;
 import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
 import java.time.Duration;
@@ -86,7 +87,8 @@ class PageTokenCodecFuzzTest {
     @ValueSource(strings = {"2", "-9223372036854775808"})
     void fuzzesHistoryTokens(String position) {
         ServiceKey payments = Fixtures.service("payments");
-        ServiceHistoryReader history = new ServiceHistoryReader("test", reads, admission, Runnable::run);
+        ServiceHistoryReader history =
+                new ServiceHistoryReader("test", reads, admission, Runnable::run, new SystemClock());
 
         fuzz(
                 PageTokenCodec.ofHistory("test", 0, payments, ""),
