@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -44,22 +45,20 @@ record ListenerCheck(NodeConfig config, List<ListenerSettings> listeners) {
         }
     }
 
-    /** Throws if a listener's host is not an address of this machine. */
-    void requireLocal() throws StartException {
+    /** Returns a warning if a listener's host is not an address of this machine. It is no error, because a build machine may check the file. */
+    Optional<String> findForeignHost() {
         for (ListenerSettings listener : listeners) {
             try (Socket probe = new Socket(Proxy.NO_PROXY)) {
                 InetSocketAddress address = listener.address();
                 probe.bind(address.isUnresolved() ? address : new InetSocketAddress(address.getAddress(), 0));
             } catch (IOException e) {
                 String key = config.node().bindHost().isEmpty() ? listener.key() : "node.bind-host";
-                throw new StartException(
-                        ExitCode.START_FAILED,
-                        key + ": " + listener.address().getHostString()
-                                + " (expected: an address of this machine; behind NAT, set node.bind-host: 0.0.0.0): "
-                                + e.getMessage(),
-                        e);
+                return Optional.of(key + ": " + listener.address().getHostString()
+                        + " (expected: an address of this machine; behind NAT, set node.bind-host: 0.0.0.0): "
+                        + e.getMessage());
             }
         }
+        return Optional.empty();
     }
 
     /**

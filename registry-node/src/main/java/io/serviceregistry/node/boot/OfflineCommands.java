@@ -47,8 +47,9 @@ record OfflineCommands(NodeConfig config, NodeArguments arguments) {
         new MachineCheck(config, Runtime.getRuntime().maxMemory(), log::warn).run();
         ListenerCheck listeners = ListenerCheck.of(config, tls);
         listeners.requireDistinct();
-        listeners.requireLocal();
-        listeners.reportUnavailable(log::warn, System.out::println);
+        listeners
+                .findForeignHost()
+                .ifPresentOrElse(log::warn, () -> listeners.reportUnavailable(log::warn, System.out::println));
         String certificates = tls.mode().acceptsTls()
                 ? "the certificates are valid until "
                         + Instant.ofEpochMilli(tls.status().expiresAtMillis())

@@ -52,14 +52,16 @@ class MachineAndListenerCheckTest {
     }
 
     @Test
-    void theHostMustBelongToTheMachine() throws Exception {
+    void aHostOfAnotherMachineIsAWarning() throws Exception {
         ListenerCheck check = listeners("");
-        check.requireLocal();
+        assertThat(check.findForeignHost()).isEmpty();
         ListenerSettings peer = check.listeners().get(0);
         ListenerSettings unknown = new ListenerSettings(
                 peer.key(), InetSocketAddress.createUnresolved("typo", 1), peer.tls(), peer.quota());
-        assertThatThrownBy(new ListenerCheck(check.config(), List.of(unknown))::requireLocal)
-                .hasMessageContainingAll(".peer: typo", "this machine");
+        assertThat(new ListenerCheck(check.config(), List.of(unknown))
+                        .findForeignHost()
+                        .orElseThrow())
+                .contains(".peer: typo", "this machine");
     }
 
     @Test
