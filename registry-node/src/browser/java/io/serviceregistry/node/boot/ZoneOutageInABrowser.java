@@ -68,8 +68,9 @@ class ZoneOutageInABrowser {
                 3, directory, InProcessCluster.QUICK_STOP + "auth: {operators: %s}".formatted(operators));
         http = new ClusterHttpClient(nodes);
         await().atMost(TIMEOUT)
-                .untilAsserted(() ->
-                        assertThat(nodes.status("n1").getFeatureLevel()).isGreaterThanOrEqualTo(FeatureLevel.WEIGHTS));
+                .untilAsserted(() -> assertThat(nodes.ids())
+                        .map(nodes::status)
+                        .allMatch(status -> status.getReady() && status.getFeatureLevel() >= FeatureLevel.WEIGHTS));
         // The FutureTask catches a failure, which would otherwise cancel the later renewals.
         var unused = renewals.scheduleWithFixedDelay(() -> new FutureTask<>(this::renew).run(), 1, 1, TimeUnit.SECONDS);
     }
