@@ -4,7 +4,10 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.serviceregistry.client.internal.ClientEnvironment;
 import io.serviceregistry.client.internal.channel.NodeSocketFactory;
+import io.serviceregistry.client.internal.concurrent.DaemonScheduler;
+import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -20,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param connections the established connections of the whole fleet
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Timers are never cancelled.
-record FleetHost(int index, EventLoop loop, Executor handshakes, AtomicInteger connections) implements SerialScheduler {
+public record FleetHost(int index, EventLoop loop, Executor handshakes, AtomicInteger connections)
+        implements SerialScheduler {
     /** Returns a socket that connects from this host's address, because nodes limit the connections from one address. */
     Channel newSocket() {
         InetSocketAddress source = new InetSocketAddress("127.1." + (index >> 8) + '.' + (index & 255), 0);
@@ -49,6 +53,15 @@ record FleetHost(int index, EventLoop loop, Executor handshakes, AtomicInteger c
                 .executor(loop)
                 .offloadExecutor(handshakes)
                 .proxyDetector(address -> null);
+    }
+
+    /** Returns the environment of a Java client that runs on this host. */
+    public ClientEnvironment clientEnvironment() {
+        // A closed scheduler drops its tasks. Otherwise every client would read its TLS files every two seconds.
+        DaemonScheduler noReloads = new DaemonScheduler("unused");
+        noReloads.close();
+        return new ClientEnvironment(
+                this, this, noReloads, new ListenerNotifier(loop, loop), loop, this::configure, () -> {}, () -> {});
     }
 
     void scheduleMillis(long delayMillis, Runnable task) {

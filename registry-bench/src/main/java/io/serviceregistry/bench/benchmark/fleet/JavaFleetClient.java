@@ -10,9 +10,6 @@ import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
-import io.serviceregistry.client.internal.ClientEnvironment;
-import io.serviceregistry.client.internal.concurrent.DaemonScheduler;
-import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +52,7 @@ final class JavaFleetClient implements FleetClient {
                 .withZone(data.getZone());
         RegistryClient.Builder builder =
                 cluster.credentials().clientBuilder().addresses(addresses).closeTimeout(Duration.ofMillis(1));
-        client = environmentOf(host).provideTo(builder::build);
+        client = host.clientEnvironment().provideTo(builder::build);
     }
 
     @Override
@@ -91,20 +88,5 @@ final class JavaFleetClient implements FleetClient {
     @Override
     public void close() {
         client.close();
-    }
-
-    private static ClientEnvironment environmentOf(FleetHost host) {
-        // A closed scheduler drops its tasks. Otherwise every client would read its TLS files every two seconds.
-        DaemonScheduler noReloads = new DaemonScheduler("unused");
-        noReloads.close();
-        return new ClientEnvironment(
-                host,
-                host,
-                noReloads,
-                new ListenerNotifier(host.loop(), host.loop()),
-                host.loop(),
-                host::configure,
-                () -> {},
-                () -> {});
     }
 }
