@@ -5,6 +5,10 @@ enum NodeResource {
     HEAP("heap MiB", 2),
     DIRECT_MEMORY("direct MiB", 1),
     RESIDENT_MEMORY("resident MiB", 16),
+    /** The size of the heap, including its free part. With {@link #CODE}, it explains most changes of the resident memory. */
+    COMMITTED_HEAP("committed MiB", 16),
+    /** Compiled code and class metadata. */
+    CODE("code MiB", 16),
     THREADS("threads", 2),
     FILE_DESCRIPTORS("descriptors", 3),
     DISK("disk MiB", 4);

@@ -42,6 +42,8 @@ final class NodeResourceSampler {
         Map<NodeResource, Double> values = new EnumMap<>(NodeResource.class);
         // These come first, because the collection shrinks the heap, and its pause can cause an election.
         values.put(NodeResource.RESIDENT_MEMORY, process.residentBytes() / MEBIBYTE);
+        values.put(NodeResource.COMMITTED_HEAP, http.metric("jvm_memory_committed_bytes{area=\"heap\"") / MEBIBYTE);
+        values.put(NodeResource.CODE, http.metric("jvm_memory_committed_bytes{area=\"nonheap\"") / MEBIBYTE);
         values.put(NodeResource.THREADS, countEntries(process, "task"));
         values.put(NodeResource.FILE_DESCRIPTORS, countEntries(process, "fd"));
         values.put(

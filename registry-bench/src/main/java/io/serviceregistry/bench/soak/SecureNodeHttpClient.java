@@ -62,14 +62,15 @@ final class SecureNodeHttpClient {
         }
     }
 
-    /** Returns the value of a Prometheus series, which is given with its labels. */
+    /** Returns the sum of the Prometheus series whose name and labels start with the given text. */
     double metric(String series) throws IOException, InterruptedException {
         return http.send(request("/metrics").build(), HttpResponse.BodyHandlers.ofString())
                 .body()
                 .lines()
-                .filter(line -> line.startsWith(series + ' '))
-                .map(line -> Double.valueOf(line.substring(series.length()).replace("Inf", "Infinity")))
-                .findFirst()
+                .filter(line -> line.startsWith(series))
+                .map(line ->
+                        Double.valueOf(line.substring(line.lastIndexOf(' ')).replace("Inf", "Infinity")))
+                .reduce(Double::sum)
                 .orElseThrow(() -> new IOException(address + " does not report " + series));
     }
 

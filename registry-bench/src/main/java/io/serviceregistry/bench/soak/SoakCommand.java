@@ -55,20 +55,27 @@ public final class SoakCommand extends BenchmarkCommand {
     @Option(names = "--instances", description = "Instances, in services of 100. The mirror has a tenth as many.")
     private int instances = 20_000;
 
+    @Option(
+            names = "--clients",
+            description = "Additional clients, each with its own connection, one lease and three watches.")
+    private int clients = 1_000;
+
     @Option(names = "--fault-seconds", description = "Interval between faults.")
     private int faultSeconds = 180;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        require(minutes >= 1 && faultSeconds >= 1, "--minutes and --fault-seconds must be 1 or more");
+        require(
+                minutes >= 1 && clients >= 1 && faultSeconds >= 1,
+                "--minutes, --clients and --fault-seconds must be 1 or more");
         require(
                 instances > 0 && instances % RollingDeployments.SERVICE_SIZE == 0,
                 "--instances: " + instances + " (expected: a positive multiple of " + RollingDeployments.SERVICE_SIZE
                         + ')');
         UnpackedPackage installation = unpack();
         print(environment().text());
-        println("package " + installation.version() + ", " + instances + " instances, " + minutes
-                + " minutes; files in " + runDirectory());
+        println("package " + installation.version() + ", " + instances + " instances, " + clients + " clients, "
+                + minutes + " minutes; files in " + runDirectory());
         for (String variable : List.of("JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS")) {
             Optional.ofNullable(System.getenv(variable))
                     .ifPresent(value -> println("the nodes inherit " + variable + '=' + value));
@@ -115,6 +122,7 @@ public final class SoakCommand extends BenchmarkCommand {
                         REMOTE_BATCH_SECONDS,
                         workloads,
                         verdict));
+        ProcessFleet fleet = new ProcessFleet(local, clients, workloads, verdict);
         LockAndKeyWorkloads locksAndKeys = new LockAndKeyWorkloads(local, workloads, verdict);
         BackgroundWorkloads.start(clusters, operator, workloads);
         local.ids().forEach(id -> new ProtocolWorkloads(clusters, id, services).start(workloads));
@@ -126,6 +134,7 @@ public final class SoakCommand extends BenchmarkCommand {
 
         clusters.local().awaitHealthy("at the end");
         deployments.forEach(RollingDeployments::verifyAll);
+        fleet.verifyAll();
         locksAndKeys.verifyAll();
         clusters.local().digests().violations().forEach(violation -> verdict.fail(violation.toString()));
     }
