@@ -126,7 +126,7 @@ def options(port: int) -> list[str]:
 
 
 def trial() -> None:
-    Cluster().await_ready()
+    Cluster(JDK_JAVA_OPTIONS="").await_ready()  # the published results need the default JVM options
     deployment = Deployment("with-starter", options)
     expect("failed calls in the deployment", deployment.roll(), 0)
 
