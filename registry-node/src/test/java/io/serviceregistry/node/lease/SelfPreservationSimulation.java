@@ -62,6 +62,22 @@ class SelfPreservationSimulation {
     }
 
     @Test
+    void preservesAllServicesIfTheirTtlsDifferWidely() {
+        SeededProperty.check(SelfPreservationSimulation.class, SEEDS / 4, seed -> {
+            Fleet fleet = new Fleet(seed, FeatureLevel.NEWEST, 15_000, 90_000);
+            fleet.populate(1);
+            fleet.unreachable = client -> true;
+
+            fleet.runFor(15_000 + SLACK_MILLIS);
+            assertThat(fleet.image().preserved()).hasSize(4);
+
+            fleet.runFor(90_000);
+            assertThat(fleet.image().preserved()).hasSize(8);
+            assertThat(fleet.image().instances()).isEqualTo(fleet.clients.size());
+        });
+    }
+
+    @Test
     void killingInstancesOfOneServiceTriggersNoSelfPreservation() {
         SeededProperty.check(SelfPreservationSimulation.class, SEEDS, seed -> {
             Fleet fleet = new Fleet(seed);
@@ -130,6 +146,7 @@ class SelfPreservationSimulation {
         static final int ZONES = 3;
 
         private final SplittableRandom random;
+        private final long[] ttls;
         private final RegistryState state = new RegistryState(StateImage.empty());
         private RegistryState restarting = new RegistryState(StateImage.empty());
         private final LeaseExpirer expirer = new LeaseExpirer();
@@ -141,9 +158,14 @@ class SelfPreservationSimulation {
         private boolean everPreserved;
 
         Fleet(long seed) {
+            this(seed, seed % 2 == 0 ? FeatureLevel.PARTITION_DETECTION : FeatureLevel.NEWEST, TTLS);
+        }
+
+        Fleet(long seed, int level, long... ttls) {
+            this.ttls = ttls;
             random = new SplittableRandom(seed);
             apply(new AdoptSettings(ClusterSettings.DEFAULT));
-            apply(new RaiseFeatureLevel(1, FeatureLevel.PARTITION_DETECTION));
+            apply(new RaiseFeatureLevel(1, level));
             apply(new BeginTerm(1));
             expirer.beginTerm(1, this::view);
             timedExpirer.beginTerm(1, this::view);
@@ -172,7 +194,7 @@ class SelfPreservationSimulation {
         }
 
         void add(int service, String id, String zone) {
-            long ttlMillis = TTLS[service % TTLS.length];
+            long ttlMillis = ttls[service % ttls.length];
             InstanceKey key = Fixtures.key("s" + service + "/" + id);
             CommandOutcome outcome = apply(Fixtures.register(
                     Fixtures.inZone(zone, Fixtures.spec("s" + service + "/" + id, ttlMillis, REMOVE_AFTER_MILLIS))));

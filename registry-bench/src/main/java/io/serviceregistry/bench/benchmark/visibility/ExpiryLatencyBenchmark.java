@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The expiry phase of the visibility benchmark: registers instances at a fixed rate with the minimum TTL and never renews them. Most other
- * leases must stay valid meanwhile, or self-preservation retains the instances.
+ * The expiry phase of the visibility benchmark: registers instances at a fixed rate with the minimum TTL and never renews them. They belong to
+ * one service, so that self-preservation does not retain them.
  *
  * <p>A lease expires one TTL after the leader appended the registration to the log, which happens between the call and its acknowledgement.
  * Latencies are measured from the earliest possible expiry, one TTL after the call was sent, so they include the latency of the call.
@@ -33,7 +33,7 @@ record ExpiryLatencyBenchmark(
     }
 
     private CompletableFuture<?> register(int number) {
-        InstanceNameGenerator.Name name = new InstanceNameGenerator.Name("dying-" + number, "dying-" + number, number);
+        InstanceNameGenerator.Name name = new InstanceNameGenerator.Name("dying", "dying-" + number, number);
         left.expect(name.id(), System.nanoTime() + TTL.toNanos(), number >= plan.warmUpExpiries());
         RegisterRequest request = client.registration(name, TTL, REMOVE_AFTER);
         return errors.track(left.forgetIfFailed(

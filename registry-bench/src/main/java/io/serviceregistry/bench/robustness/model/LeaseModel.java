@@ -13,6 +13,7 @@ import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -73,17 +74,19 @@ record LeaseModel(
         preservation.evictOld();
         SortedSet<ModelServiceKey> affected = new TreeSet<>();
         SortedSet<String> zones = new TreeSet<>();
+        LongSummaryStatistics ttls = new LongSummaryStatistics();
         for (LeaseRef seen : command.getLeasesList()) {
             findIfNotRenewed(seen)
                     .filter(LeaseRecord::hasKey)
                     .filter(this::expireIfDue)
                     .ifPresent(lease -> {
+                        ttls.accept(lease.getTtlMillis());
                         affected.add(ModelInstanceKey.of(lease.getKey()).service());
                         zones.add(state.instance(lease).getSpec().getZone());
                     });
         }
         if (preservation.usesZoneRule() && !affected.isEmpty()) {
-            preservation.affectedServices(zones).forEach(service -> {
+            preservation.affectedServices(zones, ttls.getMax()).forEach(service -> {
                 long requiredAlive = preservation.requiredAlive(service);
                 if (requiredAlive != 0) {
                     preserve(service, requiredAlive);

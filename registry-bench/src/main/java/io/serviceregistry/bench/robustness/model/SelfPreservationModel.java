@@ -9,6 +9,7 @@ import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -21,6 +22,8 @@ record SelfPreservationModel(ModelState state) {
     private static final int ZONE_RULE_LEVEL = 3;
 
     static final int EXTENSION_LEVEL = 11;
+
+    private static final int RECENT_RENEWALS_LEVEL = 11;
 
     private static final long RETENTION_MILLIS = 60_000;
 
@@ -130,9 +133,11 @@ record SelfPreservationModel(ModelState state) {
      * Returns the services not yet in self-preservation that still have an expired instance in an unresponsive zone among {@code zones}, or
      * anywhere if the whole registry is unresponsive.
      */
-    SortedSet<ModelServiceKey> affectedServices(SortedSet<String> zones) {
-        boolean everywhere = isUnresponsive("");
-        Set<String> unresponsive = zones.stream().filter(this::isUnresponsive).collect(Collectors.toSet());
+    SortedSet<ModelServiceKey> affectedServices(SortedSet<String> zones, long longestTtlMillis) {
+        boolean everywhere = isUnresponsive("", longestTtlMillis);
+        Set<String> unresponsive = zones.stream()
+                .filter(zone -> isUnresponsive(zone, longestTtlMillis))
+                .collect(Collectors.toSet());
         return state.lapses.values().stream()
                 .filter(lapse -> everywhere || unresponsive.contains(lapse.getZone()))
                 .filter(lapse -> !lapse.getRemoved() && !isActive(ModelState.serviceOf(lapse)))
@@ -145,8 +150,7 @@ record SelfPreservationModel(ModelState state) {
         List<LapseRecord> lapses = of(service);
         long unresponsiveSince = lapses.stream()
                 .filter(lapse -> !lapse.getRemoved())
-                .map(lapse -> state.leases.get(lapse.getLeaseId()))
-                .mapToLong(lease -> lease.getDeadlineMillis() - lease.getTtlMillis())
+                .mapToLong(lapse -> renewedAtMillis(lapse.getLeaseId()))
                 .min()
                 .orElseThrow();
         long newcomers = alive(service)
@@ -158,30 +162,44 @@ record SelfPreservationModel(ModelState state) {
         return 100 * alive < requiredPercent * formerSize ? (requiredPercent * formerSize + 99) / 100 : 0;
     }
 
-    /** Returns true if most leases in a zone, and in most of its services, have expired. An empty zone name means the whole registry. */
-    private boolean isUnresponsive(String zone) {
-        Map<ModelServiceKey, Long> lapses = state.lapses.values().stream()
+    /** Returns true if most leases in a zone, and in most of its services, have expired, or if the zone has stopped renewing. An empty name means the whole registry. */
+    private boolean isUnresponsive(String zone, long longestTtlMillis) {
+        List<LapseRecord> remembered = state.lapses.values().stream()
+                .filter(lapse -> zone.isEmpty() || lapse.getZone().equals(zone))
+                .toList();
+        Map<ModelServiceKey, Long> lapses = remembered.stream()
                 .filter(lapse ->
                         lapse.getCountsUntilMillis() > state.nowMillis || isActive(ModelState.serviceOf(lapse)))
-                .filter(lapse -> zone.isEmpty() || lapse.getZone().equals(zone))
                 .collect(Collectors.groupingBy(ModelState::serviceOf, Collectors.counting()));
-        Map<ModelServiceKey, Long> alive = state.allInstances()
-                .filter(instance ->
-                        !instance.hasLapsedAtMillis() && instance.getSpec().getTtlMillis() != 0)
-                .filter(instance ->
-                        zone.isEmpty() || instance.getSpec().getZone().equals(zone))
-                .collect(Collectors.groupingBy(each -> ModelInstanceKey.of(each).service(), Collectors.counting()));
+        Map<ModelServiceKey, Long> alive = aliveIn(zone, Long.MIN_VALUE);
         Set<ModelServiceKey> services = new TreeSet<>(lapses.keySet());
         services.addAll(alive.keySet());
         long unresponsive = lapses.entrySet().stream()
                 .filter(service -> service.getValue() > alive.getOrDefault(service.getKey(), 0L))
                 .count();
-        long remembered = state.lapses.values().stream()
-                .filter(lapse -> zone.isEmpty() || lapse.getZone().equals(zone))
-                .count();
-        return remembered >= state.settings.getStormMinLapses()
+        boolean mostExpired = remembered.size() >= state.settings.getStormMinLapses()
                 && sum(lapses) > sum(alive)
                 && (services.size() == 1 || 2 * (unresponsive - 1) > services.size() - 1);
+        return mostExpired
+                || (state.level >= RECENT_RENEWALS_LEVEL
+                        && sum(lapses) >= state.settings.getStormMinLapses()
+                        && unresponsive >= 2
+                        && 10 * sum(aliveIn(zone, state.nowMillis - longestTtlMillis / 2)) <= sum(lapses));
+    }
+
+    private Map<ModelServiceKey, Long> aliveIn(String zone, long renewedSinceMillis) {
+        return state.allInstances()
+                .filter(instance ->
+                        !instance.hasLapsedAtMillis() && instance.getSpec().getTtlMillis() != 0)
+                .filter(instance ->
+                        zone.isEmpty() || instance.getSpec().getZone().equals(zone))
+                .filter(instance -> renewedAtMillis(instance.getLeaseId()) >= renewedSinceMillis)
+                .collect(Collectors.groupingBy(each -> ModelInstanceKey.of(each).service(), Collectors.counting()));
+    }
+
+    private long renewedAtMillis(long leaseId) {
+        LeaseRecord lease = Objects.requireNonNull(state.leases.get(leaseId));
+        return lease.getDeadlineMillis() - lease.getTtlMillis();
     }
 
     private Stream<InstanceRecord> alive(ModelServiceKey service) {

@@ -75,6 +75,9 @@ public final class FeatureLevel {
     /** The feature level from which a health check keeps its result if only the timing of its probe changes. */
     public static final int RETIMED_CHECKS = 11;
 
+    /** The feature level from which a lease that is not being renewed cannot hide a partition, however long its TTL is. */
+    public static final int MIXED_TTL_PARTITIONS = 11;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 11;
 

@@ -33,6 +33,9 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     private final SortedSet<ServiceKey> services = new TreeSet<>();
     private final SortedSet<String> zones = new TreeSet<>();
 
+    /** The longest TTL in the current batch of expiries. 0 between commands. */
+    private long longestTtlMillis;
+
     InstanceLeaseHandler(
             ApplyContext context,
             InstanceCatalog catalog,
@@ -80,6 +83,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         preservation.expired(lease, detectsPartitions() ? zone : ZoneLiveness.ALL_ZONES, context.timeMillis());
         services.add(instance.key().service());
         zones.add(zone);
+        longestTtlMillis = Math.max(longestTtlMillis, lease.ttlMillis());
     }
 
     @Override
@@ -91,6 +95,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         }
         services.clear();
         zones.clear();
+        longestTtlMillis = 0;
     }
 
     @Override
@@ -145,12 +150,38 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         if (zones.isEmpty()) {
             return;
         }
-        zones.add(ZoneLiveness.ALL_ZONES);
-        zones.removeIf(zone ->
-                !catalog.liveness().isUnresponsive(zone, context.settings().massExpiryMinLeases()));
+        if (appearsPartitioned(ZoneLiveness.ALL_ZONES)) {
+            zones.add(ZoneLiveness.ALL_ZONES);
+        } else {
+            zones.removeIf(zone -> zone.equals(ZoneLiveness.ALL_ZONES) || !appearsPartitioned(zone));
+        }
         if (!zones.isEmpty()) {
             preservation.affectedServices(zones).forEach(this::preserveIfTooFewLive);
         }
+    }
+
+    private boolean appearsPartitioned(String zone) {
+        int minExpiries = context.settings().massExpiryMinLeases();
+        ZoneLiveness liveness = catalog.liveness();
+        return liveness.isUnresponsive(zone, minExpiries)
+                || (context.featureLevel() >= FeatureLevel.MIXED_TTL_PARTITIONS
+                        && liveness.hasStoppedRenewing(zone, minExpiries, key -> renewedSinceFailure(key, zone)));
+    }
+
+    /**
+     * Returns the instances that were renewed in the second half of the TTL of the leases that just expired. An earlier renewal may
+     * precede the failure, because a client renews only every third of its TTL.
+     */
+    private Stream<Instance> renewedSinceFailure(ServiceKey key, String zone) {
+        long sinceMillis = context.timeMillis() - longestTtlMillis / 2;
+        return Objects.requireNonNull(catalog.find(key)).instances().values().stream()
+                .filter(instance -> ZoneLiveness.isLiveIn(zone, instance)
+                        && renewedAtMillis(Objects.requireNonNull(leases.table().find(instance.leaseId())))
+                                >= sinceMillis);
+    }
+
+    private static long renewedAtMillis(Lease lease) {
+        return lease.deadlineMillis() - lease.ttlMillis();
     }
 
     private void preserveIfTooFewLive(ServiceKey key) {
@@ -170,7 +201,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     private long oldestRenewalMillis(List<RecentLeaseExpiry> expiries) {
         return expiries.stream()
                 .flatMap(expiry -> Stream.ofNullable(leases.table().find(expiry.leaseId())))
-                .mapToLong(lease -> lease.deadlineMillis() - lease.ttlMillis())
+                .mapToLong(InstanceLeaseHandler::renewedAtMillis)
                 .min()
                 .orElseThrow();
     }

@@ -4,22 +4,28 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts live and expired leases per zone and for the whole registry, to distinguish a network partition, which affects a whole zone, from
  * the failure of one service.
  *
- * <p>The counts are derived from the catalog and the recent expiries, and updated incrementally, so checking a zone does not scan its
- * instances. Only leases with a TTL are counted, because the others give no evidence of liveness. A zone is a failure domain, so its counts
+ * <p>The counts are derived from the catalog and the recent expiries, and updated incrementally.
+ * Only leases with a TTL are counted, because the others give no evidence of liveness. A zone is a failure domain, so its counts
  * span all namespaces.
  */
 final class ZoneLiveness {
     /** The key under which all instances are counted. It equals the zone of an instance that has no zone. */
     static final String ALL_ZONES = "";
+
+    /** A partition may spare one lease for this many expiries. Steady turnover has about two expiries for each recent registration. */
+    private static final int EXPIRIES_PER_SURVIVOR = 10;
 
     private final SortedMap<String, ZoneCounts> zones = new TreeMap<>();
 
@@ -75,6 +81,38 @@ final class ZoneLiveness {
                 && counts.recorded >= minExpiries
                 && counts.counted > counts.live
                 && (counts.services.size() == 1 || 2 * (counts.unresponsive - 1) > counts.services.size() - 1);
+    }
+
+    /**
+     * Returns true if two or more services in a zone are unresponsive, and hardly any lease in it was renewed since they failed. This detects
+     * a partition while the leases with a longer TTL are still live.
+     *
+     * <p>Renewals are not indexed, so this scans instances until it has found enough renewed ones.
+     *
+     * @param renewed returns a lazy stream of the instances of a service that were renewed in this zone since the failure
+     */
+    boolean hasStoppedRenewing(String zone, int minExpiries, Function<ServiceKey, Stream<Instance>> renewed) {
+        ZoneCounts counts = zones.get(zone);
+        if (counts == null || counts.counted < minExpiries || counts.unresponsive < 2) {
+            return false;
+        }
+        long tolerated = counts.counted / EXPIRIES_PER_SURVIVOR;
+        for (Map.Entry<ServiceKey, ServiceCounts> service : counts.services.entrySet()) {
+            if (service.getValue().live > 0) {
+                tolerated -=
+                        renewed.apply(service.getKey()).limit(tolerated + 1).count();
+            }
+            if (tolerated < 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns true if an instance has a live lease with a TTL, and belongs to the zone. */
+    static boolean isLiveIn(String zone, Instance instance) {
+        String own = zoneIfLive(instance);
+        return own != null && (zone.equals(ALL_ZONES) || zone.equals(own));
     }
 
     /** Returns the zone of an instance that has a live lease with a TTL, or null for any other instance. */
