@@ -17,6 +17,7 @@ import io.serviceregistry.node.raft.transport.RaftRecipientGuard;
 import io.serviceregistry.node.raft.transport.RaftTlsNegotiator;
 import io.serviceregistry.node.raft.workaround.CacheEvictionStopper;
 import io.serviceregistry.node.raft.workaround.CommitIndexGuard;
+import io.serviceregistry.node.raft.workaround.ConflictingAppendGuard;
 import io.serviceregistry.node.raft.workaround.DuplicateAppendGuard;
 import io.serviceregistry.node.raft.workaround.MemberIdTransport;
 import io.serviceregistry.node.raft.workaround.PatchedRatisRpcType;
@@ -134,6 +135,7 @@ public final class RatisNode implements ConsensusControl {
         Parameters parameters =
                 PatchedRatisRpcType.parameters(names, deps.tls(), deps.clock(), fence::isActive, identity);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
+            builder.intercept(new ConflictingAppendGuard(this::division));
             builder.intercept(new DuplicateAppendGuard(this::division));
             builder.intercept(new UnsyncedAckGuard(() -> division().getRaftLog()));
             builder.intercept(recovered.acknowledged());

@@ -79,6 +79,34 @@ class DuplicateAppendClusterTest {
         assertThat(follower.node().members()).hasSize(2);
     }
 
+    @Test
+    void aMembershipThatArrivesWithAConflictingEntryTakesEffect() {
+        AppendEntriesReplyProto reply = send(entryOneAndVoters(TERM + 1, 3));
+
+        assertThat(reply.getMatchIndex()).isEqualTo(2);
+        // The next append waits for the previous one, as an election does.
+        send(entryOneAndVoters(TERM, 3));
+        assertThat(follower.node().members()).hasSize(3);
+    }
+
+    @Test
+    void aRejectedMembershipHasNoEffect() {
+        sendEntryOne(TERM + 2, TERM + 2);
+
+        AppendEntriesReplyProto reply = send(entryOneAndVoters(TERM + 1, 3));
+
+        assertThat(reply.getResult()).isEqualTo(AppendResult.NOT_LEADER);
+        assertThat(follower.node().members()).hasSize(2);
+    }
+
+    private AppendEntriesRequestProto.Builder entryOneAndVoters(long term, int count) {
+        return AppendEntriesRequestProto.newBuilder()
+                .setLeaderTerm(term)
+                .setPreviousLog(TermIndex.valueOf(TERM, 0).toProto())
+                .addEntries(entryOne(term))
+                .addEntries(voters(count, 2).toBuilder().setTerm(term));
+    }
+
     private AppendEntriesReplyProto sendEntryOne(long leaderTerm, long entryTerm) {
         return send(AppendEntriesRequestProto.newBuilder()
                 .setLeaderTerm(leaderTerm)

@@ -4,6 +4,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -29,6 +30,9 @@ public final class RatisInternals {
     private final Field entryStream = field(appenderStreams.getType(), "appendLog", CallStreamObserver.class);
     private final Field cacheEviction = field(SegmentedRaftLog.class, "cacheEviction", AwaitToRun.class);
     private final Method catchUp = method("org.apache.ratis.server.impl.FollowerInfoImpl", "catchUp");
+    private final Method serverState = method("org.apache.ratis.server.impl.RaftServerImpl", "getState");
+    private final Method setConfiguration =
+            method("org.apache.ratis.server.impl.ServerState", "setRaftConf", LogEntryProto.class);
     private final Field timeouts =
             field("org.apache.ratis.server.impl.RaftServerImpl", "divisionProperties", DivisionProperties.class);
 
@@ -76,10 +80,19 @@ public final class RatisInternals {
 
     /** Makes the leader treat a follower as a voter instead of a joining node. */
     public void markCaughtUp(FollowerInfo follower) {
+        call(catchUp, follower);
+    }
+
+    /** Makes a member use the configuration of an entry in its log, unless it has a later one. */
+    public void adoptConfiguration(RaftServer.Division division, LogEntryProto entry) {
+        call(setConfiguration, call(serverState, division), entry);
+    }
+
+    private static Object call(Method method, Object owner, Object... arguments) {
         try {
-            catchUp.invoke(follower);
+            return method.invoke(owner, arguments);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("failed to call " + catchUp, e);
+            throw new IllegalStateException("failed to call " + method, e);
         }
     }
 
@@ -112,9 +125,9 @@ public final class RatisInternals {
         }
     }
 
-    static Method method(String owner, String name) {
+    static Method method(String owner, String name, Class<?>... parameters) {
         try {
-            Method method = Class.forName(owner).getDeclaredMethod(name);
+            Method method = Class.forName(owner).getDeclaredMethod(name, parameters);
             method.setAccessible(true);
             return method;
         } catch (ReflectiveOperationException e) {
