@@ -94,6 +94,10 @@
                 <!-- registry-test puts the unshaded registry-proto on the same class path, so its classes that use gRPC or
                      Protobuf need other names. The rest keep theirs, because the starter uses them. -->
                 <relocation>
+                  <pattern>io.serviceregistry.internal.ConsumerHeader</pattern>
+                  <shadedPattern>io.serviceregistry.internal.ShadedConsumerHeader</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.serviceregistry.internal.HostNameResolver</pattern>
                   <shadedPattern>io.serviceregistry.internal.ShadedHostNameResolver</shadedPattern>
                 </relocation>
