@@ -3,7 +3,7 @@
 
     run-in-pod.py DIRECTORY NAMESPACE POD [COMMAND...]
 
-POD is a pod of a StatefulSet, or the name of a Deployment. The pod template, the ConfigMaps and the Secrets are read
+POD is a Pod, a pod of a StatefulSet, or a Deployment. The pod template, the ConfigMaps and the Secrets are read
 from the API server. The volumes are directories below DIRECTORY/POD, and mount paths in the arguments, variables and
 configuration are rewritten to match. With COMMAND, that command runs instead, as with `kubectl exec`.
 """
@@ -19,17 +19,19 @@ from typing import Any
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 IMAGE_ENTRYPOINT = [str(CHECKOUT / "registry-node/bin/registry-node"), "--config"]
+IMAGE_HOME = "/opt/registry/"
+KINDS = "pods,statefulsets,deployments,configmaps,secrets"
 
 
 class Pod:
     def __init__(self, directory: Path, namespace: str, name: str) -> None:
         self.name = name
         self.root = directory / name
-        listing = ["kubectl", "get", "-n", namespace, "-o", "json", "statefulsets,deployments,configmaps,secrets"]
+        listing = ["kubectl", "get", "-n", namespace, "-o", "json", KINDS]
         items = json.loads(subprocess.check_output(listing, stdin=subprocess.DEVNULL))["items"]
         self.objects = {(item["kind"], item["metadata"]["name"]): item for item in items}
-        owner = self.objects.get(("Deployment", name)) or self.objects["StatefulSet", name.rpartition("-")[0]]
-        self.spec = owner["spec"]["template"]["spec"]
+        owner = self.objects.get(("Deployment", name)) or self.objects.get(("StatefulSet", name.rpartition("-")[0]))
+        self.spec = (owner["spec"]["template"] if owner else self.objects["Pod", name])["spec"]
         self.container = self.spec["containers"][0]
         self.mounts = {mount["name"]: mount["mountPath"] for mount in self.container["volumeMounts"]}
 
@@ -49,7 +51,17 @@ class Pod:
                 files[item["path"]] = base64.b64decode(data[item["key"]]).decode()
         return files
 
+    def link_claim(self, claim: str, path: str) -> None:
+        """Mounts the claim TEMPLATE-POD of a StatefulSet, whose pod has mounted it at the same path."""
+        link = Path(self.local(path))
+        link.parent.mkdir(parents=True, exist_ok=True)
+        link.unlink(missing_ok=True)
+        link.symlink_to(f"{self.root.parent / claim.partition('-')[2]}{path}")
+
     def mount_volumes(self) -> None:
+        for volume in self.spec["volumes"]:
+            if "persistentVolumeClaim" in volume:
+                self.link_claim(volume["persistentVolumeClaim"]["claimName"], self.mounts[volume["name"]])
         for path in self.mounts.values():
             Path(self.local(path)).mkdir(parents=True, exist_ok=True)
         for volume in self.spec["volumes"]:
@@ -72,9 +84,10 @@ class Pod:
 
 def main(directory: str, namespace: str, name: str, *command: str) -> None:
     pod = Pod(Path(directory), namespace, name)
-    arguments = list(command)
-    if not command:
+    arguments = [pod.local(each).replace(IMAGE_HOME, f"{CHECKOUT}/") for each in command]
+    if not command or ("Pod", name) in pod.objects:
         pod.mount_volumes()
+    if not command:
         arguments = pod.container.get("command", IMAGE_ENTRYPOINT) + [pod.local(each) for each in pod.container["args"]]
         arguments += os.environ.get("EXTRA_ARGUMENTS", "").split()
     os.execvpe(arguments[0], arguments, os.environ | pod.variables())
