@@ -101,6 +101,20 @@ class CiScheduleTest {
     }
 
     @Test
+    void aBackgroundLaneEndsBeforeALaneThatItDoesNotName() throws Exception {
+        Files.writeString(checkout.resolve(".ci/lanes"), LANES + """
+            background_lane side 100 first
+            lane_side() { timeout 60 cat pipe; }
+            lane_first() { timeout 60 sh -c 'echo overlapped >pipe'; }
+            """);
+
+        Run run = run("mkfifo pipe; bash .ci/run side first second");
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.output()).containsSubsequence("overlapped", "lane side: passed", "==> lane second");
+    }
+
+    @Test
     void aPrefixSelectsItsLanesAndAnUnknownNameIsRejected() throws Exception {
         assertThat(run("bash .ci/run long first long-a").lanes()).containsExactly("long-a", "long-b", "first");
 
