@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.benchmark.fleet;
 
-import io.netty.channel.EventLoopGroup;
 import io.serviceregistry.bench.load.DaemonThreadFactories;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
@@ -11,9 +10,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -26,24 +22,16 @@ final class ClientFleet implements AutoCloseable {
     private static final int MAX_QUEUED_STARTS = 20;
 
     private static final int CLOSING_THREADS = 64;
-    private static final long LAG_PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final EventLoopGroup loops;
-    private final ExecutorService handshakes;
+    private final FleetThreads threads;
     private final List<FleetClient> clients;
     private final long[] renewalsAtMark;
-    private final AtomicInteger connections = new AtomicInteger();
-    private final LongAccumulator maxLagNanos = new LongAccumulator(Math::max, 0);
 
-    ClientFleet(int size, int threads, Function<FleetHost, FleetClient> factory) {
-        loops = DaemonThreadFactories.eventLoops(threads);
-        handshakes = Executors.newFixedThreadPool(threads, DaemonThreadFactories.named("handshake"));
-        List<FleetHost> hosts = IntStream.range(0, size)
-                .mapToObj(index -> new FleetHost(index, loops.next(), handshakes, connections))
-                .toList();
-        clients = hosts.stream().map(factory).toList();
+    ClientFleet(int size, int threadCount, Function<FleetHost, FleetClient> factory) {
+        threads = new FleetThreads(threadCount);
+        clients =
+                IntStream.range(0, size).mapToObj(threads::newHost).map(factory).toList();
         renewalsAtMark = new long[size];
-        hosts.stream().limit(threads).forEach(this::probeLag);
     }
 
     /** Starts the clients at even intervals. Takes longer than {@code ramp} if the generator cannot keep up. */
@@ -88,18 +76,8 @@ final class ClientFleet implements AutoCloseable {
         return clients.stream().filter(client -> client.node() == node).count();
     }
 
-    int connections() {
-        return connections.get();
-    }
-
-    /** Returns the longest delay of a timer or a TLS handshake within the generator since the previous call. */
-    Duration drainMaxLag() {
-        return Duration.ofNanos(maxLagNanos.getThenReset());
-    }
-
-    /** Like {@link #drainMaxLag}, without a reset. */
-    Duration maxLag() {
-        return Duration.ofNanos(maxLagNanos.get());
+    FleetThreads threads() {
+        return threads;
     }
 
     /** Closes many clients at a time, because each waits for its event loop several times. */
@@ -113,16 +91,7 @@ final class ClientFleet implements AutoCloseable {
                     .forEach(CompletableFuture::join);
         } finally {
             closing.shutdown();
-            loops.shutdownGracefully(50, 2_000, TimeUnit.MILLISECONDS).awaitUninterruptibly();
-            handshakes.shutdownNow();
+            threads.close();
         }
-    }
-
-    private void probeLag(FleetHost host) {
-        long dueNanos = host.nowNanos() + LAG_PROBE_NANOS;
-        host.schedule(LAG_PROBE_NANOS, () -> {
-            handshakes.execute(() -> maxLagNanos.accumulate(host.nowNanos() - dueNanos));
-            probeLag(host);
-        });
     }
 }

@@ -70,8 +70,8 @@ final class FleetRun {
                 recoverySeconds,
                 losses.drain(),
                 cpu,
-                fleet.drainMaxLag().toMillis(),
-                (double) fleet.connections() / fleet.size(),
+                fleet.threads().drainMaxLag().toMillis(),
+                (double) fleet.threads().connections() / fleet.size(),
                 cluster.processes().stream()
                         .map(server -> server.isAlive() ? server.residentBytes() >> 20 : 0)
                         .toList(),
@@ -166,9 +166,9 @@ final class FleetRun {
                         fleet.renewed(),
                         fleet.synced(),
                         fleet.size(),
-                        fleet.connections(),
+                        fleet.threads().connections(),
                         losses.peek().expired(),
-                        fleet.maxLag().toMillis());
+                        fleet.threads().maxLag().toMillis());
     }
 
     private void progress(String text) {
