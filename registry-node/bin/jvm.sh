@@ -181,6 +181,11 @@ node_flags() {
   default -Dio.netty.allocator.maxOrder=7 -Dorg.apache.ratis.thirdparty.io.netty.allocator.maxOrder=7
   # A member that restarts in a container may have a new address.
   default -Dsun.net.inetaddr.ttl=5 -Dsun.net.inetaddr.negative.ttl=1 -Dnetworkaddress.cache.ttl=5
+  node_environment
+}
+
+# Exports the environment variables of a node.
+node_environment() {
   # glibc would create eight arenas for each processor, and each of them keeps the memory that was freed in it.
   export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
 }
