@@ -36,7 +36,10 @@ final class NodeResourceSampler {
         return node;
     }
 
-    /** Runs a full garbage collection, saves the largest classes of the live heap to a file, and returns all resources. */
+    /**
+     * Returns the resources of the node. If its heap is judged, runs a full garbage collection, and saves the largest classes to a file. The
+     * other nodes are spared that pause, during which their clients would connect elsewhere.
+     */
     Map<NodeResource, Double> sample(Path histogramFile) throws IOException, InterruptedException {
         ServerProcess process = cluster.process(node);
         Map<NodeResource, Double> values = new EnumMap<>(NodeResource.class);
@@ -49,16 +52,22 @@ final class NodeResourceSampler {
         values.put(
                 NodeResource.DISK, (bytes(cluster.dataDirectory(node).toFile()) + bytes(backups.toFile())) / MEBIBYTE);
 
-        // Unlike the used heap after a collection, the histogram excludes what the load has allocated since.
+        if (node.equals(SoakFault.NEVER_RESTARTED)) {
+            values.put(NodeResource.HEAP, liveHeapBytes(histogramFile) / MEBIBYTE);
+        }
+        values.put(NodeResource.DIRECT_MEMORY, http.metric("jvm_buffer_memory_used_bytes{id=\"direct\"}") / MEBIBYTE);
+        return values;
+    }
+
+    /** Unlike the used heap after a collection, the histogram excludes what the load has allocated since. */
+    private long liveHeapBytes(Path histogramFile) throws IOException {
         String histogram = cluster.jcmd(node).classHistogram();
         Files.write(histogramFile, histogram.lines().limit(MAX_HISTOGRAM_LINES).toList());
         Matcher total = HISTOGRAM_TOTAL.matcher(histogram);
         if (!total.find()) {
             throw new IOException("the class histogram has no total: see " + histogramFile);
         }
-        values.put(NodeResource.HEAP, Long.parseLong(total.group(1)) / MEBIBYTE);
-        values.put(NodeResource.DIRECT_MEMORY, http.metric("jvm_buffer_memory_used_bytes{id=\"direct\"}") / MEBIBYTE);
-        return values;
+        return Long.parseLong(total.group(1));
     }
 
     private static double countEntries(ServerProcess process, String directory) throws IOException {

@@ -1,9 +1,7 @@
 package io.serviceregistry.bench.soak;
 
-import io.netty.channel.EventLoopGroup;
-import io.serviceregistry.bench.benchmark.fleet.FleetHost;
+import io.serviceregistry.bench.benchmark.fleet.FleetThreads;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.load.DaemonThreadFactories;
 import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.InstanceKey;
@@ -17,11 +15,11 @@ import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.testkit.Polling;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Simulated processes, each with a client and a connection of its own, one lease and three watches. Every second, the oldest is replaced by a
@@ -31,14 +29,17 @@ final class ProcessFleet {
     private static final int SERVICE_SIZE = 10;
     private static final int WATCHES = 3;
 
+    private static final int CONCURRENT_STARTS = 20;
+
+    private record StartingProcess(RegistryClient client, Registration registration) {}
+
     private record FleetProcess(RegistryClient client, InstanceKey key, long leaseId) {}
 
     private final RegistryCluster cluster;
     private final SoakVerdict verdict;
     private final int size;
     private final int services;
-    // With threads of their own, 1,000 clients would have about 8,000, and stall the generator.
-    private final EventLoopGroup loops = DaemonThreadFactories.eventLoops(2);
+    private final FleetThreads threads = new FleetThreads(2);
     private final AtomicLong watchedChanges = new AtomicLong();
     private final Deque<FleetProcess> processes = new ArrayDeque<>(); // guarded by this
     private int started; // guarded by this
@@ -50,10 +51,18 @@ final class ProcessFleet {
         services = Math.max(WATCHES, size / SERVICE_SIZE);
         workloads.onClose(this::stopAll);
         while (processes.size() < size) {
-            startProcess();
+            Stream.generate(this::startProcess)
+                    .limit(Math.min(CONCURRENT_STARTS, size - processes.size()))
+                    .toList()
+                    .forEach(this::addWhenRegistered);
         }
         workloads.start("fleet", 1, number -> replaceOldest());
         workloads.track("fleet watches", watchedChanges::get);
+    }
+
+    /** Returns by how much the generator has delayed a client since the previous call. Such a delay shortens the client's lease. */
+    Duration drainMaxLag() {
+        return threads.drainMaxLag();
     }
 
     synchronized void verifyAll() {
@@ -62,37 +71,41 @@ final class ProcessFleet {
 
     private synchronized void stopAll() {
         processes.forEach(process -> process.client().close());
-        var unused = loops.shutdownGracefully();
+        threads.close();
     }
 
     private synchronized void replaceOldest() {
         verify(processes.element());
-        startProcess();
+        addWhenRegistered(startProcess());
         processes.remove().client().close();
     }
 
-    private void startProcess() {
+    private StartingProcess startProcess() {
         int number = started++;
-        FleetHost host = new FleetHost(number % size, loops.next(), ForkJoinPool.commonPool(), new AtomicInteger());
-        RegistryClient client = host.clientEnvironment().provideTo(cluster.client()::build);
+        RegistryClient client =
+                threads.newHost(number % size).clientEnvironment().provideTo(cluster.client()::build);
+        for (int i = 1; i <= WATCHES; i++) {
+            client.watch(WatchQuery.of(service(number + i)), new WatchListener() {
+                @Override
+                public void changed(InstanceChanges changes, WatchedInstances current) {
+                    watchedChanges.incrementAndGet();
+                }
+            });
+        }
+        // Nothing connects to this endpoint.
+        InstanceSpec spec = InstanceSpec.of(service(number), "process-" + number, "http://127.0.0.1:1");
+        return new StartingProcess(client, client.keepRegistered(spec, RegistrationOptions.DEFAULT.keptOnExit()));
+    }
+
+    private void addWhenRegistered(StartingProcess process) {
+        Registration registration = process.registration();
         try {
-            for (int i = 1; i <= WATCHES; i++) {
-                client.watch(WatchQuery.of(service(number + i)), new WatchListener() {
-                    @Override
-                    public void changed(InstanceChanges changes, WatchedInstances current) {
-                        watchedChanges.incrementAndGet();
-                    }
-                });
-            }
-            // Nothing connects to this endpoint.
-            InstanceSpec spec = InstanceSpec.of(service(number), "process-" + number, "http://127.0.0.1:1");
-            Registration registration = client.keepRegistered(spec, RegistrationOptions.DEFAULT.keptOnExit());
             processes.add(new FleetProcess(
-                    client,
-                    spec.key(),
+                    process.client(),
+                    registration.spec().key(),
                     registration.awaitRegistered(Polling.TIMEOUT).leaseId()));
         } catch (RuntimeException e) {
-            client.close();
+            process.client().close();
             throw e;
         }
     }

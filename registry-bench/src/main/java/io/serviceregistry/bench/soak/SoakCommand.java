@@ -58,7 +58,7 @@ public final class SoakCommand extends BenchmarkCommand {
     @Option(
             names = "--clients",
             description = "Additional clients, each with its own connection, one lease and three watches.")
-    private int clients = 1_000;
+    private int clients = 300;
 
     @Option(names = "--fault-seconds", description = "Interval between faults.")
     private int faultSeconds = 180;
@@ -127,7 +127,7 @@ public final class SoakCommand extends BenchmarkCommand {
         BackgroundWorkloads.start(clusters, operator, workloads);
         local.ids().forEach(id -> new ProtocolWorkloads(clusters, id, services).start(workloads));
         try {
-            sampleAndInjectFaults(clusters, operator, verdict);
+            sampleAndInjectFaults(clusters, operator, fleet, verdict);
         } finally {
             println(System.lineSeparator() + workloads.stop(verdict));
         }
@@ -140,7 +140,8 @@ public final class SoakCommand extends BenchmarkCommand {
     }
 
     /** Runs on one thread, so that no sample is taken during a fault. */
-    private void sampleAndInjectFaults(SoakClusters clusters, RegistryClient operator, SoakVerdict verdict)
+    private void sampleAndInjectFaults(
+            SoakClusters clusters, RegistryClient operator, ProcessFleet fleet, SoakVerdict verdict)
             throws IOException, InterruptedException {
         List<NodeResourceSampler> samplers = clusters.local().nodes().stream()
                 .map(id -> new NodeResourceSampler(clusters, id))
@@ -162,8 +163,15 @@ public final class SoakCommand extends BenchmarkCommand {
                     printRow(
                             timeSince(startNanos),
                             sampler.node(),
-                            values.values().stream().map(ResultTable::formatNumber));
+                            Stream.of(NodeResource.values())
+                                    .map(values::get)
+                                    .map(value -> value == null ? "" : ResultTable.formatNumber(value)));
                 }
+                printRow(
+                        timeSince(startNanos),
+                        "the generator delayed clients by up to "
+                                + fleet.drainMaxLag().toMillis() + " ms",
+                        Stream.empty());
             }
             if (second > 0 && second < totalSeconds && second % faultSeconds == 0) {
                 SoakFault fault = SoakFault.values()[faults++ % SoakFault.values().length];

@@ -40,11 +40,14 @@ record UnpackedPackage(Path home, Path javaHome) implements NodeEnvironment {
         return LOOPBACK.host(nodeId);
     }
 
-    /** Replaces the JVM and its options with the launcher, and keeps the node's own arguments. */
+    /**
+     * Replaces the JVM and its options with the launcher, and keeps the node's own arguments. The node gets a lower CPU priority than the
+     * generator, whose few threads stand for the processors of a whole fleet.
+     */
     @Override
     public List<String> command(String nodeId, List<String> command) {
         return Stream.concat(
-                        Stream.of("env", "JAVA_HOME=" + javaHome, home + "/bin/registry-node"),
+                        Stream.of("nice", "-n", "4", "env", "JAVA_HOME=" + javaHome, home + "/bin/registry-node"),
                         command.stream().dropWhile(argument -> !argument.equals("--config")))
                 .toList();
     }
