@@ -17,6 +17,7 @@ import io.serviceregistry.node.raft.storage.SnapshotPreload;
 import io.serviceregistry.node.raft.storage.StorageRecovery;
 import io.serviceregistry.node.raft.storage.TermAndVoteFile;
 import io.serviceregistry.node.raft.storage.VoteBlockAfterLogLoss;
+import io.serviceregistry.node.raft.workaround.ConflictingLogTruncation;
 import io.serviceregistry.node.raft.workaround.LogReadFailureListener;
 import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import io.serviceregistry.node.raft.workaround.election.CandidacyPeriod;
@@ -36,6 +37,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
@@ -134,13 +136,14 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
     }
 
     /**
-     * Verifies a received snapshot before Ratis replaces the local ones with it. If this method throws, Ratis replies with the failure, and
-     * the leader resends the snapshot.
+     * Verifies a received snapshot before Ratis replaces the local ones with it, and discards log entries that conflict with it. If this
+     * method throws, Ratis replies with the failure, and the leader resends the snapshot.
      */
     @Override
     public void pause() {
         SnapshotInstaller ours = install;
-        if (ours == null) {
+        RaftServer.Division own = division;
+        if (ours == null || own == null) {
             throw new IllegalStateException("not initialized");
         }
         try {
@@ -148,7 +151,9 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
                 ours.discardReceived();
                 throw new IOException("the previous snapshot is still being loaded");
             }
-            ours.verify();
+            for (TermIndex received : ours.verify()) {
+                ConflictingLogTruncation.beforeInstall(own.getRaftLog(), received);
+            }
         } catch (IOException e) {
             LOG.warn("Rejected a snapshot from the leader: {}", e.getMessage());
             throw new UncheckedIOException(e);

@@ -95,6 +95,7 @@ final class LogIntegrityCheck {
         if (!usable.isEmpty() && usable.get(usable.size() - 1).lastIndex() < snapshot.getIndex()) {
             dropUsable();
         }
+        dropConflicting();
         for (LogSegmentScan scan : usable) {
             TermIndex last = scan.last();
             end = last != null && last.getIndex() > end.getIndex() ? last : end;
@@ -111,6 +112,24 @@ final class LogIntegrityCheck {
         usable.forEach(scan ->
                 (scan.isIntact() ? obsolete : unusable).add(scan.segment().file()));
         usable.clear();
+    }
+
+    /**
+     * Discards a deposed leader's entries that conflict with the newest snapshot. They remain if a power loss has undone their removal, or
+     * if a release up to 1.0.0 installed that snapshot. Segments that may continue the snapshot are kept.
+     */
+    private void dropConflicting() {
+        for (int i = usable.size() - 1; i >= 0; i--) {
+            LogSegmentScan scan = usable.get(i);
+            if (scan.conflictsWith(snapshot)) {
+                problems.add(scan.segment().file().getFileName() + " has uncommitted entries that a snapshot replaced");
+                List<LogSegmentScan> replaced =
+                        usable.subList(0, scan.lastIndex() == snapshot.getIndex() ? i + 1 : usable.size());
+                replaced.forEach(each -> unusable.add(each.segment().file()));
+                replaced.clear();
+                return;
+            }
+        }
     }
 
     private void requireUpTo(long index) {
@@ -131,7 +150,7 @@ final class LogIntegrityCheck {
         return List.copyOf(problems);
     }
 
-    /** Returns the files that are damaged, or that follow a gap. Snapshots come first, then segments from the oldest on. */
+    /** Returns the files that are damaged, that follow a gap, or that conflict with the snapshot. Snapshots come first. */
     List<Path> unusable() {
         return List.copyOf(unusable);
     }

@@ -62,6 +62,16 @@ record LogSegmentScan(
         return last == null ? segment.first() - 1 : last.getIndex();
     }
 
+    /** Returns whether a log with an entry at the given position cannot contain this segment. Ratis starts a segment for each term. */
+    boolean conflictsWith(TermIndex position) {
+        if (last == null || last.getIndex() < position.getIndex()) {
+            return false;
+        }
+        return segment.first() <= position.getIndex()
+                ? last.getTerm() != position.getTerm()
+                : last.getTerm() < position.getTerm();
+    }
+
     /** Returns whether Ratis can use the file as it is. */
     boolean isIntact() {
         return tail.kind() == LogSegmentTail.Kind.EMPTY && (segment.open() || lastIndex() == segment.last());

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.MD5FileUtil;
 import org.slf4j.Logger;
@@ -69,23 +70,24 @@ public final class SnapshotInstaller {
     /**
      * Fsyncs and verifies the completely received snapshot, and deletes incomplete ones. Must not be called while a chunk is being written.
      *
+     * @return the positions of the complete snapshots
      * @throws IOException if no snapshot is complete, or if it is damaged; it is then deleted, and the local snapshots are unchanged
      */
-    public synchronized void verify() throws IOException {
-        int complete = 0;
+    public synchronized List<TermIndex> verify() throws IOException {
+        List<TermIndex> complete = new ArrayList<>();
         for (Path arrived : matching(received, "snapshot-*")) {
             List<Path> digests = matching(arrived, DIGESTS);
             if (digests.isEmpty()) {
                 FileUtils.deleteFully(arrived);
             }
             for (Path digest : digests) {
-                complete++;
-                verify(arrived, digest);
+                complete.add(verify(arrived, digest));
             }
         }
-        if (complete == 0) {
+        if (complete.isEmpty()) {
             throw new IOException("no snapshot has arrived in " + received);
         }
+        return complete;
     }
 
     /** Deletes all received snapshots, complete or not. Must not be called while a chunk is being written. */
@@ -114,12 +116,13 @@ public final class SnapshotInstaller {
         }
     }
 
-    private static void verify(Path arrived, Path digest) throws IOException {
+    private static TermIndex verify(Path arrived, Path digest) throws IOException {
         String name = String.valueOf(digest.getFileName());
         Path file = arrived.resolve(name.substring(0, name.length() - MD5FileUtil.MD5_SUFFIX.length()));
         try {
             SnapshotFile.fsync(file);
             SnapshotFile.verify(file);
+            return SnapshotDirectory.position(file);
         } catch (IOException | RuntimeException e) {
             FileUtils.deleteFully(arrived);
             throw new IOException("failed to verify a received snapshot: " + e.getMessage(), e);

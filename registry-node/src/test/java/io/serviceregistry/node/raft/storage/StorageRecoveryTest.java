@@ -23,6 +23,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the startup checks and repairs on a log that Ratis wrote and that was then damaged. */
 class StorageRecoveryTest {
@@ -253,6 +255,30 @@ class StorageRecoveryTest {
         TestSnapshots.write(snapshots, 1, LAST + 1);
         assertThat(recover(1).repairs().count(Kind.LOG)).isZero();
         assertThat(LogSegmentFiles.list(group.resolve("current"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void removesALogThatHasAnEarlierTermAtTheIndexOfTheSnapshot(boolean isAtEndOfSegment) throws IOException {
+        TermAndVoteFile.write(group.resolve("current"), 2, "n3");
+        long index = isAtEndOfSegment ? segments.get(1).last() : segments.get(1).first();
+        TestSnapshots.write(Files.createDirectories(group.resolve("sm")), 2, index);
+
+        assertThat(recover(3).repairs().count(Kind.LOG)).isOne();
+
+        assertThat(LogSegmentFiles.list(group.resolve("current"))).isEmpty();
+        assertThat(data.resolve("damaged/1").resolve(last().file().getFileName()))
+                .exists();
+    }
+
+    @Test
+    void keepsTheSegmentsThatMayContinueASnapshotWhichReplacedTheEarlierOnes() throws IOException {
+        TestSnapshots.write(
+                Files.createDirectories(group.resolve("sm")), 0, segments.get(1).last());
+
+        assertThat(recover(1).fence().isActive()).isFalse();
+
+        assertThat(LogSegmentFiles.list(group.resolve("current"))).isEqualTo(segments.subList(2, segments.size()));
     }
 
     @Test
