@@ -20,6 +20,7 @@ import io.serviceregistry.client.lock.SessionSummary;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.Shared;
+import io.serviceregistry.testkit.PortAllocator;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -150,6 +151,33 @@ class LockAndKeyClientClusterTest {
                 awaitWaiters(1);
             }
             awaitWaiters(0);
+        }
+    }
+
+    @Test
+    void lockSurvivesAHungNodeWhileTheOthersAcceptNoNewConnections() {
+        List<String> ids = cluster.nodes().ids();
+        String otherAddress = "127.0.0.1:" + PortAllocator.find(1).get(0);
+        LockSpec spec = LockSpec.of(JOB.name());
+        // The other node becomes reachable only after the lock is acquired, so that the client starts on the hanging
+        // one.
+        try (PartitionableTcpProxy hanging = proxyTo(ids.get(0));
+                RegistryClient holder = RegistryClient.builder()
+                        .addresses("127.0.0.1:" + hanging.address().getPort(), otherAddress)
+                        .learnMembers(false)
+                        .closeTimeout(Duration.ofMillis(100))
+                        .build();
+                DistributedLock lock = holder.locks(namespace).acquire(spec);
+                PartitionableTcpProxy other =
+                        new PartitionableTcpProxy(socketAddress(otherAddress), address(ids.get(1)))) {
+            // Less than the time after which a client returns to its first node, which would also connect to it.
+            await().atMost(spec.ttl().multipliedBy(2)).until(other::hasConnections);
+
+            other.stallNewConnections();
+            hanging.cut();
+
+            await().during(spec.ttl()).until(lock::isHeld);
+            assertThat(locks.findHolder(spec.name()).map(LockHolder::token)).contains(lock.token());
         }
     }
 

@@ -7,8 +7,10 @@ import io.serviceregistry.client.internal.lease.RenewalStreams;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,7 @@ public final class FakeRenewalStreams implements RenewalStreams {
     private final Map<String, Node> nodes = new HashMap<>();
     private final List<Sent> sent = new ArrayList<>();
     private final List<String> resets = new ArrayList<>();
+    private final Set<String> idle = new HashSet<>();
     private Function<Long, RenewalStatus> outcomes = leaseId -> RenewalStatus.RENEWED;
     private @Nullable LeaseRenewer renewer;
 
@@ -80,8 +83,19 @@ public final class FakeRenewalStreams implements RenewalStreams {
         return resets;
     }
 
+    /** Returns the nodes whose open streams have not carried a request since they were opened as idle. */
+    public Set<String> idleStreams() {
+        return idle;
+    }
+
+    @Override
+    public void openIdle(String node) {
+        idle.add(node);
+    }
+
     @Override
     public void send(String node, long correlationId, List<Long> leaseIds) {
+        idle.remove(node);
         sent.add(new Sent(scheduler.nowNanos(), node, List.copyOf(leaseIds)));
         handle(node, correlationId, leaseIds);
     }
@@ -110,6 +124,7 @@ public final class FakeRenewalStreams implements RenewalStreams {
     @Override
     public void reset(String node) {
         resets.add(node);
+        idle.remove(node);
         node(node).held.clear();
         node(node).streamNumber++;
     }

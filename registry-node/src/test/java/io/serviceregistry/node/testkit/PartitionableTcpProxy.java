@@ -18,6 +18,7 @@ public final class PartitionableTcpProxy implements AutoCloseable {
     private final ServerSocket serverSocket;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private volatile InetSocketAddress target;
+    private volatile boolean stallsNewConnections;
     private boolean cut; // guarded by this
 
     /** Starts listening at {@code at} and forwarding to {@code target}. */
@@ -48,6 +49,15 @@ public final class PartitionableTcpProxy implements AutoCloseable {
         notifyAll();
     }
 
+    /** Accepts later connections without ever forwarding them, like a node that is behind with its handshakes. */
+    public void stallNewConnections() {
+        stallsNewConnections = true;
+    }
+
+    public boolean hasConnections() {
+        return !sockets.isEmpty();
+    }
+
     /** Forwards new connections to a different address, and closes the existing ones. */
     public void retarget(InetSocketAddress next) {
         target = next;
@@ -74,8 +84,11 @@ public final class PartitionableTcpProxy implements AutoCloseable {
         while (!serverSocket.isClosed()) {
             try {
                 Socket downstream = serverSocket.accept();
+                boolean stalled = stallsNewConnections; // read before hasConnections can return true
                 sockets.add(downstream);
-                spawn(() -> connect(downstream));
+                if (!stalled) {
+                    spawn(() -> connect(downstream));
+                }
             } catch (IOException e) {
                 return; // the server socket was closed
             }

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +49,9 @@ import org.slf4j.LoggerFactory;
 public final class GrpcRenewalStreams implements RenewalStreams {
 
     private static final Logger log = LoggerFactory.getLogger(GrpcRenewalStreams.class);
+
+    /** A stream keeps the token with which it was opened, and an idle one would not learn that the token has expired. */
+    private static final long MAX_IDLE_STREAM_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final NodeChannelPool channels;
     private final SerialScheduler scheduler;
@@ -79,6 +83,18 @@ public final class GrpcRenewalStreams implements RenewalStreams {
                     .addAllLeaseIds(leaseIds)
                     .build());
         }
+    }
+
+    @Override
+    public void openIdle(String node) {
+        NodeStream stream = streams.get(node);
+        if (stream != null && stream.isOldAndIdle()) {
+            streams.remove(node);
+            stream.dropSuccessor();
+            Objects.requireNonNull(stream.requests)
+                    .onCompleted(); // the node would count a cancellation as a failed call
+        }
+        streams.computeIfAbsent(node, this::open);
     }
 
     @Override
@@ -133,6 +149,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         private final String node;
         private final String address;
         private final ManagedChannel channel;
+        private final long openedNanos = scheduler.nowNanos();
         private @Nullable ClientCallStreamObserver<KeepAliveRequest> requests;
         private final Set<Long> pendingIds = new LinkedHashSet<>();
         private @Nullable NodeStream successor; // has not renewed successfully yet
@@ -160,6 +177,13 @@ public final class GrpcRenewalStreams implements RenewalStreams {
             if (successor != null) {
                 successor.send(request);
             }
+        }
+
+        /** Returns false while the channel connects, because replaced streams would pile up behind its handshake. */
+        boolean isOldAndIdle() {
+            return pendingIds.isEmpty()
+                    && scheduler.nowNanos() - openedNanos >= MAX_IDLE_STREAM_AGE_NANOS
+                    && channel.getState(true) == ConnectivityState.READY;
         }
 
         void cancel() {

@@ -58,6 +58,7 @@ public final class LeaseRenewer {
     private final RecoveringScheduler loop;
     private final RenewalStreams streams;
     private final RenewalNodeSelector nodes;
+    private final StandbyNode standby;
     private final RandomGenerator random;
     private final LeaseCounters counts;
     private final InstantSource wallClock;
@@ -103,6 +104,7 @@ public final class LeaseRenewer {
         this.loop = new RecoveringScheduler(scheduler, this::recover);
         this.streams = streams;
         this.nodes = new RenewalNodeSelector(nodes);
+        this.standby = new StandbyNode(streams);
         this.random = random;
     }
 
@@ -118,7 +120,10 @@ public final class LeaseRenewer {
             nodes.clear();
         }
         TrackedLease lease = new TrackedLease(leaseId, cluster, ttlNanos, grantedNanos, listener);
-        counts.addActive(leases.put(leaseId, lease) == null ? 1 : 0);
+        if (leases.put(leaseId, lease) == null) {
+            counts.addActive(1);
+            standby.onStarted(lease);
+        }
         scheduleRenewal(lease, random.nextDouble());
         scheduleTick();
     }
@@ -135,6 +140,9 @@ public final class LeaseRenewer {
             counts.addActive(-1);
             lease.dropped = true;
             dueQueue.cancel(lease, leases.size());
+            if (standby.onStopped(lease)) {
+                closeUnusedStreams();
+            }
         }
     }
 
@@ -180,6 +188,10 @@ public final class LeaseRenewer {
         }
         if (exceptions.containsValue(RenewalStatus.DENIED)) {
             abandonStream(attempt.node);
+        } else if (attempt.hasSession() && nodes.all().size() > 1) {
+            String next = nodes.after(nodes.current());
+            streamsTo.add(next);
+            standby.open(next, loop.nowNanos());
         }
         closeUnusedStreams();
         scheduleTick();
@@ -187,11 +199,17 @@ public final class LeaseRenewer {
 
     private void closeUnusedStreams() {
         for (String node : List.copyOf(streamsTo)) {
-            if (!node.equals(nodes.current()) && !outstanding.isAwaitedAt(node)) {
+            if (!node.equals(nodes.current()) && !isIdleStandby(node) && !outstanding.isAwaitedAt(node)) {
                 reset(node);
                 outstanding.removeAll(node);
             }
         }
+    }
+
+    private boolean isIdleStandby(String node) {
+        return standby.is(node)
+                && outstanding.oldest(node) == null
+                && nodes.all().size() > 1;
     }
 
     /** Handles a node-specific error, such as no leader, that failed all leases of a renewal request. */
@@ -250,6 +268,7 @@ public final class LeaseRenewer {
     /** Resets the stream on which access was denied. Its other pending renewals have not failed, and become due immediately. */
     private void abandonStream(String node) {
         reset(node);
+        streamsTo.stream().filter(this::isIdleStandby).findAny().ifPresent(this::reset); // it may have the same token
         nodes.onFailure(node);
         for (RenewalAttempt attempt : outstanding.removeAll(node)) {
             for (TrackedLease lease : attempt.currentLeases()) {

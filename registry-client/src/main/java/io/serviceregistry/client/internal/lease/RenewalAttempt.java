@@ -29,6 +29,11 @@ final class RenewalAttempt {
                 .toList();
     }
 
+    /** Returns true if one of the leases is a session that is still being renewed. */
+    boolean hasSession() {
+        return leases.stream().anyMatch(lease -> !lease.dropped && lease.listener.isLossFinal());
+    }
+
     /** Returns true if a lease still needs the response. */
     boolean isAwaited() {
         return leases.stream().anyMatch(lease -> lease.awaits(this));

@@ -5,7 +5,10 @@ import io.serviceregistry.client.AccessRefusedException;
 /** Receives the results of a lease's renewals. Called on the scheduler's thread. */
 public interface RenewalListener {
 
-    /** Returns true if a late renewal cannot restore the lease. The renewer then tries the next node early, even in a slow cluster. */
+    /**
+     * Returns true if a late renewal cannot restore the lease. The renewer then stays connected to the next node, and tries it early even
+     * in a slow cluster.
+     */
     default boolean isLossFinal() {
         return false;
     }

@@ -22,6 +22,9 @@ public interface RenewalStreams {
     /** Sends a renewal request on the stream to a node, and opens the stream if needed. Never blocks. */
     void send(String node, long correlationId, List<Long> leaseIds);
 
+    /** Opens the stream to a node without a request, so that a later one needs no handshake. Never blocks. */
+    default void openIdle(String node) {}
+
     /** Cancels the stream to a node and discards its pending responses. The next request opens a new stream. */
     void reset(String node);
 

@@ -73,6 +73,18 @@ class GrpcRenewalStreamsTest {
                 .containsExactly(2L);
     }
 
+    @Test
+    void replacesAnIdleStreamAfterAMinuteSoThatItHasACurrentToken() {
+        streams.openIdle(next.address());
+        eventually(() -> assertThat(next.keepAliveStreams()).isOne());
+
+        scheduler.advance(Duration.ofMinutes(1));
+        streams.openIdle(next.address());
+
+        eventually(() -> assertThat(next.keepAliveStreams()).isEqualTo(2));
+        assertThat(next.received(KeepAliveRequest.class)).isEmpty();
+    }
+
     private void renew(long leaseId) {
         renewer.startRenewing(
                 leaseId,

@@ -9,6 +9,7 @@ import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.internal.lease.RenewalStreams;
 import io.serviceregistry.client.testkit.FakeRenewalStreams;
 import io.serviceregistry.client.testkit.ManualScheduler;
+import io.serviceregistry.client.testkit.RecordingRenewalListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +126,42 @@ class RenewedSessionTest {
         scheduler.advance(Duration.ofMinutes(1));
 
         assertThat(held.isOpen()).isTrue();
+    }
+
+    @Test
+    void keepsAStreamToTheNextNodeFromTheFirstRenewalUntilTheLastSessionEnds() {
+        FakeRenewalStreams nodes = new FakeRenewalStreams(scheduler);
+        LeaseRenewer shared = new LeaseRenewer(scheduler, nodes, () -> List.of("a", "b", "c"), () -> 0);
+        nodes.deliverTo(shared);
+        shared.startRenewing(
+                1,
+                ClusterIdentity.UNKNOWN,
+                TTL.toNanos(),
+                scheduler.nowNanos(),
+                new RecordingRenewalListener(scheduler));
+        scheduler.advance(TTL);
+        var environment = new RenewedSession.Environment(scheduler, shared, Runnable::run, TTL);
+        var first = new RenewedSession(2, TTL, scheduler.nowNanos(), environment, CompletableFuture::new);
+        var second = new RenewedSession(3, TTL, scheduler.nowNanos(), environment, CompletableFuture::new);
+        first.start(ClusterIdentity.UNKNOWN);
+        second.start(ClusterIdentity.UNKNOWN);
+        scheduler.advance(TTL.dividedBy(4));
+        assertThat(nodes.idleStreams()).isEmpty();
+
+        scheduler.advance(TTL);
+        assertThat(nodes.idleStreams()).containsExactly("b");
+
+        nodes.behavior("a", FakeRenewalStreams.Behavior.HANGS);
+        scheduler.advance(TTL);
+        assertThat(nodes.idleStreams()).containsExactly("c");
+
+        var unused = first.closeAsync();
+        scheduler.drain();
+        assertThat(nodes.idleStreams()).containsExactly("c");
+
+        unused = second.closeAsync();
+        scheduler.drain();
+        assertThat(nodes.idleStreams()).isEmpty();
     }
 
     private RenewedSession open() {
