@@ -5,6 +5,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.lock.DistributedLock;
 import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.testkit.Polling;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +30,8 @@ final class LockAndKeyWorkloads {
         this.permanentLock = client.locks()
                 .tryAcquire(LockSpec.of("permanent"), Polling.TIMEOUT)
                 .orElseThrow();
+        workloads.onClose(permanentLock::close); // before its client, whose closing would count as a loss
+        permanentLock.onLoss(() -> verdict.fail("lost lock: " + permanentLock.name() + ", at " + Instant.now()));
         AtomicLong watchedChanges = new AtomicLong();
         client.kv().watch(PREFIX, (written, deleted) -> watchedChanges.incrementAndGet());
         workloads.start("keys", 1, this::rotateKeys);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,6 +20,9 @@ final class NodeResourceSampler {
     private static final int MAX_HISTOGRAM_LINES = 300;
 
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("(?m)^Total +\\d+ +(\\d+)");
+
+    /** The remote address and the state, in {@code /proc/net/tcp}, of an established connection from 127.1.0.0/16. */
+    private static final String FROM_THE_FLEET = "\\p{XDigit}+017F:\\p{XDigit}{4} 01 ";
 
     private final RegistryCluster cluster;
     private final String node;
@@ -48,7 +52,7 @@ final class NodeResourceSampler {
         values.put(NodeResource.COMMITTED_HEAP, http.metric("jvm_memory_committed_bytes{area=\"heap\"") / MEBIBYTE);
         values.put(NodeResource.CODE, http.metric("jvm_memory_committed_bytes{area=\"nonheap\"") / MEBIBYTE);
         values.put(NodeResource.THREADS, countEntries(process, "task"));
-        values.put(NodeResource.FILE_DESCRIPTORS, countEntries(process, "fd"));
+        values.put(NodeResource.FILE_DESCRIPTORS, countEntries(process, "fd") - countFleetConnections());
         values.put(
                 NodeResource.DISK, (bytes(cluster.dataDirectory(node).toFile()) + bytes(backups.toFile())) / MEBIBYTE);
 
@@ -68,6 +72,24 @@ final class NodeResourceSampler {
             throw new IOException("the class histogram has no total: see " + histogramFile);
         }
         return Long.parseLong(total.group(1));
+    }
+
+    /**
+     * Returns the number of the fleet's connections to the node. Every fault moves them between the nodes, which would hide a leak or
+     * imitate one. A connection that the client has closed is not established, so it counts as the node's own descriptor.
+     */
+    private long countFleetConnections() throws IOException {
+        Pattern connection =
+                Pattern.compile(":%04X %s".formatted(cluster.member(node).grpcPort(), FROM_THE_FLEET));
+        long count = 0;
+        for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+            if (Files.exists(table)) {
+                count += Files.readAllLines(table).stream()
+                        .filter(connection.asPredicate())
+                        .count();
+            }
+        }
+        return count;
     }
 
     private static double countEntries(ServerProcess process, String directory) throws IOException {
