@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.io.File;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the number of threads on a host with 192 processors. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "counts threads in /proc")
+@LongForm
 class LargeHostClusterTest {
     private static final int MAX_THREADS = 200;
     private static final String OK = "HTTP/1.1 200";

@@ -30,6 +30,7 @@ import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.ManualScheduler;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.ListMissingRightsRequest;
@@ -168,6 +169,7 @@ class XdsServerIntegrationTest {
     }
 
     @Test
+    @LongForm
     void aNewServiceDisplacesNoneFromAFullWildcard() {
         fixture.applyAsOperator(IntStream.range(1, XdsWildcard.MAX_SERVICES)
                 .mapToObj(i -> register("s" + i + "/1"))
@@ -188,6 +190,7 @@ class XdsServerIntegrationTest {
     }
 
     @Test
+    @LongForm
     void aFullWildcardListsTheSameServicesAfterAReconnectInEitherOrder() {
         String[] had = manyNames(XdsWildcard.MAX_SERVICES, "s");
         fixture.applyAsOperator(
