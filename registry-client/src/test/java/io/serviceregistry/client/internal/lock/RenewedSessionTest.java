@@ -164,6 +164,23 @@ class RenewedSessionTest {
         assertThat(nodes.idleStreams()).isEmpty();
     }
 
+    @Test
+    void aDenialAlsoResetsTheIdleStreamBecauseItMayHaveTheSameToken() {
+        FakeRenewalStreams nodes = new FakeRenewalStreams(scheduler);
+        LeaseRenewer denied = new LeaseRenewer(scheduler, nodes, () -> List.of("a", "b", "c"), () -> 0);
+        nodes.deliverTo(denied);
+        var environment = new RenewedSession.Environment(scheduler, denied, Runnable::run, TTL);
+        var held = new RenewedSession(2, TTL, scheduler.nowNanos(), environment, CompletableFuture::new);
+        held.start(ClusterIdentity.UNKNOWN);
+        scheduler.advance(TTL);
+
+        nodes.outcomes(leaseId -> nodes.resets().isEmpty() ? RenewalStatus.DENIED : RenewalStatus.RENEWED);
+        scheduler.advance(TTL);
+
+        assertThat(nodes.resets()).containsExactly("a", "b");
+        assertThat(held.isOpen()).isTrue();
+    }
+
     private RenewedSession open() {
         RenewedSession opened = new RenewedSession(
                 7,
