@@ -12,11 +12,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -56,9 +54,8 @@ public final class LeaseRenewer {
     private static final long MAX_DENIED_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final RecoveringScheduler loop;
-    private final RenewalStreams streams;
+    private final RenewalStreamPool streams;
     private final RenewalNodeSelector nodes;
-    private final StandbyNode standby;
     private final RandomGenerator random;
     private final LeaseCounters counts;
     private final InstantSource wallClock;
@@ -68,7 +65,6 @@ public final class LeaseRenewer {
     private final OutstandingRenewals outstanding;
     private final RenewalTimeouts timeouts = new RenewalTimeouts();
     private final RetryLog retries = new RetryLog(log, "renew leases");
-    private final Set<String> streamsTo = new HashSet<>();
 
     private long lastCorrelationId;
     private @Nullable Long plannedNanos; // time of the scheduled tick
@@ -102,9 +98,8 @@ public final class LeaseRenewer {
         this.counts = counts;
         this.outstanding = new OutstandingRenewals(counts);
         this.loop = new RecoveringScheduler(scheduler, this::recover);
-        this.streams = streams;
         this.nodes = new RenewalNodeSelector(nodes);
-        this.standby = new StandbyNode(streams);
+        this.streams = new RenewalStreamPool(streams, this.nodes, outstanding);
         this.random = random;
     }
 
@@ -122,7 +117,7 @@ public final class LeaseRenewer {
         TrackedLease lease = new TrackedLease(leaseId, cluster, ttlNanos, grantedNanos, listener);
         if (leases.put(leaseId, lease) == null) {
             counts.addActive(1);
-            standby.onStarted(lease);
+            streams.onStarted(lease);
         }
         scheduleRenewal(lease, random.nextDouble());
         scheduleTick();
@@ -140,16 +135,14 @@ public final class LeaseRenewer {
             counts.addActive(-1);
             lease.dropped = true;
             dueQueue.cancel(lease, leases.size());
-            if (standby.onStopped(lease)) {
-                closeUnusedStreams();
-            }
+            streams.onStopped(lease);
         }
     }
 
     /** Sends later renewals to the given node. */
     public void moveTo(String node) {
         nodes.select(node);
-        closeUnusedStreams();
+        streams.closeUnused();
     }
 
     /** Returns the number of leases that are being renewed. */
@@ -188,28 +181,11 @@ public final class LeaseRenewer {
         }
         if (exceptions.containsValue(RenewalStatus.DENIED)) {
             abandonStream(attempt.node);
-        } else if (attempt.hasSession() && nodes.all().size() > 1) {
-            String next = nodes.after(nodes.current());
-            streamsTo.add(next);
-            standby.open(next, loop.nowNanos());
+        } else if (attempt.hasSession()) {
+            streams.openStandby(loop.nowNanos());
         }
-        closeUnusedStreams();
+        streams.closeUnused();
         scheduleTick();
-    }
-
-    private void closeUnusedStreams() {
-        for (String node : List.copyOf(streamsTo)) {
-            if (!node.equals(nodes.current()) && !isIdleStandby(node) && !outstanding.isAwaitedAt(node)) {
-                reset(node);
-                outstanding.removeAll(node);
-            }
-        }
-    }
-
-    private boolean isIdleStandby(String node) {
-        return standby.is(node)
-                && outstanding.oldest(node) == null
-                && nodes.all().size() > 1;
     }
 
     /** Handles a node-specific error, such as no leader, that failed all leases of a renewal request. */
@@ -267,8 +243,7 @@ public final class LeaseRenewer {
 
     /** Resets the stream on which access was denied. Its other pending renewals have not failed, and become due immediately. */
     private void abandonStream(String node) {
-        reset(node);
-        streamsTo.stream().filter(this::isIdleStandby).findAny().ifPresent(this::reset); // it may have the same token
+        streams.resetDenied(node);
         nodes.onFailure(node);
         for (RenewalAttempt attempt : outstanding.removeAll(node)) {
             for (TrackedLease lease : attempt.currentLeases()) {
@@ -308,7 +283,7 @@ public final class LeaseRenewer {
                 tryNext(attempt);
             }
         }
-        for (String node : List.copyOf(streamsTo)) {
+        for (String node : streams.nodes()) {
             RenewalAttempt oldest = outstanding.oldest(node);
             if (oldest != null && now - oldest.sentNanos >= timeouts.streamNanos()) {
                 log.debug(
@@ -316,20 +291,11 @@ public final class LeaseRenewer {
                         node,
                         (now - oldest.sentNanos) / 1_000_000);
                 timeouts.onStreamTimeout();
-                reset(node);
+                streams.reset(node);
                 failAttempts(node);
             }
         }
         sendDue(now);
-    }
-
-    private void reset(String node) {
-        streamsTo.remove(node);
-        try {
-            streams.reset(node);
-        } catch (RuntimeException | Error e) {
-            log.error("Failed to reset the renewal stream to {}", node, e); // renewals must continue
-        }
     }
 
     private void sendDue(long now) {
@@ -365,12 +331,7 @@ public final class LeaseRenewer {
         }
         outstanding.add(attempt);
         counts.sent(ids.size());
-        streamsTo.add(node);
-        try {
-            streams.send(node, attempt.correlationId, ids);
-        } catch (RuntimeException | Error e) {
-            log.error("Failed to send renewals to {}", node, e); // the attempt will time out normally
-        }
+        streams.send(node, attempt.correlationId, ids);
     }
 
     /** Sends the remaining leases of a failed attempt to the next node, or backs off if all nodes were tried. */
