@@ -44,6 +44,7 @@ public final class FakeRenewalStreams implements RenewalStreams {
     private final List<Sent> sent = new ArrayList<>();
     private final List<String> resets = new ArrayList<>();
     private final Set<String> idle = new HashSet<>();
+    private int idleOpenings;
     private Function<Long, RenewalStatus> outcomes = leaseId -> RenewalStatus.RENEWED;
     private @Nullable LeaseRenewer renewer;
 
@@ -88,9 +89,15 @@ public final class FakeRenewalStreams implements RenewalStreams {
         return idle;
     }
 
+    /** Returns the number of calls of {@link #openIdle}. */
+    public int idleOpenings() {
+        return idleOpenings;
+    }
+
     @Override
     public void openIdle(String node) {
         idle.add(node);
+        idleOpenings++;
     }
 
     @Override

@@ -181,6 +181,22 @@ class RenewedSessionTest {
         assertThat(held.isOpen()).isTrue();
     }
 
+    @Test
+    void opensTheIdleStreamAtMostOncePerSecond() {
+        Duration ttl = Duration.ofSeconds(1);
+        FakeRenewalStreams nodes = new FakeRenewalStreams(scheduler);
+        LeaseRenewer frequent = new LeaseRenewer(scheduler, nodes, () -> List.of("a", "b", "c"), () -> 0);
+        nodes.deliverTo(frequent);
+        var environment = new RenewedSession.Environment(scheduler, frequent, Runnable::run, ttl);
+        new RenewedSession(2, ttl, scheduler.nowNanos(), environment, CompletableFuture::new)
+                .start(ClusterIdentity.UNKNOWN);
+
+        scheduler.advance(Duration.ofSeconds(10));
+
+        assertThat(nodes.sent()).hasSizeGreaterThan(25);
+        assertThat(nodes.idleOpenings()).isBetween(7, 10);
+    }
+
     private RenewedSession open() {
         RenewedSession opened = new RenewedSession(
                 7,
