@@ -78,7 +78,7 @@ final class NodeResourceSampler {
      * Returns the number of the fleet's connections to the node. Every fault moves them between the nodes, which would hide a leak or
      * imitate one. A connection that the client has closed is not established, so it counts as the node's own descriptor.
      */
-    private long countFleetConnections() throws IOException {
+    long countFleetConnections() throws IOException {
         Pattern connection =
                 Pattern.compile(":%04X %s".formatted(cluster.member(node).grpcPort(), FROM_THE_FLEET));
         long count = 0;

@@ -160,6 +160,7 @@ public final class SoakCommand extends BenchmarkCommand {
                     Map<NodeResource, Double> values = sampler.sample(
                             histograms.resolve(sampler.node() + "-minute-" + scheduled.toMinutes() + ".txt"));
                     values.forEach((resource, value) -> verdict.add(sampler.node(), resource, scheduled, value));
+                    verdict.checkFleetConnections(sampler.node(), sampler.countFleetConnections(), clients);
                     printRow(
                             timeSince(startNanos),
                             sampler.node(),

@@ -44,6 +44,16 @@ final class SoakVerdict {
                 .add(elapsed, value);
     }
 
+    /**
+     * Fails the run if a node has more connections than the fleet can account for. A client has two to one node while it replaces the first, and
+     * one more client is starting. The fleet replaces a client every second, so a leak exceeds the limit within minutes.
+     */
+    void checkFleetConnections(String node, long connections, int clients) {
+        if (connections > 2L * (clients + 1)) {
+            fail("leaked connections: " + node + " has " + connections + " from a fleet of " + clients + " clients");
+        }
+    }
+
     /** Prints the trends and the verdict, and returns the exit code. */
     synchronized int conclude() {
         ResultTable table = new ResultTable("resource", "start", "end", "window minima", "trend");

@@ -13,6 +13,15 @@ class SoakVerdictTest {
     private final SoakVerdict verdict = new SoakVerdict(printed::add);
 
     @Test
+    void failsIfANodeHasMoreConnectionsThanTheFleetCanAccountFor() {
+        verdict.checkFleetConnections("n1", 602, 300);
+        assertThat(verdict.conclude()).isEqualTo(SoakVerdict.UNDECIDED);
+
+        verdict.checkFleetConnections("n1", 603, 300);
+        assertThat(verdict.conclude()).isEqualTo(SoakVerdict.FAILED);
+    }
+
+    @Test
     void steadyLeakFails() {
         assertThat(judgeHeap(60, minute -> 100 + 0.25 * minute)).isEqualTo(SoakVerdict.FAILED);
         assertThat(printed).contains("FAILURE: sustained growth of n1 heap MiB: 106 / 109 / 112");
