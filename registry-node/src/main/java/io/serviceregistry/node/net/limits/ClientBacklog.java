@@ -1,5 +1,6 @@
 package io.serviceregistry.node.net.limits;
 
+import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -25,12 +26,17 @@ public final class ClientBacklog {
     private final ConcurrentMap<ScheduledExecutorService, HandshakePacer> pacers = new ConcurrentHashMap<>();
 
     private final List<Executor> pools = new CopyOnWriteArrayList<>();
+    private final Clock clock;
     private volatile BooleanSupplier starting = () -> false;
     private volatile boolean behind;
 
     // Confined to the thread that calls tick.
     private CompletableFuture<?> probe = CompletableFuture.completedFuture(true);
     private int probeTicks;
+
+    public ClientBacklog(Clock clock) {
+        this.clock = clock;
+    }
 
     /**
      * Connects the backlog to its node.
@@ -49,7 +55,7 @@ public final class ClientBacklog {
     }
 
     public HandshakePacer pacerOf(ScheduledExecutorService eventLoop) {
-        return pacers.computeIfAbsent(eventLoop, loop -> new HandshakePacer(loop, this));
+        return pacers.computeIfAbsent(eventLoop, loop -> new HandshakePacer(loop, this, clock));
     }
 
     /** Measures the backlog. Must be called by one thread. */

@@ -27,7 +27,7 @@ public final class ConnectionQuota {
     private final boolean forNodes;
     private final PortLimits limits;
     private final ConnectionRejectionCounter rejections;
-    private final ClientBacklog backlog = new ClientBacklog();
+    private final ClientBacklog backlog;
     private final AtomicLong requestBytes = new AtomicLong();
     private final SlotsByAddress waiting = new SlotsByAddress();
     private final SlotsByAddress served = new SlotsByAddress();
@@ -39,6 +39,7 @@ public final class ConnectionQuota {
         this.forNodes = forNodes;
         this.limits = limits;
         this.rejections = new ConnectionRejectionCounter(name, clock);
+        this.backlog = new ClientBacklog(clock);
     }
 
     public String name() {

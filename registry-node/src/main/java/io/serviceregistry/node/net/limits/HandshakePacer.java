@@ -1,5 +1,6 @@
 package io.serviceregistry.node.net.limits;
 
+import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -25,19 +26,30 @@ public final class HandshakePacer {
     /** Maximum duration of a round, so that a stuck pool does not close the ports. */
     static final Duration MAX_ROUND = Duration.ofMillis(500);
 
+    /**
+     * The time in handshakes after which a round starts no more. A cold node that is short of CPU takes seconds for a full round, during
+     * which the event loop reads no renewal.
+     */
+    static final Duration MAX_HANDSHAKE_TIME_PER_ROUND = Duration.ofMillis(200);
+
     private final ScheduledExecutorService eventLoop;
     private final ClientBacklog backlog;
+    private final Clock clock;
     private final NavigableMap<Long, Runnable> queue = new TreeMap<>();
     private final AtomicInteger ticksSinceEmpty = new AtomicInteger();
 
     private volatile int queued;
     private long arrivals;
     private int startedInRound;
+    private long handshakeNanosInRound;
+    private boolean roundFull;
+    private boolean newestNext;
     private boolean slowStart;
 
-    HandshakePacer(ScheduledExecutorService eventLoop, ClientBacklog backlog) {
+    HandshakePacer(ScheduledExecutorService eventLoop, ClientBacklog backlog, Clock clock) {
         this.eventLoop = eventLoop;
         this.backlog = backlog;
+        this.clock = clock;
     }
 
     /**
@@ -69,14 +81,18 @@ public final class HandshakePacer {
     }
 
     private void startQueued() {
-        while (startedInRound < MAX_PER_ROUND && !queue.isEmpty()) {
-            Runnable handshake = (startedInRound % 2 == 0 ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
-            if (++startedInRound >= (isSlow() ? MAX_PER_SLOW_ROUND : MAX_PER_ROUND)) {
-                startedInRound = MAX_PER_ROUND; // also ends a slow round
+        while (!roundFull && !queue.isEmpty()) {
+            newestNext = !newestNext;
+            Runnable handshake = (newestNext ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
+            publishSize();
+            long startNanos = clock.monotonicNanos();
+            handshake.run();
+            handshakeNanosInRound += clock.monotonicNanos() - startNanos;
+            if (++startedInRound >= (isSlow() ? MAX_PER_SLOW_ROUND : MAX_PER_ROUND)
+                    || handshakeNanosInRound >= MAX_HANDSHAKE_TIME_PER_ROUND.toNanos()) {
+                roundFull = true;
                 scheduleNextRound();
             }
-            publishSize();
-            handshake.run();
         }
         publishSize();
     }
@@ -103,6 +119,8 @@ public final class HandshakePacer {
 
     private void startRound() {
         startedInRound = 0;
+        handshakeNanosInRound = 0;
+        roundFull = false;
         startQueued();
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.limits.HandshakePacer;
+import io.serviceregistry.node.testkit.ManualClock;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +19,12 @@ class HandshakePacingTest {
 
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final Queue<Runnable> pool = new ArrayDeque<>();
-    private final ClientBacklog backlog = new ClientBacklog();
+    private final ManualClock clock = new ManualClock();
+    private final ClientBacklog backlog = new ClientBacklog(clock);
     private final HandshakePacer pacer = backlog.pacerOf(loop.eventLoop());
     private final List<Integer> started = new ArrayList<>();
     private boolean starting;
+    private long handshakeMillis;
 
     HandshakePacingTest() {
         loop.freezeTime();
@@ -37,6 +41,32 @@ class HandshakePacingTest {
 
         assertThat(started).hasSize(32).containsSequence(15, 16, 43, 17, 42);
         assertThat(backlog.queuedHandshakes()).isEqualTo(12);
+    }
+
+    @Test
+    void slowHandshakesMakeARoundSmallerUntilTheyAreFastAgain() {
+        handshakeMillis = 70;
+        submit(40);
+        assertThat(started).hasSize(3);
+
+        catchUp();
+        assertThat(started).hasSize(6);
+
+        handshakeMillis = 1;
+        catchUp();
+        assertThat(started).hasSize(22);
+    }
+
+    @Test
+    void roundsOfOneHandshakeStillAlternateBetweenTheOldestAndTheNewest() {
+        handshakeMillis = 1_000;
+        submit(10);
+
+        for (int i = 0; i < 4; i++) {
+            catchUp();
+        }
+
+        assertThat(started).containsExactly(0, 9, 1, 8, 2);
     }
 
     @Test
@@ -92,7 +122,10 @@ class HandshakePacingTest {
 
     private List<Runnable> submit(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> pacer.submit(() -> started.add(i)))
+                .mapToObj(i -> pacer.submit(() -> {
+                    started.add(i);
+                    clock.advance(Duration.ofMillis(handshakeMillis));
+                }))
                 .toList();
     }
 

@@ -67,7 +67,7 @@ public final class ConsulApiFixture implements AutoCloseable {
                         GrpcApiFixture.CLUSTER,
                         node.consensus,
                         node.responseMemory,
-                        new ClientBacklog(),
+                        new ClientBacklog(node.clock),
                         CallMetricsRecorder.NONE,
                         node.clock,
                         name -> Executors.defaultThreadFactory(),
