@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.common.Change;
+import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.feed.InstanceSizeEstimator;
 import io.serviceregistry.node.time.Clock;
 import java.util.ArrayList;

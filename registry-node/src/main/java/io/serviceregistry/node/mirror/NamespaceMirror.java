@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
+import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.List;

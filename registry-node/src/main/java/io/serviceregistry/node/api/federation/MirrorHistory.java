@@ -4,7 +4,7 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
-import io.serviceregistry.node.mirror.CoalescedRevisions;
+import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.mirror.MirrorView;
 import io.serviceregistry.node.mirror.NamespaceMirror;
 import io.serviceregistry.node.replication.ViewPublisher;

@@ -15,7 +15,7 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.common.Change;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.mirror.CoalescedRevisions;
+import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.mirror.ManualMirror;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;

@@ -14,7 +14,7 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.mirror.CoalescedRevisions;
+import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.watch.TooManyWatchesException;

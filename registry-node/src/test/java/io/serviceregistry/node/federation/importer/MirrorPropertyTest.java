@@ -19,7 +19,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
-import io.serviceregistry.node.mirror.CoalescedRevisions;
+import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.protocol.grpc.service.InstanceProtoMapper;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.SeededProperty;

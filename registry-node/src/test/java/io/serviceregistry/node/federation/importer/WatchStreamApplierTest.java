@@ -17,7 +17,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
-import io.serviceregistry.node.mirror.CoalescedRevisions;
+import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.mirror.MirrorImportException;
 import io.serviceregistry.node.mirror.MirrorQuota;
 import io.serviceregistry.node.mirror.RemotePosition;

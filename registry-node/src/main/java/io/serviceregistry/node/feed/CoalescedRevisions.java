@@ -1,4 +1,4 @@
-package io.serviceregistry.node.mirror;
+package io.serviceregistry.node.feed;
 
 import io.serviceregistry.node.core.common.Change;
 
