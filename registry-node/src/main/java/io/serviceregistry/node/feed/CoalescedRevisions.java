@@ -1,5 +1,6 @@
 package io.serviceregistry.node.feed;
 
+import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.common.Change;
 
 /**
@@ -9,4 +10,11 @@ import io.serviceregistry.node.core.common.Change;
  * strictly between the two, which it may have received from another node, needs a new snapshot: an instance that was added and removed
  * within the range has no event. For the same reason, such a change set is published even if it has no instance changes.
  */
-public record CoalescedRevisions(long fromRevision) implements Change {}
+public record CoalescedRevisions(long fromRevision) implements Change {
+
+    /** Returns true if the change set has this event. */
+    public static boolean isIn(ChangeSet set) {
+        return set.events().size() > set.changes().size()
+                && set.events().stream().anyMatch(CoalescedRevisions.class::isInstance);
+    }
+}

@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.feed.ChangeLog;
+import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.feed.InstanceSizeEstimator;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -51,7 +52,7 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
         long bytes = 0;
         long to = revision - 1;
         for (ChangeSet set : block.get()) {
-            if (isLarge(set)) {
+            if (needsOwnBatch(set)) {
                 return Optional.of(events.isEmpty() ? lazyBatch(set) : new Batch(to, false, events.iterator()));
             }
             for (InstanceChange change : set.changes()) {
@@ -69,17 +70,18 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
         return Optional.of(new Batch(to, false, events.iterator()));
     }
 
-    private boolean isLarge(ChangeSet set) {
-        return set.changes().size() > limits.maxEvents();
+    /** Returns true for a large change set, and for one that a mirror's remote has coalesced, whose batch must say so. */
+    private boolean needsOwnBatch(ChangeSet set) {
+        return set.changes().size() > limits.maxEvents() || CoalescedRevisions.isIn(set);
     }
 
     /**
-     * Returns one large revision as its own batch, with lazily created events. A status override may change 100,000 instances, and a list
+     * Returns one change set as its own batch, with lazily created events. A status override may change 100,000 instances, and a list
      * of those events would take megabytes per slow watcher, whereas the change set is shared.
      */
     private Batch lazyBatch(ChangeSet set) {
         Stream<WatchEvent> events = set.changes().stream().flatMap(change -> findEvent(set, change).stream());
-        return new Batch(set.revision(), false, events.iterator());
+        return new Batch(set.revision(), CoalescedRevisions.isIn(set), events.iterator());
     }
 
     private Optional<WatchEvent> findEvent(ChangeSet set, InstanceChange change) {
@@ -101,7 +103,7 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
                 break;
             }
             for (ChangeSet set : block.get()) {
-                if (isLarge(set)) {
+                if (needsOwnBatch(set)) {
                     return Optional.of(nets.isEmpty() ? lazyBatch(set) : coalescedBatch(to, nets));
                 }
                 bytes += add(set, nets);

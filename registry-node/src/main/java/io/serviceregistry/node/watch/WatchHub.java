@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeLog;
 import io.serviceregistry.node.feed.ChangeLogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
+import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.feed.FairSlotPool;
 import io.serviceregistry.node.watch.WatchMessage.Resync.Reason;
 import io.serviceregistry.node.watch.WatchStartPoint.Resume;
@@ -132,6 +133,9 @@ public final class WatchHub implements ChangeSubscriber {
     private boolean isSmall(List<ChangeSet> changes) {
         int marks = 0;
         for (ChangeSet set : changes) {
+            if (CoalescedRevisions.isIn(set)) {
+                return false;
+            }
             for (InstanceChange change : set.changes()) {
                 marks += 1 + subscriptions.countOf(change.key().service());
                 if (marks > MAX_INLINE_MARKS) {
@@ -166,6 +170,11 @@ public final class WatchHub implements ChangeSubscriber {
     private void append(ChangeSet changes) {
         log.append(changes);
         if (subscriptions.isEmpty()) {
+            return;
+        }
+        if (CoalescedRevisions.isIn(changes)) {
+            // Any service may have had changes that cancel each other.
+            subscriptions.all().forEach(each -> each.changed(changes.revision()));
             return;
         }
         // Mark each service once, because one command may change thousands of its instances.

@@ -8,17 +8,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Context;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.ClearOverrideRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.EffectiveStatus;
+import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.RemoveRemoteRequest;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.ResumePoint;
 import io.serviceregistry.proto.v1.ResyncReason;
 import io.serviceregistry.proto.v1.ServiceKey;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
+import io.serviceregistry.proto.v1.WatchChanges;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.net.URI;
@@ -28,6 +31,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -99,6 +104,36 @@ class FederatedReadsClusterTest {
         clusters.federation(EAST)
                 .removeRemote(RemoveRemoteRequest.newBuilder().setName(WEST).build());
         assertThatThrownBy(() -> next(resumed)).hasMessageContaining("no remote cluster is named west");
+    }
+
+    @Test
+    @LongForm
+    void aWatchOfAMirrorSaysThatTheRemoteHasCoalescedTheChanges() throws Exception {
+        String service = "reads-coalesced";
+        register(service, WEST);
+        WatchRequest request =
+                WatchRequest.newBuilder().setCluster(WEST).addServices(service).build();
+        Iterator<WatchResponse> watch = streams.call(() -> FederationServiceGrpc.newBlockingStub(clusters.channel(EAST))
+                .withDeadlineAfter(2, TimeUnit.MINUTES)
+                .watchInCluster(request));
+        next(watch);
+        assertThat(next(watch).hasSynced()).isTrue();
+
+        clusters.freeze(WEST);
+        SharedFederation.patiently()
+                .untilAsserted(() -> assertThat(clusters.mirrors(WEST))
+                        .allMatch(mirror -> mirror.getErrorMessage().contains("timeout")));
+        IntStream.rangeClosed(1, 1_100) // more than a watch may lag without coalescing
+                .parallel()
+                .forEach(port -> clusters.register(WEST, "default", service, "moving", "http://10.0.0.2:" + port));
+        clusters.resume(WEST);
+
+        WatchChanges changes = next(watch).getChanges();
+        assertThat(changes.getEventsList())
+                .extracting(event -> event.getKey().getInstanceId())
+                .containsExactly("moving");
+        assertThat(changes.getToRevision() - changes.getFromRevision()).isGreaterThanOrEqualTo(1_100);
+        assertThat(changes.getCoalesced()).isTrue();
     }
 
     @Test

@@ -2,15 +2,19 @@ package io.serviceregistry.node.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.common.Change;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.CoalescedRevisions;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import io.serviceregistry.node.watch.WatchMessage.Bookmark;
@@ -61,6 +65,36 @@ class WatchHubTest {
                 .hasSize(4)
                 .containsOnly(
                         new Bookmark(view().image().revision(), view().image().revision()));
+    }
+
+    @Test
+    void changesThatARemoteHasCoalescedAreMarkedAndKeptApartFromOthers() {
+        watch();
+        long from = view().image().revision();
+        sink.ready = false;
+        change("payments/i-2");
+        coalescedChange("payments/i-3");
+        sink.ready = true;
+        change("payments/i-4");
+
+        assertThat(sent(Changes.class))
+                .extracting(Changes::fromRevision, Changes::toRevision, Changes::coalesced)
+                .containsExactly(
+                        tuple(from, from + 1, false),
+                        tuple(from + 1, from + 2, true),
+                        tuple(from + 2, from + 3, false));
+    }
+
+    @Test
+    void aCompleteListOfChangesStartsAfterTheRevisionsThatARemoteHasCoalesced() {
+        watch();
+        coalescedChange("orders/i-1");
+        long coalescedThrough = view().image().revision();
+        change("payments/i-2");
+
+        assertThat(sent(Changes.class))
+                .extracting(Changes::fromRevision, Changes::coalesced)
+                .containsExactly(tuple(coalescedThrough, false));
     }
 
     @Test
@@ -306,12 +340,21 @@ class WatchHubTest {
     }
 
     private void change(Command command) {
+        hub.onChanges(List.of(apply(command)), view());
+    }
+
+    private void coalescedChange(String key) {
+        ChangeSet set = apply(Fixtures.register(key));
+        List<Change> events = new ArrayList<>(set.events());
+        events.add(new CoalescedRevisions(set.revision() - 1));
+        hub.onChanges(List.of(new ChangeSet(set.revision(), set.timeMillis(), events)), view());
+    }
+
+    private ChangeSet apply(Command command) {
         List<LoggedCommand> commands = List.of(LoggedCommand.internal(command));
-        hub.onChanges(
-                List.of(Objects.requireNonNull(registry.apply(registry.nextHeader(registry.timeMillis()), commands)
-                        .get(0)
-                        .changes())),
-                view());
+        return Objects.requireNonNull(registry.apply(registry.nextHeader(registry.timeMillis()), commands)
+                .get(0)
+                .changes());
     }
 
     private void watch() {

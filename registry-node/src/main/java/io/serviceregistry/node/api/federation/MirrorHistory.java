@@ -57,8 +57,7 @@ final class MirrorHistory implements ChangeSubscriber {
     public void onChanges(List<ChangeSet> changes, CatalogView view) {
         append(changes, view);
         watches.onChanges(changes);
-        if (changes.stream()
-                .anyMatch(set -> !set.events(CoalescedRevisions.class).isEmpty())) {
+        if (changes.stream().anyMatch(CoalescedRevisions::isIn)) {
             watches.recheck(mirror.namespace()); // a watch may have resumed from inside the range
         }
     }
