@@ -43,7 +43,7 @@ public final class HandshakePacer {
     private int startedInRound;
     private long handshakeNanosInRound;
     private boolean roundFull;
-    private boolean newestNext;
+    private boolean takeOldest;
     private boolean slowStart;
 
     HandshakePacer(ScheduledExecutorService eventLoop, ClientBacklog backlog, Clock clock) {
@@ -82,8 +82,8 @@ public final class HandshakePacer {
 
     private void startQueued() {
         while (!roundFull && !queue.isEmpty()) {
-            newestNext = !newestNext;
-            Runnable handshake = (newestNext ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
+            takeOldest = !takeOldest;
+            Runnable handshake = (takeOldest ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
             publishSize();
             long startNanos = clock.monotonicNanos();
             handshake.run();
