@@ -224,25 +224,35 @@ class SnapshotFaultsClusterTest {
 
     @Test
     void damagedSnapshotIsNeitherInstalledNorRetained() {
-        String leader = leader();
         String victim = follower();
         nodes.kill(victim);
         writeUntilLogIsPurged(victim);
+        String sender = leader();
+        String intact = nodes.ids().stream()
+                .filter(id -> !id.equals(victim) && !id.equals(sender))
+                .findFirst()
+                .orElseThrow();
         int installs = installs(victim);
         Set<Path> damaged = new TreeSet<>();
-        nodes.start(victim);
-        awaitMoment(() -> {
-            // Corrupt every new snapshot too, because the leader may take another one and send that instead.
-            files(leader).snapshots().stream().filter(damaged::add).forEach(SnapshotFaultsClusterTest::flip);
-            return !nodes.isRunning(leader);
-        });
-        assertThat(nodes.awaitExit(leader, SOAK_TIMEOUT))
+        // Otherwise this node could win an election, and send its snapshot first.
+        nodes.process(intact).pause();
+        try {
+            nodes.start(victim);
+            awaitMoment(() -> {
+                // Corrupt every new snapshot too, because the sender may take another one and send that instead.
+                files(sender).snapshots().stream().filter(damaged::add).forEach(SnapshotFaultsClusterTest::flip);
+                return !nodes.isRunning(sender);
+            });
+        } finally {
+            nodes.process(intact).resume();
+        }
+        assertThat(nodes.awaitExit(sender, SOAK_TIMEOUT))
                 .as("the sender notices")
                 .isEqualTo(DISK_FAILED);
         awaitReady(victim);
         assertThat(installs(victim)).as("it installs another node's snapshot").isGreaterThan(installs);
-        restart(leader);
-        assertThat(nodes.log(leader)).contains("The Raft storage is damaged: snapshot.");
+        restart(sender);
+        assertThat(nodes.log(sender)).contains("The Raft storage is damaged: snapshot.");
     }
 
     private static void flip(Path file) {
