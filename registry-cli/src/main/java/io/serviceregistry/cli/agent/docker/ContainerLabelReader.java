@@ -42,7 +42,7 @@ final class ContainerLabelReader {
     private static final Set<String> ADDRESS_KEYS = Set.of("port", "scheme", "network");
     private static final Pattern ALLOWED_CHECK_LABEL = Pattern.compile(
             "http=/.*|tcp=|(grpc|port|name|interval|timeout|successes|failures|initial|method|statuses|body-contains|skip-verify)=.*");
-    private static final Pattern PORT_WITH_PROTOCOL = Pattern.compile("(.*)/(tcp|udp)");
+    private static final Pattern PORT_WITH_PROTOCOL = Pattern.compile("^(.*)/(tcp|udp)$");
     /** Matches the health suffix of a container status such as "Up 3 seconds (health: starting)". */
     private static final Pattern HEALTH = Pattern.compile("\\((?:health: )?(healthy|unhealthy|starting)\\)");
 

@@ -44,6 +44,7 @@ class ContainerLabelReaderTest {
         "check.endpoint, http://other.example",
         "scheme, http://other.example/",
         "port, 80@other.example",
+        "port, 8/tcp0",
         "check.port, 80@other.example",
         "network, absent",
         "checks, any"
@@ -57,6 +58,15 @@ class ContainerLabelReaderTest {
                 .asString()
                 .startsWith("container shop-web-1: ")
                 .contains(label);
+    }
+
+    /** A search for the protocol from every position of this label would take hours. */
+    @Test
+    void rejectsAVeryLongPortLabel() {
+        assertThat(read("registry.port", "5".repeat(1 << 20)).errors())
+                .singleElement()
+                .asString()
+                .contains("registry.port");
     }
 
     @ParameterizedTest
