@@ -102,10 +102,11 @@
     <!-- C1 only: C2 would occupy a processor for code that runs for seconds. For Maven's own JVM, see
          .mvn/jvm.config. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <unit.test.jvm.tuning>${test.jvm.compiler}</unit.test.jvm.tuning>
     <!-- The limit of a unit test, and in seconds that of its JVM, for a test that ignores the interrupt. -->
     <test.timeout>5m</test.timeout>
     <surefire.timeout>1200</surefire.timeout>
-    <test.jvm.args>${test.jvm.heap} ${test.jvm.compiler} ${test.jvm.access} -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.jvm.args>
+    <test.jvm.args>${test.jvm.heap} ${test.jvm.access} -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -590,7 +591,7 @@
           <configuration>
             <!-- Simulations are single-threaded and allocate heavily; the serial collector saves a third of their
                  time. -->
-            <argLine>${test.jvm.args} -XX:+UseSerialGC -Xms1g -Djunit.jupiter.execution.timeout.default=${test.timeout}</argLine>
+            <argLine>${test.jvm.args} ${unit.test.jvm.tuning} -XX:+UseSerialGC -Xms1g -Djunit.jupiter.execution.timeout.default=${test.timeout}</argLine>
             <forkCount>2</forkCount>
             <includes>
               <include>**/*Test.java</include>
@@ -614,7 +615,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${test.jvm.args} -Djunit.jupiter.execution.timeout.default=15m</argLine>
+            <argLine>${test.jvm.args} ${test.jvm.compiler} -Djunit.jupiter.execution.timeout.default=15m</argLine>
             <includes>
               <include>**/*SmokeTest.java</include>
             </includes>
