@@ -102,6 +102,7 @@
     <!-- C1 only: C2 would occupy a processor for code that runs for seconds. For Maven's own JVM, see
          .mvn/jvm.config. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <!-- A module whose unit tests run for minutes overrides this, as registry-node does. -->
     <unit.test.jvm.tuning>${test.jvm.compiler}</unit.test.jvm.tuning>
     <!-- The limit of a unit test, and in seconds that of its JVM, for a test that ignores the interrupt. -->
     <test.timeout>5m</test.timeout>

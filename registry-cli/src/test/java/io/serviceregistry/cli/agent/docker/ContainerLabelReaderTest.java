@@ -60,7 +60,7 @@ class ContainerLabelReaderTest {
                 .contains(label);
     }
 
-    /** A search for the protocol from every position of this label would take hours. */
+    /** A search for the protocol from every position of this label would take quadratic time. */
     @Test
     void rejectsAVeryLongPortLabel() {
         assertThat(read("registry.port", "5".repeat(1 << 20)).errors())
