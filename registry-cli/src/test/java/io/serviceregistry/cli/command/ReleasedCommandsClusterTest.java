@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,6 +13,7 @@ import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.node.testkit.ReleasedNames;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,7 @@ class ReleasedCommandsClusterTest {
     void printsEveryReleasedJsonKey() throws Exception {
         SortedSet<String> current = new TreeSet<>();
         try (EmbeddedRegistry registry = EmbeddedRegistry.start()) {
+            causeMassExpiry(registry.address());
             String backup = directory.resolve("registry.backup").toString();
             for (String line : List.of(
                     "register payments --id p1 --endpoint http=http://127.0.0.1:1 --meta a=b --tag t --check"
@@ -65,6 +68,24 @@ class ReleasedCommandsClusterTest {
                     "override clear payments p1",
                     "drain --service payments",
                     "undrain --service payments",
+                    "weight set payments p1 --weight 5 --reason canary --owner ana --for 1h",
+                    "weight show payments",
+                    "weight list",
+                    "weight clear payments p1",
+                    "kv put payments/timeout 5s",
+                    "kv get payments/timeout",
+                    "kv list payments/",
+                    "namespaces",
+                    "history payments",
+                    "consumers payments",
+                    "losses",
+                    "hold list",
+                    "hold extend payments-a --for 30m",
+                    "hold release payments-a",
+                    "locks",
+                    "session list",
+                    "whoami",
+                    "version",
                     "status",
                     "cluster status",
                     "cluster down",
@@ -72,6 +93,10 @@ class ReleasedCommandsClusterTest {
                     "backup save " + backup,
                     "backup verify " + backup,
                     "backup inspect " + backup,
+                    "backup inspect " + backup + " --list",
+                    "kv delete payments/timeout",
+                    "backup import " + backup + " --keys payments/ --dry-run",
+                    "export " + directory.resolve("exported") + " --set shop",
                     "deregister payments p1",
                     "deregister payments p1",
                     "discover")) {
@@ -81,6 +106,22 @@ class ReleasedCommandsClusterTest {
             }
         }
         ReleasedNames.assertKept("json.txt", current);
+    }
+
+    /** Lets the leases of two services expire, so that {@code losses} and {@code hold list} have entries. */
+    private void causeMassExpiry(String address) throws JsonProcessingException {
+        List<String> services = List.of("payments-a", "payments-b");
+        for (int id = 1; id <= 6; id++) {
+            for (String service : services) {
+                printed(
+                        address,
+                        "register %s --id %d --endpoint http://127.0.0.1:1 --zone a --ttl 3s".formatted(service, id));
+            }
+        }
+        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            assertThat(printed(address, "hold list").get(0).get("holds")).hasSameSizeAs(services);
+            assertThat(printed(address, "losses").get(0).get("mass_expiries")).isNotEmpty();
+        });
     }
 
     private List<JsonNode> printed(String address, String line) throws JsonProcessingException {
