@@ -10,15 +10,22 @@ import io.serviceregistry.proto.v1.BackupRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceFilter;
+import io.serviceregistry.proto.v1.InstanceSpec;
+import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
+import io.serviceregistry.proto.v1.ListKeysRequest;
 import io.serviceregistry.proto.v1.ListOverridesRequest;
 import io.serviceregistry.proto.v1.ListServicesRequest;
+import io.serviceregistry.proto.v1.ListWeightOverridesRequest;
 import io.serviceregistry.proto.v1.Override;
+import io.serviceregistry.proto.v1.PutKeyRequest;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewalStatus;
 import io.serviceregistry.proto.v1.ServiceSummary;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
+import io.serviceregistry.proto.v1.SetWeightOverrideRequest;
+import io.serviceregistry.proto.v1.WeightOverride;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that this version reads the data directory and the backup of each release without loss. Both contain every kind of data. */
+/** Tests that this version reads the data directory and the backup of each release without loss. */
 class ReleasedDataClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String DATA = "data.zip";
@@ -46,6 +53,8 @@ class ReleasedDataClusterTest {
     private static final String SETTINGS = """
             raft:
               snapshot-entries: 100
+            kv:
+              enabled: true
             storm:
               max-hold: 24h
             stop:
@@ -77,6 +86,17 @@ class ReleasedDataClusterTest {
             key { service: "payments" instance_id: "overridden" } status: EFFECTIVE_STATUS_DOWN reason: "disk" owner: "ana\"""", """
             service { service: "orders" } status: EFFECTIVE_STATUS_DRAINING reason: "move" expires_after_millis: 2592000000""", """
             zone { namespace: "billing" zone: "east" } status: EFFECTIVE_STATUS_OUT_OF_SERVICE reason: "power" owner: "bo\"""");
+
+    private static final List<String> WEIGHT_OVERRIDES = List.of("""
+            service: "search" instance_id: "warming" weight: 3 reason: "slow disk" owner: "ana\"""", """
+            service: "search" selector: "version=2" weight: 11 expires_after_millis: 2592000000""");
+
+    private static final String WARMING_INSTANCE = """
+            key { service: "search" instance_id: "warming" } lease { no_ttl: true }
+            metadata { key: "registry-warmup-millis" value: "600000" }""";
+
+    private static final String KEY = """
+            namespace: "billing" key: "invoices/city" value: "Zürich" flags: 7""";
 
     /** Services whose leases all expire at once in one zone, which puts them in self-preservation. */
     private static final List<String> PARTITIONED_SERVICES = List.of("inventory", "shipping");
@@ -134,7 +154,7 @@ class ReleasedDataClusterTest {
         }
     }
 
-    /** Returns the catalog as text: every service with its self-preservation state, its instances in any status, and all overrides. */
+    /** Returns the catalog as text: every service with its self-preservation state, its instances, and all keys and overrides. */
     private static String catalogText(InProcessCluster nodes) {
         StringBuilder text = new StringBuilder();
         for (String namespace : NAMESPACES) {
@@ -152,6 +172,16 @@ class ReleasedDataClusterTest {
                                         .clearLeaseRemainingMillis()
                                         .build())));
             }
+            keys(nodes)
+                    .listKeys(
+                            ListKeysRequest.newBuilder().setNamespace(namespace).build())
+                    .getEntriesList()
+                    .forEach(entry -> text.append(TextFormat.printer().printToString(entry)));
+        }
+        for (WeightOverride override : nodes.admin("n1")
+                .listWeightOverrides(ListWeightOverridesRequest.getDefaultInstance())
+                .getOverridesList()) {
+            text.append("weight override ").append(TextFormat.printer().printToString(override));
         }
         for (Override override : nodes.admin("n1")
                 .listOverrides(ListOverridesRequest.getDefaultInstance())
@@ -159,6 +189,10 @@ class ReleasedDataClusterTest {
             text.append("override ").append(TextFormat.printer().printToString(override));
         }
         return text.toString();
+    }
+
+    private static KeyValueServiceGrpc.KeyValueServiceBlockingStub keys(InProcessCluster nodes) {
+        return KeyValueServiceGrpc.newBlockingStub(nodes.channel("n1")).withDeadlineAfter(TIMEOUT);
     }
 
     /** Removes revisions, timestamps and renewal counts. A restore advances the revision and renews all live leases. */
@@ -231,6 +265,14 @@ class ReleasedDataClusterTest {
             TextFormat.merge(each, override);
             nodes.admin("n1").setOverride(override.build());
         }
+        nodes.registration("n1")
+                .register(RegisterRequest.newBuilder()
+                        .setInstance(TextFormat.parse(WARMING_INSTANCE, InstanceSpec.class))
+                        .build());
+        for (String each : WEIGHT_OVERRIDES) {
+            nodes.admin("n1").setWeightOverride(TextFormat.parse(each, SetWeightOverrideRequest.class));
+        }
+        keys(nodes).putKey(TextFormat.parse(KEY, PutKeyRequest.class));
         for (String service : PARTITIONED_SERVICES) {
             for (int i = 1; i <= INSTANCES_PER_SERVICE; i++) {
                 RegisterRequest.Builder expiring = RegisterRequest.newBuilder();
