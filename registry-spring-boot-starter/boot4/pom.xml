@@ -123,8 +123,8 @@
   </build>
 
   <profiles>
-    <!-- Only the cluster tests of registration, health and the Config Server lookup, which differ most between the
-         Spring Boot versions. -Dit.test selects the others, as the lane long-spring does. -->
+    <!-- Only the cluster tests of registration and health, which differ most between the Spring Boot versions.
+         -Dit.test selects the others, as the lane long-spring does. -->
     <profile>
       <id>cluster</id>
       <activation>
@@ -138,7 +138,6 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
               <includes combine.self="override">
-                <include>**/ConfigServerClusterTest.java</include>
                 <include>**/SpringCloudContractClusterTest.java</include>
               </includes>
             </configuration>

@@ -10,6 +10,7 @@ import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.PortOffsets;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.time.SystemCliClock;
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.InputStream;
 import java.net.Socket;
 import java.net.URI;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** End-to-end test of the README's first commands, using the launcher script, real node processes and real signals. */
+@LongForm
 class RegistryctlClusterTest {
 
     @TempDir

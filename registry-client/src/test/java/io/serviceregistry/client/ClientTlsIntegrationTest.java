@@ -17,6 +17,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.pkitesting.X509Bundle;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.TestServerTls;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.StatusRequest;
@@ -124,6 +125,7 @@ class ClientTlsIntegrationTest {
     }
 
     @Test
+    @LongForm
     void reloadsTheClientCertificate() throws Exception {
         SslContext tls = TestServerTls.withClientAuth(ca.node("c", "n1"), ca.root(), ClientAuth.REQUIRE);
         AtomicInteger connections = new AtomicInteger();
@@ -177,6 +179,7 @@ class ClientTlsIntegrationTest {
     }
 
     @Test
+    @LongForm
     void watchesAndRegistrationsSurviveMaxConnectionAge() throws Exception {
         ScriptedNode node = agingNode(server -> server.maxConnectionAgeGrace(100, TimeUnit.MILLISECONDS));
         RegistryClient client = client(node);

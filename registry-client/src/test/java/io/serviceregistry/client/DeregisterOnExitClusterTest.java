@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.client.testkit.ScriptedNode;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import java.io.IOException;
@@ -31,6 +32,7 @@ class DeregisterOnExitClusterTest {
     }
 
     @Test
+    @LongForm
     void returningFromMainDeregisters() throws IOException {
         Process program = start();
         program.getOutputStream().close();

@@ -18,6 +18,7 @@ import io.serviceregistry.test.ServiceRegistryTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -74,6 +75,7 @@ class ApplicationRegistrationClusterTest {
 
     @Test
     @Timeout(300)
+    @Tag("long-form")
     void laterReadinessEventsDoNotWaitForTheRegistry() {
         EmbeddedRegistry registry = EmbeddedRegistry.start();
         try (var application = TestApplications.start(
@@ -96,6 +98,7 @@ class ApplicationRegistrationClusterTest {
     }
 
     @Test
+    @Tag("long-form")
     void aReplacedApplicationIsDownUntilItHasReclaimedItsId(EmbeddedRegistry registry) {
         try (var application = TestApplications.start(
                         PaymentApplication.class,

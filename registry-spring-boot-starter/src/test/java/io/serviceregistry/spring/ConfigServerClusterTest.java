@@ -13,6 +13,7 @@ import io.serviceregistry.test.ServiceRegistryTest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cloud.client.ServiceInstance;
@@ -22,6 +23,7 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 
 /** Verifies that the real Spring Cloud Config client finds its server in the registry before the application context exists. */
 @ServiceRegistryTest
+@Tag("long-form")
 class ConfigServerClusterTest {
 
     @ParameterizedTest

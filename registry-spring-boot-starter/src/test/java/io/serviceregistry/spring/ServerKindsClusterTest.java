@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.apache.catalina.Context;
 import org.apache.catalina.startup.Tomcat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -28,6 +29,7 @@ import org.springframework.context.annotation.Bean;
 
 /** Tests the registration of applications without an embedded web server: WARs, gRPC servers and batch jobs. */
 @ServiceRegistryTest
+@Tag("long-form")
 class ServerKindsClusterTest {
     private static final String NO_WEB = "spring.main.web-application-type=none";
     private static final String NO_DRAIN = "serviceregistry.registration.drain=0";

@@ -140,6 +140,7 @@ class AccessCommandsClusterTest {
     }
 
     @Test
+    @LongForm
     void operatorFindsAZoneOutageAndManagesItsSelfPreservation() throws Exception {
         HttpClient http = httpClient();
         for (int i = 0; i <= 10; i++) {
@@ -329,6 +330,7 @@ class AccessCommandsClusterTest {
     }
 
     @Test
+    @LongForm
     void anInvitationExportsOnlyItsServicesAndIsRotatedByRepeatingIt(@Shared SharedFederation clusters)
             throws IOException {
         run(0, "register exported --id e1 -n partner --ttl none" + ANA);

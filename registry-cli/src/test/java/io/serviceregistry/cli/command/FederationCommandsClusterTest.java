@@ -11,6 +11,7 @@ import io.serviceregistry.cli.testkit.RunningCommand;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.boot.SharedFederation;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,6 +96,7 @@ class FederationCommandsClusterTest {
     }
 
     @Test
+    @LongForm
     void aDrainMovesEveryReaderToTheNextClusterAndBack() throws Exception {
         clusters.register(EAST, "default", "cli-pay", "e1", "http://10.0.1.1:80");
         clusters.register(WEST, "default", "cli-pay", "w1", "http://10.0.2.1:80");

@@ -12,6 +12,7 @@ import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import io.serviceregistry.node.testkit.LongForm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -56,6 +57,7 @@ class ProbeOptionsClusterTest {
     }
 
     @Test
+    @LongForm
     void removesAnInstanceThatStaysCritical() {
         run(0, "register shop --id p2 --ttl none --check db=passing --remove-critical-after 200ms");
         InstanceKey key = new InstanceKey("default", "shop", "p2");

@@ -139,6 +139,7 @@ class ExamplesClusterTest {
     }
 
     @Test
+    @LongForm
     void gracefulShutdownLosesAndDuplicatesNoOrder() {
         OrderOutput orders = startOrders("--attempts", "1");
         assertThat(first.terminate()).isEqualTo(EXIT_OF_SIGTERM);

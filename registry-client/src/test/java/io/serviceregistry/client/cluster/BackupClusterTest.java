@@ -10,6 +10,7 @@ import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills a node while it streams a backup. The tests share a three-node cluster, and each kills one node. */
+@LongForm
 class BackupClusterTest {
     /** Number of 7 KiB instances. The backup must be much larger than the data in flight when its first chunk arrives. */
     private static final int INSTANCES = 1_500;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the connections and messages that clients with default settings cost real nodes. */
+@LongForm
 class ClientLoadClusterTest {
     private static final String CONNECTIONS = "registry_port_connections{port=\"clients\"}";
     private static final String WATCH_RESPONSES = "registry_watch_responses_total";
@@ -61,7 +62,6 @@ class ClientLoadClusterTest {
     }
 
     @Test
-    @LongForm
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void clientsReturnToARestartedNodeAndToOneConnection() {
         startNodes(3);

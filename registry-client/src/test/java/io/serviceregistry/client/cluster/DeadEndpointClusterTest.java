@@ -16,6 +16,7 @@ import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.grpc.RegistryNameResolverProvider;
 import io.serviceregistry.client.testkit.NameEchoServer;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.Shared;
 import java.net.InetAddress;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests calls to a service that is resolved through the registry, after one of its instances dies without deregistering. */
+@LongForm
 class DeadEndpointClusterTest {
     private static final String SERVICE = "deserted";
     private static final Duration LEASE = Duration.ofSeconds(2);

@@ -9,6 +9,7 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -94,6 +95,7 @@ class LogRepairClusterTest {
     }
 
     @Test
+    @LongForm
     void aNodeThatKnowsItsFormerLastEntryIsRepairedWithOnePeer() throws IOException {
         observer.awaitLeader(client, "n1");
         String damaged = register();

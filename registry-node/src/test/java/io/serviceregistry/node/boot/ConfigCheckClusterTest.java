@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,7 @@ class ConfigCheckClusterTest {
     }
 
     @Test
+    @LongForm
     void namesAnUnusableFile() throws Exception {
         assertRejected(tls("drill"), ExitCode.CONFIG, "spiffe://drill/node/n1");
         assertRejected("auth: {operators: '~/missing'}", ExitCode.CONFIG, "auth.operators");

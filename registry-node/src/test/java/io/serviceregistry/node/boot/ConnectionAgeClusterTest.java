@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.net.limits.PortLimits;
+import io.serviceregistry.node.testkit.LongForm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that TLS connections are closed at their maximum age even with an open call. All other timeouts are too long to fire. */
 @SuppressWarnings("NullAway.Init") // initialized in @BeforeAll
+@LongForm
 class ConnectionAgeClusterTest {
     /** The smallest {@code tls.connection-age} that a node accepts. */
     private static final Duration AGE = Duration.ofSeconds(5);

@@ -54,6 +54,7 @@ class FailStopClusterTest {
     }
 
     @Test
+    @LongForm
     void exitsIfAThreadDiesWhileLoggingIsBlocked() throws Exception {
         Process process = nodes().command(FatalErrorInjector.class, Fault.THE_LOG_IS_STUCK.name(), config().toString())
                 .start(); // standard output is a pipe that is never read
@@ -81,6 +82,7 @@ class FailStopClusterTest {
     }
 
     @Test
+    @LongForm
     void exitsIfShutdownHangs() throws Exception {
         Process process = start(Fault.THE_LOG_WRITER_HANGS);
         nodes().awaitListening(process);

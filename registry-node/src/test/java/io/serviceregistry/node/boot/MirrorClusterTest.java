@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Context;
 import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.MirrorError;
 import io.serviceregistry.proto.v1.MirrorState;
@@ -73,6 +74,7 @@ class MirrorClusterTest {
     }
 
     @Test
+    @LongForm
     void aQuietNamespaceOfABusyRemoteNeverBecomesStale() {
         clusters.awaitMirrored(NORTH);
         AtomicInteger changes = new AtomicInteger();

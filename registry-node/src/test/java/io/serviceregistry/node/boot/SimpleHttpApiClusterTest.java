@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.NodeRole;
 import java.net.http.HttpResponse;
@@ -87,6 +88,7 @@ class SimpleHttpApiClusterTest {
     }
 
     @Test
+    @LongForm
     void anInstanceWithoutHeartbeatsExpiresRecoversAndIsFinallyRemoved() throws Exception {
         String leader = leader();
         String follower = nodes.others(leader).get(0);

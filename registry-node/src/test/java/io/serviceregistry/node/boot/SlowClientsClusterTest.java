@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.net.limits.PortLimitKind;
 import io.serviceregistry.node.net.limits.PortLimits;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the timeouts of all four ports. Each test runs its slow clients concurrently. Afterwards the node must still serve others. */
 @SuppressWarnings("NullAway.Init") // initialized in @BeforeAll
+@LongForm
 class SlowClientsClusterTest {
     private static final String HEAD = " HTTP/1.1\r\nhost: 127.0.0.1\r\n";
 

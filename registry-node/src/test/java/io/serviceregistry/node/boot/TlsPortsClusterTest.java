@@ -17,6 +17,7 @@ import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.peer.MembershipGrpcClient;
 import io.serviceregistry.node.peer.OriginSource;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.NodeTlsFiles;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import io.serviceregistry.node.time.SystemClock;
@@ -139,6 +140,7 @@ class TlsPortsClusterTest {
     }
 
     @Test
+    @LongForm
     void sessionResumptionDoesNotBypassARemovedCa() throws Exception {
         TestCertificateAuthority removed = new TestCertificateAuthority();
         X509Bundle certificate = removed.node("test", "n2");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +48,7 @@ class MovedMembersClusterTest {
     }
 
     @Test
+    @LongForm
     void theLeaderReachesAMemberAtItsNewAddress() {
         TestRaftGroupConfig members = new TestRaftGroupConfig(directory, 3);
         TestRaftMember n2 = start(members, "n2");

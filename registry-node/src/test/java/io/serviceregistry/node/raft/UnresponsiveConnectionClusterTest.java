@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.LongForm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that an unresponsive Raft connection is closed within seconds, although TCP would keep it open for hours. */
+@LongForm
 class UnresponsiveConnectionClusterTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(60);
     private static final Duration SECONDS = Duration.ofSeconds(15);

@@ -128,6 +128,7 @@ class WrappedJobClusterTest {
     }
 
     @Test
+    @LongForm
     void serverIsOfferedOnceItListensAndDrainedBeforeSigterm() throws Exception {
         int port;
         try (Socket reserved = new Socket()) {

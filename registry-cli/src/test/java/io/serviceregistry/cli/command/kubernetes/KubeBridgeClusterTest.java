@@ -16,6 +16,7 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -206,6 +207,7 @@ class KubeBridgeClusterTest {
 
     @ParameterizedTest
     @CsvSource({"first, second, first", "'', '', uid-web"})
+    @LongForm
     void anotherClusterGetsTheNameOnlyByAnExplicitTakeOver(String firstUid, String secondUid, String ownerId)
             throws IOException {
         kube.setSystemUid(firstUid);
@@ -275,6 +277,7 @@ class KubeBridgeClusterTest {
     }
 
     @Test
+    @LongForm
     void aPurgeWithoutKubernetesRequiresAStoppedBridge() {
         FakeKubeApiServer none = null;
         kube.put(KubeFixtures.slice("web-a", "web", KubeFixtures.readyPods(1)));

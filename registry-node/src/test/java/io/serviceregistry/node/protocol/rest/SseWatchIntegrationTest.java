@@ -10,6 +10,7 @@ import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.http.StandardEventSource;
 import io.serviceregistry.node.protocol.rest.SseReader.Event;
+import io.serviceregistry.node.testkit.LongForm;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -191,6 +192,7 @@ class SseWatchIntegrationTest {
     }
 
     @Test
+    @LongForm
     void cancelsAnUnreadWatchWithoutDelayingOthers() throws Exception {
         try (Socket slow = new Socket();
                 SseReader quick = rest.watch(WATCH)) {

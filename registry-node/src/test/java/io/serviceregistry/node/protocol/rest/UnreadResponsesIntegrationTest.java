@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -67,6 +68,7 @@ class UnreadResponsesIntegrationTest {
     }
 
     @Test
+    @LongForm
     void aLargePollIsStreamedWithTheMemoryOfOnePart() throws Exception {
         try (StalledClient stalled = new StalledClient(rest.port())) {
             stalled.sendGet("/v1/watch:poll?services=payments");
@@ -85,6 +87,7 @@ class UnreadResponsesIntegrationTest {
 
     /** The size is limited because converting a response to JSON needs many times its protobuf size in memory. */
     @Test
+    @LongForm
     void oversizedResponseMustBePaginated() throws Exception {
         long more = (long) RestServerFixture.MAX_BYTES / LARGE_VALUE.length() - INSTANCES + 1;
         for (int i = 0; i < more; i++) {

@@ -17,6 +17,7 @@ import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.protocol.http.HttpServerFixture;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.LongForm;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -459,6 +460,7 @@ class SimpleApiIntegrationTest {
         }
 
         @Test
+        @LongForm
         void listsAllPages() throws Exception {
             // Registers three pages of services in one log entry, because the whole state is checked after each entry.
             http.log.change(registry -> registry.applyTogether(IntStream.range(0, 2_100)
