@@ -180,6 +180,7 @@ class BackupClusterTest {
         awaitReady(old);
         register(old, "n1", "kept");
         Path file = backup(old, "n1");
+        RegisterResponse last = register(old, "n1", "after-the-backup");
         InProcessCluster beside = new InProcessCluster(directory.resolve("beside"), "beside");
         assertRejected(
                 beside,
@@ -200,6 +201,10 @@ class BackupClusterTest {
         InProcessCluster next =
                 closeAfterTest(new InProcessCluster(1, directory.resolve("new"), SETTINGS, "new", Optional.of(file)));
         awaitReady(next);
+        RegisterResponse first = register(next, "n1", "after-the-restore");
+        assertThat(first.getLeaseId()).isGreaterThan(last.getLeaseId());
+        assertThat(first.getHeader().getRevision())
+                .isGreaterThan(last.getHeader().getRevision());
         next.stop("n1");
         assertRejected(next, file, ExitCode.DATA_DIRECTORY, "is not empty: it holds addresses.properties");
         Path damaged = Files.write(directory.resolve("damaged"), flipped(Files.readAllBytes(file)));
