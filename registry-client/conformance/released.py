@@ -87,7 +87,9 @@ def _is_public(name: str) -> bool:
 
 
 def node_names() -> Iterator[str]:
-    """Reads index.d.ts, which has one member per line."""
+    """Reads index.d.ts, which has one member per line. TypeScript checks it against the classes, but not index.js."""
+    exports = execute("node", "-p", "Object.keys(require('./index.js')).join(' ')", cwd=LIBRARIES / "node")
+    yield from (f"{name} is exported" for name in exports.split())
     owner = ""
     for line in re.sub(r"(?s)/\*.*?\*/", "", (LIBRARIES / "node/index.d.ts").read_text()).splitlines():
         if declaration := re.match(r"export \w+ (\w+)", line):
