@@ -18,7 +18,6 @@ import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.client.lock.LockWatch;
 import io.serviceregistry.client.lock.SessionSummary;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
-import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.testkit.PortAllocator;
@@ -156,7 +155,6 @@ class LockAndKeyClientClusterTest {
     }
 
     @Test
-    @LongForm
     void lockSurvivesAHungNodeWhileTheOthersAcceptNoNewConnections() {
         List<String> ids = cluster.nodes().ids();
         String otherAddress = "127.0.0.1:" + PortAllocator.find(1).get(0);
