@@ -74,7 +74,7 @@ public final class Node {
             member.exceptionally(failure -> null).join(); // Ratis must not be closed while it is starting.
         }
         member.join();
-        components.self.onListening();
+        components.readiness.onListening();
         publishReadiness();
         if (config.backup().dir().isPresent()) {
             new BackupSchedulerWiring(config, components.roster, components.replica)

@@ -106,7 +106,7 @@ final class NodeBackgroundTasks {
         node.raft.consensus().leaderId().ifPresent(leader -> {
             if (leader.equals(node.config.node().id())) {
                 node.replica.writes().onOverload(leader);
-            } else if (!node.self.isStarting()) {
+            } else if (!node.readiness.isStarting()) {
                 // A follower may take minutes to catch up, and its clients use the other members meanwhile.
                 node.peers.announceOverload(leader, OVERLOAD_REPORT_TIMEOUT);
             }
@@ -118,7 +118,7 @@ final class NodeBackgroundTasks {
         node.quarantine.enforce();
         node.repair.tick();
         node.replica.state().watches().tick();
-        node.self.tick();
+        node.readiness.tick();
         node.eventLog.tick();
         node.checks.tick();
         if (node.isReady()) {

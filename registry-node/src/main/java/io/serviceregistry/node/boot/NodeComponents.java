@@ -4,6 +4,7 @@ import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.cluster.ClusterEventLog;
 import io.serviceregistry.node.api.cluster.NodeStatusProvider;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.ReadinessPolicy;
 import io.serviceregistry.node.api.cluster.StaleReadPolicy;
 import io.serviceregistry.node.api.federation.FederationOperations;
 import io.serviceregistry.node.api.operation.AdminOperations;
@@ -92,7 +93,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Creates the components of a node and connects them. Starts none of them, and creates no server for clients. */
@@ -115,6 +115,7 @@ final class NodeComponents {
     final Replica replica;
     final HealthCheckCoordinator checks;
     final Quarantine quarantine;
+    final ReadinessPolicy readiness;
     final NodeStatusProvider self;
     final ClusterEventLog eventLog;
     final AdmissionControl admission;
@@ -212,30 +213,28 @@ final class NodeComponents {
                 clock,
                 threads.checks());
         state.feed().subscribe(checks, threads.checks());
+        NodeConditions conditions = new NodeConditions(raft, diskMonitor, replica);
+        Duration electionTimeout = config.raft().electionTimeoutMax();
+        StaleReadPolicy staleReads = new StaleReadPolicy(
+                raft.storedEntries(), raft.consensus(), views, electionTimeout, clock, threads.disk());
+        this.readiness = new ReadinessPolicy(conditions, staleReads, electionTimeout, clock);
         this.self = new NodeStatusProvider(
                 NodeVersion.CURRENT,
                 config.consul().findAddress(config.self()).map(Object::toString).orElse(""),
                 settings.levels(),
                 raft.consensus(),
-                new StorageStatus(raft, diskMonitor),
+                conditions,
                 replica,
-                new StaleReadPolicy(
-                        raft.storedEntries(),
-                        raft.consensus(),
-                        views,
-                        config.raft().electionTimeoutMax(),
-                        clock,
-                        threads.disk()),
+                readiness,
                 tls::status,
                 auth,
                 homes::failures,
-                config.raft().electionTimeoutMax(),
                 clock);
-        quotas.clients().backlog().attach(threads.forClientCalls(), self::isStarting);
+        quotas.clients().backlog().attach(threads.forClientCalls(), readiness::isStarting);
         this.eventLog = new ClusterEventLog(self::status, this::peerIds, raft::isInContact, peers, clock);
         this.reads = new ConsistentViewProvider(
                 hooks.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
-        this.admission = new AdmissionControl(self, auth, views, replica.barrier(), hooks::onAdmission);
+        this.admission = new AdmissionControl(readiness, auth, views, replica.barrier(), hooks::onAdmission);
         this.responses = ComponentSettingsMapper.responseBudget(threads.rpc(), clock);
         this.control =
                 new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
@@ -361,28 +360,5 @@ final class NodeComponents {
                 .map(ClusterMember::id)
                 .filter(id -> !id.equals(config.node().id()))
                 .toList();
-    }
-
-    /** Provides the storage fields of the node's status. */
-    private record StorageStatus(RatisNode raft, DiskMonitor diskMonitor) implements NodeStatusProvider.StorageStatus {
-        @Override
-        public boolean isAlive() {
-            return raft.isAlive();
-        }
-
-        @Override
-        public boolean isRepairing() {
-            return raft.isRepairing();
-        }
-
-        @Override
-        public long snapshotIndex() {
-            return raft.snapshotIndex();
-        }
-
-        @Override
-        public OptionalLong slowMillis() {
-            return diskMonitor.slowMillis();
-        }
     }
 }

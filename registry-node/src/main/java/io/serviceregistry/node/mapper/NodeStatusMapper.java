@@ -1,5 +1,6 @@
 package io.serviceregistry.node.mapper;
 
+import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
@@ -66,7 +67,7 @@ public final class NodeStatusMapper {
                 header.getLeaderId(),
                 new StateVersion(header.getRevision(), header.getLogIndex(), header.getRegistryTimeMillis()),
                 status.getVersion(),
-                status.getReady(),
+                Availability.of(status.getReady()),
                 status.getNotReadyReason(),
                 status.getTerm(),
                 status.getCommitIndex(),

@@ -2,7 +2,6 @@ package io.serviceregistry.node.api.cluster;
 
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.consistency.LocalStateVerifier;
-import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
 import io.serviceregistry.node.core.state.StateImage;
@@ -16,21 +15,14 @@ import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.write.ExpirySuspension;
 import io.serviceregistry.node.time.Clock;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Reports this node's status, its readiness and the staleness of its view. Thread-safe. */
-public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
-    /** Covers the interval of the periodic read barrier, and an attempt that was sent to a failed leader. */
-    private static final Duration BARRIER_ALLOWANCE = Duration.ofSeconds(3);
-
-    /** Covers the detection of a failed leader, and an election with one split vote. */
-    private static final int ELECTION_TIMEOUTS = 3;
-
+/** Reports this node's status and the staleness of its view. Thread-safe. */
+public final class NodeStatusProvider implements ViewFreshness {
     private final String version;
     private final String consulAddress;
     private final FeatureLevelSupport levels;
@@ -39,21 +31,16 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
     private final LocalStateVerifier state;
     private final ViewPublisher views;
     private final CoalescedReadBarrier barrier;
-    private final StaleReadPolicy staleReads;
+    private final ReadinessPolicy readiness;
     private final ExpirySuspension suspension;
     private final Supplier<NodeTlsStatus> tls;
     private final AuthServices auth;
     private final Supplier<Map<String, LinkFailure.Kind>> remoteFailures;
-    private final Duration readyPeriod;
     private final Clock clock;
     private final long startedAtNanos;
-    private volatile boolean listening;
 
     /** The status of the Raft log storage. Thread-safe and non-blocking. */
     public interface StorageStatus {
-        /** Returns false once this node's Raft server has closed, for any reason. */
-        boolean isAlive();
-
         /** Returns true while the log may lack entries that this node has acknowledged. */
         boolean isRepairing();
 
@@ -72,11 +59,10 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
             ConsensusView consensus,
             StorageStatus storage,
             Replica replica,
-            StaleReadPolicy staleReads,
+            ReadinessPolicy readiness,
             Supplier<NodeTlsStatus> tls,
             AuthServices auth,
             Supplier<Map<String, LinkFailure.Kind>> remoteFailures,
-            Duration electionTimeout,
             Clock clock) {
         this.version = version;
         this.consulAddress = consulAddress;
@@ -86,12 +72,11 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
         this.state = replica.state().verifier();
         this.views = replica.state().views();
         this.barrier = replica.barrier();
-        this.staleReads = staleReads;
+        this.readiness = readiness;
         this.suspension = replica.writes().suspension();
         this.tls = tls;
         this.auth = auth;
         this.remoteFailures = remoteFailures;
-        this.readyPeriod = BARRIER_ALLOWANCE.plus(electionTimeout.multipliedBy(ELECTION_TIMEOUTS));
         this.clock = clock;
         this.startedAtNanos = clock.monotonicNanos();
     }
@@ -102,85 +87,21 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
         return confirmed.isPresent() ? confirmed : OptionalLong.of(UNKNOWN_AGE_MILLIS);
     }
 
-    /** Re-evaluates whether stale reads are served. Must be called about once a second after the Raft server has started. */
-    public void tick() {
-        if (!hasCaughtUp()) {
-            staleReads.tick();
-        }
-    }
-
-    /** Records that every enabled port listens. Until then, the open ports serve requests, but the status is not ready. */
-    public void onListening() {
-        listening = true;
-    }
-
-    /** Returns true until this node can serve any read, even a stale one. */
-    public boolean isStarting() {
-        return !hasCaughtUp() && !staleReads.areServed();
-    }
-
-    private boolean isRestoring() {
-        return views.current().locks().fence().restoring();
-    }
-
-    private boolean hasCaughtUp() {
-        return barrier.ageMillis().isPresent();
-    }
-
-    @Override
-    public boolean servesStaleReads() {
-        return !hasCaughtUp()
-                && storage.isAlive()
-                && !storage.isRepairing()
-                && !isRestoring()
-                && staleReads.areServed();
-    }
-
-    @Override
-    public boolean mayBeRevoked(Permissions rights) {
-        return !hasCaughtUp() && staleReads.mayBeRevoked(rights);
-    }
-
-    /**
-     * Returns why the node is not ready, if it is not. A node has caught up once a read barrier has succeeded since its start, because its
-     * view then contains every write acknowledged before that barrier.
-     */
-    @Override
-    public Optional<String> notReadyReason() {
-        if (!storage.isAlive()) {
-            return Optional.of("the Raft member has closed");
-        }
-        if (storage.isRepairing()) {
-            return Optional.of("the node is repairing its damaged log from the leader");
-        }
-        if (hasCaughtUp() && isRestoring()) {
-            return Optional.of("the restored cluster has not advanced its revisions yet");
-        }
-        return hasCaughtUp()
-                ? Optional.empty()
-                : Optional.of("the node has not caught up with a majority since it started");
-    }
-
-    @Override
-    public Optional<String> divergence() {
-        return state.divergence()
-                .map(found -> ConsistencyCheckStatus.Divergence.of(found).toString());
-    }
-
     /** Returns the current status of this node. */
     public NodeStatusReport status() {
         CatalogView view = views.current();
         StateImage image = view.image();
-        String leader = consensus.leaderId().orElse("");
-        String reason = divergence().or(this::notReadyReason).orElseGet(() -> unavailableReason(leader));
+        Optional<String> leaderId = consensus.leaderId();
+        String leader = leaderId.orElse("");
+        ReadinessPolicy.Verdict verdict = readiness.evaluate(leaderId);
         return new NodeStatusReport(
                 consensus.nodeId(),
                 consensus.role(),
                 leader,
                 StateVersion.of(view),
                 version,
-                reason.isEmpty(),
-                reason,
+                verdict.availability(),
+                verdict.reason(),
                 consensus.term(),
                 consensus.commitIndex(),
                 image.digest(),
@@ -207,20 +128,6 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
                         image.timeMillis(),
                         leader.equals(consensus.nodeId()) ? remoteFailures.get() : Map.of()),
                 suspension.reason());
-    }
-
-    /** Returns why clients should prefer another node, or an empty string. This node still accepts their requests. */
-    private String unavailableReason(String leader) {
-        if (!listening) {
-            return "the node is still opening its ports";
-        }
-        if (barrier.hasSucceededWithin(readyPeriod)) {
-            return leader.isEmpty() ? NodeStatusReport.ELECTION_IN_PROGRESS : "";
-        }
-        return leader.isEmpty()
-                ? "no leader is known"
-                : "no read barrier has succeeded for " + readyPeriod.toSeconds()
-                        + " s (check the load, and the peer ports of the leader " + leader + " and its followers)";
     }
 
     private ConsistencyCheckStatus consistencyStatus(DigestComparison compared) {

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
  *
  * @param leaderId the id of the leader; empty if none is known
  * @param state the version of the state that {@code stateDigest} and the counts refer to
- * @param ready true if the node has recently completed a read barrier, and a leader is known
+ * @param availability never {@code ELECTING} in the status of another node, which does not transmit it
  * @param notReadyReason a human-readable reason; empty if the node is ready
  * @param stateDigest the digest of all replicated state
  * @param heldServices the services in self-preservation as {@code namespace/service}, at most {@link #MAX_HELD}
@@ -33,7 +33,7 @@ public record NodeStatusReport(
         String leaderId,
         StateVersion state,
         String version,
-        boolean ready,
+        Availability availability,
         String notReadyReason,
         long term,
         long commitIndex,
@@ -58,12 +58,14 @@ public record NodeStatusReport(
     /** Maximum number of services in self-preservation that a status lists. More would not help, as so many share one cause. */
     public static final int MAX_HELD = 100;
 
-    /** The reason of a node that lacks only a leader, and has completed a read barrier recently. */
-    static final String ELECTION_IN_PROGRESS = "no leader is known yet: an election is in progress";
+    /** Returns true if the node has recently completed a read barrier, and a leader is known. */
+    public boolean ready() {
+        return availability == Availability.READY;
+    }
 
-    /** Returns true if load balancers should use this node. An ordinary election must not remove all nodes from them at once. */
+    /** Returns true if load balancers should use this node. */
     public boolean acceptsTraffic() {
-        return ready || notReadyReason.equals(ELECTION_IN_PROGRESS);
+        return availability != Availability.NOT_READY;
     }
 
     /** Returns the status of a node that has not yet bootstrapped or joined a cluster. */
@@ -75,7 +77,7 @@ public record NodeStatusReport(
                 "",
                 new StateVersion(0, 0, 0),
                 version,
-                false,
+                Availability.NOT_READY,
                 reason,
                 0,
                 0,
@@ -111,7 +113,7 @@ public record NodeStatusReport(
                 leaderId,
                 state,
                 version,
-                ready,
+                availability,
                 notReadyReason,
                 term,
                 commitIndex,

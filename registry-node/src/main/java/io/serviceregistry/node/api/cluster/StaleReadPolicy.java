@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a restarted node that has not caught up serves the state on its disk to callers that accept stale data. {@link
- * NodeStatusProvider} consults it only until the node has caught up. Thread-safe, never blocks.
+ * ReadinessPolicy} consults it only until the node has caught up. Thread-safe, never blocks.
  */
 public final class StaleReadPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(StaleReadPolicy.class);

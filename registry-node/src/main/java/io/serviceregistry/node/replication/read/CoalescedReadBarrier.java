@@ -130,9 +130,9 @@ public final class CoalescedReadBarrier implements ReadBarrier {
                 : OptionalLong.empty();
     }
 
-    /** Returns true if a round has succeeded within the given time. */
-    public boolean hasSucceededWithin(Duration period) {
-        return confirmed && clock.monotonicNanos() - completedAtNanos <= period.toNanos();
+    /** Returns the monotonic time at which the last round succeeded, or empty if none has. */
+    public OptionalLong succeededAtNanos() {
+        return confirmed ? OptionalLong.of(completedAtNanos) : OptionalLong.empty();
     }
 
     /** Returns the number of read rounds that succeeded. */

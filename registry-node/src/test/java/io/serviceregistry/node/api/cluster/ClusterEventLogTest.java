@@ -181,7 +181,7 @@ class ClusterEventLogTest {
                 leader,
                 new StateVersion(1, 2, 3),
                 "1.2.3",
-                ready,
+                Availability.of(ready),
                 "",
                 term,
                 0,

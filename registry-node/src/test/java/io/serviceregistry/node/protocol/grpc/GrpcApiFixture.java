@@ -8,6 +8,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.FixedConsensusView;
 import io.serviceregistry.node.api.RecordingWrites;
+import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ClusterEventLog;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
@@ -374,7 +375,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 "n1",
                 StateVersion.of(log.views().current()),
                 "1.2.3",
-                readiness.notReadyReason().isEmpty(),
+                Availability.of(readiness.notReadyReason().isEmpty()),
                 readiness.notReadyReason().orElse(""),
                 7,
                 42,

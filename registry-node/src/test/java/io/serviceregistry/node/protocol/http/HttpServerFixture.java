@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.node.api.CatalogSources;
 import io.serviceregistry.node.api.RecordingWrites;
+import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
@@ -113,7 +114,7 @@ public final class HttpServerFixture implements AutoCloseable {
                 "n1",
                 state,
                 "1.2.3",
-                notReady.isEmpty(),
+                Availability.of(notReady.isEmpty()),
                 notReady,
                 7,
                 42,

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.linecorp.armeria.common.HttpResponse;
+import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
@@ -232,7 +233,7 @@ class HttpServerIntegrationTest {
                 "n2",
                 new StateVersion(1, 2, 3),
                 "test",
-                notReady.isEmpty(),
+                Availability.of(notReady.isEmpty()),
                 notReady,
                 1,
                 2,

@@ -1,0 +1,49 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.api.cluster.NodeStatusProvider;
+import io.serviceregistry.node.api.cluster.ReadinessPolicy;
+import io.serviceregistry.node.consistency.DigestMismatch;
+import io.serviceregistry.node.raft.RatisNode;
+import io.serviceregistry.node.replica.Replica;
+import io.serviceregistry.node.storage.disk.DiskMonitor;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Provides the facts that a node's readiness and status are derived from. */
+record NodeConditions(RatisNode raft, DiskMonitor diskMonitor, Replica replica)
+        implements ReadinessPolicy.Conditions, NodeStatusProvider.StorageStatus {
+    @Override
+    public boolean isAlive() {
+        return raft.isAlive();
+    }
+
+    @Override
+    public boolean isRepairing() {
+        return raft.isRepairing();
+    }
+
+    @Override
+    public boolean isRestoring() {
+        return replica.state().views().current().locks().fence().restoring();
+    }
+
+    @Override
+    public Optional<DigestMismatch> divergence() {
+        return replica.state().verifier().divergence();
+    }
+
+    @Override
+    public OptionalLong lastBarrierNanos() {
+        return replica.barrier().succeededAtNanos();
+    }
+
+    @Override
+    public long snapshotIndex() {
+        return raft.snapshotIndex();
+    }
+
+    @Override
+    public OptionalLong slowMillis() {
+        return diskMonitor.slowMillis();
+    }
+}
