@@ -213,9 +213,9 @@ public final class RatisNode implements ConsensusControl {
         repeat(MARK_INTERVAL_MILLIS, () -> snapshotWriter.execute(markUpdater));
         election.start(timer);
         repeat(CHECK_INTERVAL_MILLIS, () -> transport().checkFollowers(division));
-        repeat(
-                CHECK_INTERVAL_MILLIS,
-                new LeaderQuorumCheck(division, () -> stepDown(Duration.ofMillis(CHECK_INTERVAL_MILLIS))));
+        repeat(CHECK_INTERVAL_MILLIS, new LeaderQuorumCheck(division, () -> {
+            var unused = stepDown(Duration.ofMillis(CHECK_INTERVAL_MILLIS));
+        }));
     }
 
     private void repeat(long millis, Runnable task) {

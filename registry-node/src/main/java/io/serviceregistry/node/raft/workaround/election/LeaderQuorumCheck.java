@@ -1,12 +1,13 @@
 package io.serviceregistry.node.raft.workaround.election;
 
+import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
@@ -24,39 +25,68 @@ public final class LeaderQuorumCheck implements Runnable {
     /** Consecutive checks without a quorum, so that a leader that was paused or starved first processes the pending responses. */
     private static final int CHECKS = 3;
 
-    private final RaftServer.Division division;
-    private final Supplier<CompletableFuture<Void>> stepDown;
+    private final Supplier<Optional<Leadership>> leadership;
+    private final Runnable stepDown;
     private int failedChecks;
 
-    public LeaderQuorumCheck(RaftServer.Division division, Supplier<CompletableFuture<Void>> stepDown) {
-        this.division = division;
+    /**
+     * What a leader knows about its followers.
+     *
+     * @param formerVoters the voters before a membership change that is in progress; otherwise empty
+     * @param silence the time since the last response of each follower
+     * @param electionTimeout the current maximum election timeout
+     */
+    record Leadership(
+            Set<String> voters, Set<String> formerVoters, Map<String, Duration> silence, Duration electionTimeout) {
+
+        static Leadership of(RaftServer.Division division) {
+            RaftConfiguration configuration = division.getRaftConf();
+            return new Leadership(
+                    ids(configuration.getCurrentPeers()),
+                    ids(configuration.getPreviousPeers()),
+                    division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                            .collect(Collectors.toMap(
+                                    follower -> follower.getId().getId().toStringUtf8(),
+                                    follower -> Duration.ofMillis(follower.getLastRpcElapsedTimeMs()),
+                                    (first, second) -> second)),
+                    Duration.ofMillis(division.properties().maxRpcTimeoutMs()));
+        }
+
+        private static Set<String> ids(Collection<RaftPeer> peers) {
+            return peers.stream().map(peer -> peer.getId().toString()).collect(Collectors.toSet());
+        }
+
+        boolean hasQuorum() {
+            return hasMajority(voters) && (formerVoters.isEmpty() || hasMajority(formerVoters));
+        }
+
+        private boolean hasMajority(Set<String> members) {
+            long silent = members.stream()
+                    .filter(id ->
+                            silence.getOrDefault(id, Duration.ZERO).compareTo(electionTimeout.multipliedBy(2)) > 0)
+                    .count();
+            return 2 * silent < members.size();
+        }
+    }
+
+    /** @param stepDown must not block; later checks repeat it if it fails */
+    public LeaderQuorumCheck(RaftServer.Division division, Runnable stepDown) {
+        this(() -> division.getInfo().isLeader() ? Optional.of(Leadership.of(division)) : Optional.empty(), stepDown);
+    }
+
+    /** @param leadership returns empty if this node is not the leader */
+    LeaderQuorumCheck(Supplier<Optional<Leadership>> leadership, Runnable stepDown) {
+        this.leadership = leadership;
         this.stepDown = stepDown;
     }
 
     @Override
     public void run() {
-        failedChecks = division.getInfo().isLeader() && !hasQuorum() ? failedChecks + 1 : 0;
+        failedChecks = leadership.get().map(Leadership::hasQuorum).orElse(true) ? 0 : failedChecks + 1;
         if (failedChecks == CHECKS) {
             failedChecks = 0;
             LOG.warn("Stepping down: no majority responds to this leader");
-            var unused = stepDown.get(); // later checks repeat it if it fails
+            stepDown.run();
         }
-    }
-
-    private boolean hasQuorum() {
-        long timeoutMillis = 2L * division.properties().maxRpcTimeoutMs();
-        Set<RaftPeerId> silent = division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
-                .filter(follower -> follower.getLastRpcElapsedTimeMs() > timeoutMillis)
-                .map(follower -> RaftPeerId.valueOf(follower.getId().getId()))
-                .collect(Collectors.toSet());
-        RaftConfiguration configuration = division.getRaftConf();
-        return hasMajority(configuration.getCurrentPeers(), silent)
-                && hasMajority(configuration.getPreviousPeers(), silent);
-    }
-
-    private static boolean hasMajority(Collection<RaftPeer> voters, Set<RaftPeerId> silent) {
-        long missing =
-                voters.stream().map(RaftPeer::getId).filter(silent::contains).count();
-        return voters.isEmpty() || 2 * missing < voters.size();
     }
 }
