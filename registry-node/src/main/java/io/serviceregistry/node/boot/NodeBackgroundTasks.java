@@ -1,5 +1,6 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.api.cluster.OverloadReporter;
 import io.serviceregistry.node.api.incident.IncidentLogger;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.fault.FaultKind;
@@ -39,8 +40,14 @@ final class NodeBackgroundTasks {
         proposer.start();
         threads.timer().scheduleAtFixedRate(this::periodicTick, 0, TICK_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         threads.timer().scheduleWithFixedDelay(node.addresses, 0, ADDRESSES_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        OverloadReporter overload = new OverloadReporter(
+                node.quotas.clients().backlog(),
+                node.raft.consensus(),
+                node.readiness::isStarting,
+                node.replica.writes()::onOverload,
+                leader -> node.peers.announceOverload(leader, OVERLOAD_REPORT_TIMEOUT));
         long backlogTickNanos = ClientBacklog.TICK.toNanos();
-        threads.timer().scheduleWithFixedDelay(this::reportOverload, 0, backlogTickNanos, TimeUnit.NANOSECONDS);
+        threads.timer().scheduleWithFixedDelay(overload::tick, 0, backlogTickNanos, TimeUnit.NANOSECONDS);
         threads.timer()
                 .scheduleWithFixedDelay(node.reachability::tick, 0, TICK_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         long diskTickNanos = DiskMonitor.TICK.toNanos();
@@ -94,23 +101,6 @@ final class NodeBackgroundTasks {
         } catch (RuntimeException | Error e) {
             node.faults.onFault(FaultKind.BROKEN_INVARIANT, "the proposer thread failed", e);
         }
-    }
-
-    /** Tells the leader if this node is behind with its client connections, and may therefore miss renewals. */
-    private void reportOverload() {
-        ClientBacklog backlog = node.quotas.clients().backlog();
-        backlog.tick();
-        if (!backlog.isBehind()) {
-            return;
-        }
-        node.raft.consensus().leaderId().ifPresent(leader -> {
-            if (leader.equals(node.config.node().id())) {
-                node.replica.writes().onOverload(leader);
-            } else if (!node.readiness.isStarting()) {
-                // A follower may take minutes to catch up, and its clients use the other members meanwhile.
-                node.peers.announceOverload(leader, OVERLOAD_REPORT_TIMEOUT);
-            }
-        });
     }
 
     /** Runs once a second: ticks the components, refreshes the view with a read barrier, and publishes the node's readiness. */

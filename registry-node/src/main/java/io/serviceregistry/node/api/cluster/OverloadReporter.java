@@ -1,0 +1,38 @@
+package io.serviceregistry.node.api.cluster;
+
+import io.serviceregistry.node.net.limits.ClientBacklog;
+import io.serviceregistry.node.replication.ConsensusView;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Tells the leader if this node is behind with its client connections, and may therefore miss renewals. Does not block.
+ *
+ * @param isStarting returns true while this node can serve no request yet
+ * @param suspendExpiry called with this node's id if it is the leader itself
+ * @param notifyLeader called with the leader's id otherwise; a report may be lost, because it is repeated
+ */
+public record OverloadReporter(
+        ClientBacklog backlog,
+        ConsensusView consensus,
+        BooleanSupplier isStarting,
+        Consumer<String> suspendExpiry,
+        Consumer<String> notifyLeader) {
+
+    /** Must be called every {@link ClientBacklog#TICK}, by one thread. */
+    public void tick() {
+        backlog.tick();
+        if (backlog.isBehind()) {
+            consensus.leaderId().ifPresent(this::report);
+        }
+    }
+
+    private void report(String leader) {
+        if (leader.equals(consensus.nodeId())) {
+            suspendExpiry.accept(leader);
+        } else if (!isStarting.getAsBoolean()) {
+            // A follower may take minutes to catch up, and its clients use the other members meanwhile.
+            notifyLeader.accept(leader);
+        }
+    }
+}
