@@ -5,6 +5,7 @@ import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.identity.IdentityMonitor;
 import io.serviceregistry.node.identity.OutdatedCopyRejoin;
+import io.serviceregistry.node.identity.Refusal;
 import io.serviceregistry.node.membership.address.AddressBookEntry;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import java.io.IOException;
@@ -80,7 +81,7 @@ record IdentityStartupCheck(
     }
 
     private boolean mayStart(Set<String> voters) throws IOException {
-        Optional<String> refusal = rejoin.findRefusal(voters);
+        Optional<String> refusal = rejoin.findRefusal(voters).map(Refusal::message);
         if (refusal.isPresent() && waiting.setReason(refusal.get())) {
             LOG.error(
                     "Node {} does not start on {}: {}",

@@ -6,6 +6,7 @@ import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.identity.IdentityMonitor;
+import io.serviceregistry.node.identity.Refusal;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -31,11 +32,11 @@ record IdentityWatchdog(NodeComponents node) implements Runnable {
         former.removeAll(addresses);
         addresses.addAll(node.formerAddresses.poll(former));
         try {
-            Optional<String> refusal =
+            Optional<Refusal> refusal =
                     monitor.findRefusal(members.stream().map(ClusterMember::id).collect(Collectors.toSet()));
             if (refusal.isPresent()) {
                 monitor.rememberReporters(addresses);
-                node.faults.onFault(FaultKind.WRONG_DIRECTORY, refusal.get(), null);
+                node.faults.onFault(FaultKind.WRONG_DIRECTORY, refusal.get().message(), null);
             } else {
                 NodeStatusReport status = node.self.status();
                 boolean countsGenerations = status.featureLevel() >= FeatureLevel.VOTER_IDENTITY;

@@ -1,32 +1,56 @@
 package io.serviceregistry.node.datadir;
 
 import io.serviceregistry.internal.file.DurableFiles;
+import io.serviceregistry.node.identity.IdentityConflict;
+import io.serviceregistry.node.identity.Refusal;
 import io.serviceregistry.node.identity.RefusalStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 
-/** Stores a refusal as {@code start.refused} in the data directory. The operator clears it by deleting the file. */
+/**
+ * Stores a refusal as {@code start.refused} in the data directory: its message, and then a line with the name of the conflict. The operator
+ * clears it by deleting the file.
+ */
 record RefusalFile(Path file) implements RefusalStore {
+    private static final String CONFLICT_PREFIX = "\nconflict: ";
+
+    /** Releases up to 1.1.0 stored only the message. These are their words for the conflicts that affect a node's behaviour. */
+    private static final Map<String, IdentityConflict> RELEASED_MESSAGES = Map.of(
+            " is an outdated copy: ", IdentityConflict.OUTDATED_COPY,
+            " has run with other copies ", IdentityConflict.FORKED);
 
     @Override
-    public Optional<String> find() throws IOException {
+    public Optional<Refusal> find() throws IOException {
+        String[] parts;
         try {
-            String reason = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
-            return Optional.of(reason
-                    + ". To keep this directory's history instead, stop the nodes of the other one for good, and delete "
-                    + file);
+            parts = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).split(CONFLICT_PREFIX, 2);
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }
+        Optional<IdentityConflict> conflict = parts.length == 1
+                ? RELEASED_MESSAGES.keySet().stream()
+                        .filter(parts[0]::contains)
+                        .findAny()
+                        .map(RELEASED_MESSAGES::get)
+                : Arrays.stream(IdentityConflict.values())
+                        .filter(each -> each.name().equals(parts[1].strip()))
+                        .findAny();
+        return Optional.of(new Refusal(
+                conflict.orElse(null),
+                parts[0].strip()
+                        + ". To keep this directory's history instead, stop the nodes of the other one for good, and delete "
+                        + file));
     }
 
     @Override
-    public void write(String reason) throws IOException {
-        Files.writeString(file, reason + '\n');
+    public void write(Refusal refusal) throws IOException {
+        Files.writeString(file, refusal.message() + CONFLICT_PREFIX + refusal.conflict() + '\n');
         DurableFiles.fsync(file);
         DurableFiles.fsyncParent(file);
     }

@@ -44,7 +44,7 @@ public final class IdentityMonitor implements AutoCloseable {
     private record Observation(
             IdentityProbeClient.Response response,
             @Nullable IdentityConflict conflict,
-            @Nullable String refusal) {}
+            @Nullable Refusal refusal) {}
 
     private final MemberIdentity identity;
     private final IdentityProbeClient client;
@@ -63,7 +63,7 @@ public final class IdentityMonitor implements AutoCloseable {
     private volatile boolean running;
 
     /** A refusal that is not stored yet. Its observation may be removed before the next check. */
-    private final AtomicReference<@Nullable String> reported = new AtomicReference<>();
+    private final AtomicReference<@Nullable Refusal> reported = new AtomicReference<>();
 
     /**
      * @param predecessors the peer addresses of the cluster that this directory's recovery has replaced; empty without a recovery
@@ -166,8 +166,8 @@ public final class IdentityMonitor implements AutoCloseable {
         if (conflict == IdentityConflict.CLONE && !running && !response.waiting()) {
             own = conflict;
         }
-        String refusal =
-                own == null ? null : own.explain(identity.nodeId(), List.of(response.nodeId() + " at " + address));
+        Refusal refusal =
+                own == null ? null : Refusal.of(own, identity.nodeId(), List.of(response.nodeId() + " at " + address));
         Observation before = observations.put(address, new Observation(response, conflict, refusal));
         if (refusal != null) {
             reported.compareAndSet(null, refusal);
@@ -265,10 +265,10 @@ public final class IdentityMonitor implements AutoCloseable {
     }
 
     /** Returns why this node must not serve and what its operator can do, or empty if it may serve. Blocks on disk I/O. */
-    public Optional<String> findRefusal(Set<String> voters) throws IOException {
+    public Optional<Refusal> findRefusal(Set<String> voters) throws IOException {
 
-        Optional<String> stored = findStoredRefusal();
-        identity.setForked(stored.orElse("").startsWith(IdentityConflict.FORKED.describe(identity.nodeId())));
+        Optional<Refusal> stored = findStoredRefusal();
+        identity.setForked(stored.isPresent() && stored.get().conflict() == IdentityConflict.FORKED);
         if (stored.isPresent()) {
             return stored;
         }
@@ -288,25 +288,25 @@ public final class IdentityMonitor implements AutoCloseable {
         }
         if (2 * foreignVoters.size() > voters.size()) {
             // Not stored: this node has no quorum meanwhile, and may be the one with the right data.
-            return Optional.of(IdentityConflict.FOREIGN.explain(identity.nodeId(), foreignVoters));
+            return Optional.of(Refusal.of(IdentityConflict.FOREIGN, identity.nodeId(), foreignVoters));
         }
         if (unknownNodes.size() > voters.size()) {
-            refusals.write(IdentityConflict.FOREIGN.explain(identity.nodeId(), unknownNodes));
+            refusals.write(Refusal.of(IdentityConflict.FOREIGN, identity.nodeId(), unknownNodes));
             return refusals.find();
         }
         return Optional.empty();
     }
 
     /** The refusal is stored, because the nodes of the other history do not respond while they restart. */
-    private Optional<String> findStoredRefusal() throws IOException {
-        Optional<String> newer = Optional.ofNullable(reported.getAndSet(null))
+    private Optional<Refusal> findStoredRefusal() throws IOException {
+        Optional<Refusal> newer = Optional.ofNullable(reported.getAndSet(null))
                 .or(() -> observations.values().stream()
                         .flatMap(seen -> Stream.ofNullable(seen.refusal()))
                         .findFirst());
         if (newer.isEmpty() && identity.hasBeenReady()) {
             return Optional.empty();
         }
-        Optional<String> stored = refusals.find();
+        Optional<Refusal> stored = refusals.find();
         if (stored.isPresent()) {
             return stored;
         }
@@ -316,11 +316,11 @@ public final class IdentityMonitor implements AutoCloseable {
         if (newer.isPresent()) {
             refusals.write(newer.get());
         } else if (!rivals.isEmpty()) {
-            refusals.write(IdentityConflict.RECOVERED_BESIDE_CLUSTER.explain(identity.nodeId(), rivals));
+            refusals.write(Refusal.of(IdentityConflict.RECOVERED_BESIDE_CLUSTER, identity.nodeId(), rivals));
         } else if (!later.isEmpty()) {
-            refusals.write(IdentityConflict.BEFORE_RECOVERY.explain(identity.nodeId(), later));
+            refusals.write(Refusal.of(IdentityConflict.BEFORE_RECOVERY, identity.nodeId(), later));
         } else if (!forks.isEmpty() && !rejoinsQuorum()) {
-            refusals.write(IdentityConflict.FORKED.explain(identity.nodeId(), forks));
+            refusals.write(Refusal.of(IdentityConflict.FORKED, identity.nodeId(), forks));
         }
         return refusals.find();
     }

@@ -50,7 +50,7 @@ public final class OutdatedCopyRejoin {
     }
 
     /** Rejoins if the operator has confirmed it, and then returns the refusal as {@link IdentityMonitor#findRefusal} does. */
-    public Optional<String> findRefusal(Set<String> voters) throws IOException {
+    public Optional<Refusal> findRefusal(Set<String> voters) throws IOException {
         List<IdentityProbeClient.Response> responses = monitor.responses().stream()
                 .filter(response -> response.lineage() == IdentityProbeClient.Lineage.SAME
                         && !identity.isForeign(response.bootstrap()))
@@ -66,18 +66,17 @@ public final class OutdatedCopyRejoin {
             monitor.reevaluate();
             offer = null;
         }
-        Optional<String> refusal = monitor.findRefusal(voters);
+        Optional<Refusal> refusal = monitor.findRefusal(voters);
         if (offer != null && refusal.isEmpty()) {
             // Confirmed while a member does not respond. Starting now would reuse terms, and lose that member's writes.
-            refusals.write(IdentityConflict.OUTDATED_COPY.explain(identity.nodeId(), offer.running()));
-            return Optional.of(refusals.find().orElse("") + ADVICE);
-        }
-        if (!refusal.orElse("").startsWith(IdentityConflict.OUTDATED_COPY.describe(identity.nodeId()))) {
+            refusals.write(Refusal.of(IdentityConflict.OUTDATED_COPY, identity.nodeId(), offer.running()));
+            refusal = refusals.find();
+        } else if (refusal.isEmpty() || refusal.get().conflict() != IdentityConflict.OUTDATED_COPY) {
             offer = null;
         } else if (newest != null && allRespondWithoutQuorum(voters, responses, committedTerms.keySet())) {
             offer = new Offer(newest, committedTerms.keySet());
         }
-        return offer == null ? refusal : refusal.map(reason -> reason + ADVICE);
+        return offer == null ? refusal : refusal.map(found -> found.append(ADVICE));
     }
 
     private @Nullable DirectoryVersion newestVersion(List<IdentityProbeClient.Response> responses) {

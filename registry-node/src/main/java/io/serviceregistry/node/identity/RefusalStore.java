@@ -7,8 +7,8 @@ import java.util.Optional;
 public interface RefusalStore {
 
     /** Returns the stored reason and how to clear it, or empty if there is none. */
-    Optional<String> find() throws IOException;
+    Optional<Refusal> find() throws IOException;
 
     /** Returns when the reason is durable. */
-    void write(String reason) throws IOException;
+    void write(Refusal refusal) throws IOException;
 }

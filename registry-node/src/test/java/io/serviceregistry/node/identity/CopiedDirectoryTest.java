@@ -86,7 +86,8 @@ class CopiedDirectoryTest {
         assertThat(n2.accepts(copy)).isFalse();
         copy.identity.findRejection("n2", n2.identity.headerFor("*")); // a probe of the former address of n1
         copy.monitor.poll(Set.of());
-        assertThat(copy.monitor.findRefusal(Set.of("n1")).orElseThrow()).contains("outdated copy");
+        assertThat(copy.monitor.findRefusal(Set.of("n1")).orElseThrow().message())
+                .contains("outdated copy");
     }
 
     @Test

@@ -54,7 +54,7 @@ class IdentityMonitorTest {
         SimNode earlier = network.founder("n1", prefix + 1).ready(Set.of("n1"));
         SimNode recovered = network.founder("n2", prefix + 2);
         recovered.monitor.poll(Set.of());
-        assertThat(recovered.monitor.findRefusal(Set.of("n2")).orElseThrow())
+        assertThat(recovered.monitor.findRefusal(Set.of("n2")).orElseThrow().message())
                 .contains("another recovery of it is running", "n1 at");
         assertThat(earlier.refusal(Set.of("n1"))).isEmpty();
 

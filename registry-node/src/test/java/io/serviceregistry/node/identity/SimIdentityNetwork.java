@@ -47,7 +47,7 @@ final class SimIdentityNetwork {
         KnownVoters disk;
         boolean hung;
         private boolean waiting = true;
-        Optional<String> refused = Optional.empty();
+        Optional<Refusal> refused = Optional.empty();
 
         SimNode(VoterId voter, String bootstrap, KnownVoters stored) {
             this.voter = voter;
@@ -93,18 +93,18 @@ final class SimIdentityNetwork {
         }
 
         @Override
-        public Optional<String> find() {
+        public Optional<Refusal> find() {
             return refused;
         }
 
         @Override
-        public void write(String reason) {
+        public void write(Refusal reason) {
             refused = Optional.of(reason);
         }
 
         String refusal(Set<String> voters) throws IOException {
             monitor.poll(nodes.keySet());
-            return monitor.findRefusal(voters).orElse("");
+            return monitor.findRefusal(voters).map(Refusal::message).orElse("");
         }
 
         @Override
