@@ -120,6 +120,20 @@ enum SimBug implements SimBugHooks {
             return node.world().oneIn(10);
         }
     },
+    OWN_OVERLOAD_IGNORED("an overloaded leader does not suspend expiry", "NoEarlyExpiry") {
+        @Override
+        public boolean ignoresOverload(SimNode leader, SimNode member) {
+            return member == leader;
+        }
+    },
+
+    FOLLOWER_OVERLOAD_IGNORED("the leader ignores an overloaded follower", "NoEarlyExpiry") {
+        @Override
+        public boolean ignoresOverload(SimNode leader, SimNode member) {
+            return member != leader;
+        }
+    },
+
     REMOVED_AT_ONCE("a lapsed instance is removed without waiting", "NoEarlyExpiry") {
         @Override
         public List<LoggedCommand> commands(SimNode node, RegistryState state, LoggedCommand logged) {

@@ -48,6 +48,11 @@ interface SimBugHooks {
         return false;
     }
 
+    /** Returns true if the leader ignores that a member, which may be the leader itself, is overloaded. */
+    default boolean ignoresOverload(SimNode leader, SimNode member) {
+        return false;
+    }
+
     /** Returns the entry header that is passed to the state machine. */
     default LogEntryHeader header(LogEntryHeader header) {
         return header;

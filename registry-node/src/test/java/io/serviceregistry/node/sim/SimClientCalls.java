@@ -39,7 +39,7 @@ final class SimClientCalls {
             world.after(world.between(0, 3), () -> fail.accept(new IllegalStateException("connection refused")));
             return;
         }
-        world.after(world.between(0, 3), node, () -> {
+        Runnable call = () -> {
             var unused = handler.apply(node)
                     .whenComplete((response, failure) -> world.after(world.between(0, 3), () -> {
                         if (failure != null) {
@@ -48,7 +48,8 @@ final class SimClientCalls {
                             onResponse.accept(response);
                         }
                     }));
-        });
+        };
+        world.after(world.between(0, 3), node, () -> node.executeClientCall(call));
     }
 
     /** Returns the node that a client tries after the given one, in round-robin order. */

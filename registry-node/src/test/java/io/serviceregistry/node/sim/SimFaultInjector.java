@@ -18,8 +18,16 @@ final class SimFaultInjector {
         if (cluster.isQuiet()) {
             return;
         }
-        long durationNanos = world.oneIn(8) ? world.between(3_000, 20_000) : world.between(100, 3_000);
-        inject(Math.min(durationNanos, cluster.faultsEndInNanos()));
+        boolean overload = world.oneIn(8);
+        long durationNanos = overload
+                ? world.between(2_000, 9_000)
+                : world.oneIn(8) ? world.between(3_000, 20_000) : world.between(100, 3_000);
+        long boundedNanos = Math.min(durationNanos, cluster.faultsEndInNanos());
+        if (overload) {
+            overload(boundedNanos);
+        } else {
+            inject(boundedNanos);
+        }
         long pauseNanos = world.between(300, 4_000);
         world.after(
                 cluster.isOneFaultAtATime() ? durationNanos + 3_000 * SimWorld.MILLI + pauseNanos : pauseNanos,
@@ -51,6 +59,27 @@ final class SimFaultInjector {
                     node.pause(world.between(50, 450)); // a pause short enough for a leader to keep leadership
                 }
             }
+        }
+    }
+
+    /** Overloads one node, or all of them as a reconnecting fleet does. If faults may overlap, an election or a partition can follow. */
+    private void overload(long durationNanos) {
+        SimNode chosen = cluster.anyNode();
+        List<SimNode> overloaded = world.oneIn(2) ? cluster.nodes() : List.of(chosen);
+        cluster.record("overload of " + (overloaded.size() == 1 ? chosen.id() : "all") + " for "
+                + durationNanos / SimWorld.MILLI);
+        overloaded.forEach(node -> node.overload(durationNanos));
+        cluster.checker().leases().onOverload(chosen, durationNanos);
+        if (!cluster.isOneFaultAtATime()) {
+            long delayNanos = durationNanos / (2 + world.below(4));
+            world.after(delayNanos, () -> {
+                switch (world.below(4)) {
+                    case 0 -> cluster.leader().ifPresent(leader -> leader.raft().stepDown());
+                    case 1 -> partition(List.of(cluster.leader().orElse(chosen)), delayNanos);
+                    case 2 -> partition(someMinority(), delayNanos);
+                    default -> {}
+                }
+            });
         }
     }
 

@@ -19,6 +19,7 @@ import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.SessionName;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,8 @@ import java.util.TreeMap;
  * <p>NoEarlyExpiry, for every expiry and under any faults: the deadline and the grace period are respected in registry time; leaders were
  * running for a whole TTL in total since the last renewal was proposed; and a lease that was alive at a leader change survived at least the
  * grace period or its TTL under the new leader. A renewal that reaches a node connected to a stable majority is committed soon. If faults
- * do not overlap and no messages are lost at random, no lease expires while its client keeps renewing.
+ * do not overlap and no messages are lost at random, no lease expires while its client keeps renewing. Registry time
+ * stands still while a node that reaches the leader is overloaded.
  */
 final class SimLeaseChecker {
     /** Maximum time until a renewal that reached a healthy part of the cluster is in the log. */
@@ -41,6 +43,14 @@ final class SimLeaseChecker {
     /** Tolerated lateness of an expiry, which covers index slots, ticks, and one retry of a lost proposal. */
     private static final long LATE_MILLIS = 2_500;
 
+    /** Maximum time from the start of an overload until the leader suspends expiry. */
+    private static final long SUSPEND_WITHIN_NANOS = 2_050 * SimWorld.MILLI;
+
+    /** Time for a report to reach the leader, and for an entry with the suspended time to be applied. */
+    private static final long REPORT_WITHIN_NANOS = 1_100 * SimWorld.MILLI;
+
+    private static final long SECOND_NANOS = 1_000 * SimWorld.MILLI;
+
     private final SimCluster cluster;
     private final long graceMillis;
     private final Map<Long, SimLease> leases = new HashMap<>();
@@ -48,10 +58,12 @@ final class SimLeaseChecker {
     private final Map<Long, Long> removalDelays = new HashMap<>();
     private final Map<Long, Long> termStartMillis = new HashMap<>();
     private final Map<Long, Long> lastTermStartMillis = new HashMap<>();
+    private final List<Long> overloadStartNanos = new ArrayList<>();
     private long newestLeaseId;
     private int expiries;
     private int expiriesWhileRenewing;
     private int verifiedRenewals;
+    private int verifiedSuspensions;
 
     SimLeaseChecker(SimCluster cluster, long graceMillis) {
         this.cluster = cluster;
@@ -234,7 +246,7 @@ final class SimLeaseChecker {
             expiriesWhileRenewing++;
             boolean reachable = cluster.isOneFaultAtATime()
                     && cluster.network().isLosslessSince(lease.renewedIn().proposedNanos());
-            if (reachable) {
+            if (reachable && !isDueAsOverloadStarts(lease)) {
                 throw early(lease, "while its holder kept trying", entry, timeMillis);
             }
         }
@@ -242,6 +254,13 @@ final class SimLeaseChecker {
             throw new AssertionError("EventualExpiry: lease " + lease.id() + " of TTL " + ttl + ", renewed at "
                     + lease.renewedMillis() + ", lapsed at " + timeMillis + " only");
         }
+    }
+
+    /** Returns true if an overload began too late for its suspension to protect the lease, which the guarantee allows. */
+    private boolean isDueAsOverloadStarts(SimLease lease) {
+        long dueNanos = lease.renewedIn().proposedNanos() + lease.ttlMillis() * SimWorld.MILLI;
+        return overloadStartNanos.stream()
+                .anyMatch(start -> start <= dueNanos && dueNanos <= start + SUSPEND_WITHIN_NANOS);
     }
 
     private static AssertionError early(SimLease lease, String how, SimLogEntry entry, long timeMillis) {
@@ -298,6 +317,44 @@ final class SimLeaseChecker {
         });
     }
 
+    /** Checks in every second of an overload that the leader, also a new one, has suspended expiry. */
+    void onOverload(SimNode node, long durationNanos) {
+        overloadStartNanos.add(cluster.world().nowNanos());
+        for (long nanos = SUSPEND_WITHIN_NANOS; nanos < durationNanos; nanos += SECOND_NANOS) {
+            cluster.world().after(nanos, () -> cluster.leader().ifPresent(leader -> checkSuspension(node, leader)));
+        }
+    }
+
+    private void checkSuspension(SimNode node, SimNode leader) {
+        SimWorld world = cluster.world();
+        long sinceNanos = world.nowNanos() - SUSPEND_WITHIN_NANOS;
+        long term = leader.raft().term();
+        if (!isHealthy(node, leader)) {
+            return;
+        }
+        world.after(REPORT_WITHIN_NANOS, () -> {
+            long beforeMillis = leader.views().current().image().timeMillis();
+            world.after(SECOND_NANOS, () -> {
+                boolean steady = cluster.leader().orElse(null) == leader
+                        && leader.raft().term() == term
+                        && node.isOverloaded()
+                        && isHealthy(node, leader)
+                        && node.disturbedUntilNanos() < sinceNanos
+                        && leader.disturbedUntilNanos() < sinceNanos
+                        && undisturbedMajority(leader, sinceNanos);
+                if (!steady) {
+                    return;
+                }
+                verifiedSuspensions++;
+                long advancedMillis = leader.views().current().image().timeMillis() - beforeMillis;
+                if (advancedMillis > ROUNDING_MILLIS) {
+                    throw new AssertionError("NoEarlyExpiry: registry time advanced by " + advancedMillis
+                            + " ms in a second in which " + node.id() + " was overloaded");
+                }
+            });
+        });
+    }
+
     private boolean isHealthy(SimNode node, SimNode leader) {
         return node.isRunning()
                 && !cluster.network().isLossy()
@@ -318,7 +375,7 @@ final class SimLeaseChecker {
 
     @Override
     public String toString() {
-        return leases.size() + " leases, " + verifiedRenewals + " renewals followed, " + expiries + " lapses, "
-                + expiriesWhileRenewing + " of them while trying";
+        return leases.size() + " leases, " + verifiedRenewals + " renewals followed, " + verifiedSuspensions
+                + " suspended seconds, " + expiries + " lapses, " + expiriesWhileRenewing + " of them while trying";
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.sim;
 
+import io.serviceregistry.node.api.cluster.OverloadReporter;
 import io.serviceregistry.node.codec.CommittedEntryReader;
 import io.serviceregistry.node.codec.LogEntryCodec;
 import io.serviceregistry.node.consistency.LocalStateVerifier;
@@ -10,6 +11,7 @@ import io.serviceregistry.node.core.kernel.StateMachineKernel;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.lease.RenewalBatcher;
+import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replica.ReplicaSettings;
 import io.serviceregistry.node.replica.ReplicaState;
@@ -65,6 +67,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
     private long membershipChangesUntilNanos;
     private long slowApplyUntilNanos;
     private long proposerBusyUntilNanos;
+    private long overloadedUntilNanos;
     private StateImage image = StateImage.empty();
     private @Nullable StateImage candidate;
 
@@ -132,6 +135,44 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
         world.after(world.between(0, 5), this, () -> propose(whole.writes()));
         world.after(world.between(0, 50), this, () -> tickRenewals(whole.renewals()));
         world.after(world.between(0, 50), this, this::stepDownIfDiverged);
+        ClientBacklog backlog = new ClientBacklog(this);
+        backlog.attach(List.of(this::executeClientCall), () -> false);
+        OverloadReporter overload = new OverloadReporter(
+                backlog, raft, () -> false, id -> onOverload(this), id -> notifyOfOverload(other(id)));
+        world.after(world.between(0, 500), this, () -> tickOverload(overload));
+    }
+
+    private void tickOverload(OverloadReporter reporter) {
+        world.after(ClientBacklog.TICK.toNanos(), this, () -> tickOverload(reporter));
+        reporter.tick();
+    }
+
+    private void notifyOfOverload(SimNode leader) {
+        cluster.network().send(this, leader, () -> leader.onOverload(this));
+    }
+
+    private void onOverload(SimNode member) {
+        if (!hooks.ignoresOverload(this, member)) {
+            writes().onOverload(member.id());
+        }
+    }
+
+    /** Delays the calls of clients until the overload ends. Raft and the calls of other nodes are not affected. */
+    void overload(long nanos) {
+        overloadedUntilNanos = Math.max(overloadedUntilNanos, world.nowNanos() + nanos);
+    }
+
+    boolean isOverloaded() {
+        return world.nowNanos() < overloadedUntilNanos;
+    }
+
+    /** Runs a task as the pool for client calls does. Must be called from an event of this node. */
+    void executeClientCall(Runnable task) {
+        if (isOverloaded()) {
+            world.after(overloadedUntilNanos - world.nowNanos(), this, () -> executeClientCall(task));
+        } else {
+            task.run();
+        }
     }
 
     private void propose(WritePath path) {
@@ -151,6 +192,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
         life++;
         up = false;
         stoppedUntilNanos = 0;
+        overloadedUntilNanos = 0;
         disturb();
         cluster.leadership().resumed(this);
         cluster.leadership().ended(this);
