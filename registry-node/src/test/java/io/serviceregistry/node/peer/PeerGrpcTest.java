@@ -178,6 +178,18 @@ class PeerGrpcTest {
     }
 
     @Test
+    void aNodeAnnouncesItsOverloadAndItsShutdown() {
+        client.statusOf("n1", TIMEOUT).join();
+        client.announceStop("n1", TIMEOUT).join();
+        assertThat(server.announcements()).containsExactly("n2 is stopping");
+
+        client.announceOverload("n1", TIMEOUT);
+
+        await().untilAsserted(
+                        () -> assertThat(server.announcements()).containsExactly("n2 is stopping", "n2 is overloaded"));
+    }
+
+    @Test
     void callFromAnotherClusterIsRejected() {
         try (PeerGrpcClient stranger = client("other")) {
             for (CompletableFuture<?> call : List.of(

@@ -13,11 +13,7 @@ import org.junit.jupiter.api.Test;
 class LeaderReachabilityMonitorTest {
     private final ManualPeers peers = new ManualPeers();
     private final List<String> transfers = new ArrayList<>();
-    private final LeaderReachabilityMonitor monitor = new LeaderReachabilityMonitor(
-            new ManualConsensus("n1", "n1", "n2", "n3").becomeLeader(3), peers, (target, timeout) -> {
-                transfers.add(target.orElseThrow());
-                return CompletableFuture.completedFuture(null);
-            });
+    private LeaderReachabilityMonitor monitor = leaderOf("n1", "n2", "n3");
 
     @Test
     void transfersOnceToAFollowerThatRespondsButNeverCalls() {
@@ -50,6 +46,23 @@ class LeaderReachabilityMonitorTest {
         }
 
         assertThat(transfers).isEmpty();
+    }
+
+    @Test
+    void halfOfAnEvenNumberOfVotersIsNoMajority() {
+        monitor = leaderOf("n1", "n2", "n3", "n4");
+
+        tick(10, Set.of("n2"), Set.of("n2", "n3"));
+
+        assertThat(transfers).containsExactly("n3");
+    }
+
+    private LeaderReachabilityMonitor leaderOf(String... voters) {
+        return new LeaderReachabilityMonitor(
+                new ManualConsensus("n1", voters).becomeLeader(3), peers, (target, timeout) -> {
+                    transfers.add(target.orElseThrow());
+                    return CompletableFuture.completedFuture(null);
+                });
     }
 
     private void tick(int count, Set<String> calling, Set<String> responding) {

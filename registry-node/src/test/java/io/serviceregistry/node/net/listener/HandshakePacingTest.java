@@ -1,11 +1,20 @@
 package io.serviceregistry.node.net.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.serviceregistry.node.net.limits.ClientBacklog;
+import io.serviceregistry.node.net.limits.ConnectionQuota;
 import io.serviceregistry.node.net.limits.HandshakePacer;
+import io.serviceregistry.node.net.limits.PortLimits;
+import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.testkit.ManualClock;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,6 +50,47 @@ class HandshakePacingTest {
 
         assertThat(started).hasSize(32).containsSequence(15, 16, 43, 17, 42);
         assertThat(backlog.queuedHandshakes()).isEqualTo(12);
+    }
+
+    @Test
+    void aRoundEndsOnceEitherByItsTimeoutOrByThePools() {
+        submit(100);
+        loop.advanceTimeBy(400, TimeUnit.MILLISECONDS);
+        catchUp();
+        assertThat(started).hasSize(32);
+
+        loop.advanceTimeBy(400, TimeUnit.MILLISECONDS);
+        loop.runPendingTasks();
+        assertThat(started).as("at the timeout of the finished round").hasSize(32);
+
+        loop.advanceTimeBy(100, TimeUnit.MILLISECONDS);
+        loop.runPendingTasks();
+        assertThat(started).hasSize(48);
+        catchUp();
+        assertThat(started).hasSize(64);
+    }
+
+    @Test
+    void aConnectionThatSendsMuchAtOnceIsPausedUntilItsHandshakeStarts() {
+        ConnectionQuota quota =
+                PortQuotas.of(PortLimits.FOR_NODES, PortLimits.FOR_NODES, clock).clients();
+        EmbeddedChannel connection = new EmbeddedChannel(false, false) {
+            @Override
+            public SocketAddress remoteAddress() {
+                return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+            }
+        };
+        new EmbeddedChannel(new ConnectionAcceptor(quota)).writeInbound(connection);
+        connection.pipeline().addLast(new HandshakePacingHandler());
+        assertThatCode(connection::register).doesNotThrowAnyException();
+        byte[] hello = new byte[HandshakePacingHandler.MAX_BUFFERED_BYTES];
+
+        connection.pipeline().fireChannelRead(Unpooled.wrappedBuffer(hello));
+        assertThat(connection.config().isAutoRead()).isFalse();
+        connection.pipeline().fireChannelReadComplete();
+
+        assertThat(connection.config().isAutoRead()).isTrue();
+        assertThat(ByteBufUtil.getBytes(connection.readInbound())).isEqualTo(hello);
     }
 
     @Test

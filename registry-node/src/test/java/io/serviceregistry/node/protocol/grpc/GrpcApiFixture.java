@@ -163,6 +163,7 @@ public final class GrpcApiFixture implements AutoCloseable {
             nodeId -> false,
             (nodeId, timeout) -> CompletableFuture.failedFuture(new IllegalStateException("away")),
             clock);
+    private final Queue<String> announcements = new ConcurrentLinkedQueue<>();
     private final Executor backupThreads = task -> new Thread(task, "backup").start();
     public final ApiOperations useCases;
     public final List<BindableService> services;
@@ -287,8 +288,8 @@ public final class GrpcApiFixture implements AutoCloseable {
                         readIndexes,
                         index -> index == 0 ? OptionalLong.empty() : OptionalLong.of(index + 1),
                         this::status,
-                        stopping -> {},
-                        overloaded -> {})));
+                        id -> announcements.add(id + " is stopping"),
+                        id -> announcements.add(id + " is overloaded"))));
         peers.start();
         server.start();
         channel = NettyChannelBuilder.forAddress(loopback("", server.port()).address())
@@ -421,6 +422,11 @@ public final class GrpcApiFixture implements AutoCloseable {
         server.prepareToStop();
         admission.stop();
         server.drain(bound);
+    }
+
+    /** Returns what other nodes have announced about themselves at the peer port. */
+    public List<String> announcements() {
+        return List.copyOf(announcements);
     }
 
     @Override

@@ -47,6 +47,15 @@ class ExpirySuspensionTest {
     }
 
     @Test
+    void overlappingCausesSuspendExpiryOnce() {
+        suspension.onStall();
+        suspension.onOverload("n2");
+
+        assertThat(suspension.elapse(8 * SECOND)).isEqualTo(3 * SECOND);
+        assertThat(suspension.total()).hasSeconds(5);
+    }
+
+    @Test
     void aLongGracePeriodDoesNotLengthenASuspension() {
         ExpirySuspension configured = new ExpirySuspension(Duration.ofMinutes(1));
         configured.onStall();

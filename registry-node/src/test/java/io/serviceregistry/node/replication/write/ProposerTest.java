@@ -133,6 +133,19 @@ class ProposerTest {
         }
 
         @Test
+        void aSuspensionOfExpiryEndsWithTheTerm() {
+            consensus.becomeLeader(4);
+            proposer.suspension().onOverload("n2");
+            runRound();
+            assertThat(proposer.suspension().reason()).contains("n2");
+
+            proposer.endTerm();
+
+            assertThat(proposer.suspension().reason()).isEmpty();
+            assertThat(proposer.suspension().elapse(TICK.toNanos())).isEqualTo(TICK.toNanos());
+        }
+
+        @Test
         void neverPassesTasksAViewOlderThanAtTermStart() {
             consensus.becomeLeader(4);
             task.onBegin = () -> log.apply(0, WriteFixtures.register("i-1", 10_000, 0));
