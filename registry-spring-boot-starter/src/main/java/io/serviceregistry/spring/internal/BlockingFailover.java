@@ -42,7 +42,8 @@ class BlockingFailover extends BlockingLoadBalancerClient {
             try {
                 return super.execute(service, call.chosen(), request);
             } catch (IOException | RuntimeException failure) {
-                if (!call.failOver(services, http.get().getHttpMethod().name(), failure)) {
+                if (!RepeatableRequestFactory.isRepeatableAfter(failure)
+                        || !call.failOver(services, http.get().getHttpMethod().name(), failure)) {
                     throw failure;
                 }
                 try (var scope = call.bindToThread()) {
