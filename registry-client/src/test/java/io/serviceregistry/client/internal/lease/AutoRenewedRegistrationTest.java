@@ -23,6 +23,7 @@ import io.serviceregistry.client.testkit.ManualScheduler;
 import io.serviceregistry.client.testkit.TestResponses;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DeregisterResponse;
+import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.RegisterRequest;
@@ -216,6 +217,28 @@ class AutoRenewedRegistrationTest {
             scheduler.advance(Duration.ofHours(1));
             assertThat(registry.sent(RegisterRequest.class)).hasSize(1);
             assertThat(streams.sent()).hasSize(1);
+        }
+
+        @Test
+        void reclaimsItsIdOnlyWhenTheSuccessorHasExpiredAndIsNotRetained() {
+            start().reclaimWhenVacant();
+            scheduler.advance(Duration.ofSeconds(1));
+            streams.outcomes(leaseId -> leaseId == 1 ? RenewalStatus.REPLACED : RenewalStatus.RENEWED);
+            Instance.Builder successor =
+                    Instance.newBuilder().setLeaseId(7).setStatus(EffectiveStatus.EFFECTIVE_STATUS_DOWN);
+            registry.onGet(request ->
+                    GetInstanceResponse.newBuilder().setInstance(successor).build());
+            scheduler.advance(Duration.ofMinutes(1));
+            successor.setStatus(EffectiveStatus.EFFECTIVE_STATUS_LAPSED).setHealthy(true);
+            scheduler.advance(Duration.ofMinutes(1));
+            assertThat(registry.sent(RegisterRequest.class)).hasSize(1);
+
+            successor.setHealthy(false);
+            scheduler.advance(Duration.ofSeconds(7));
+
+            assertThat(registry.sent(RegisterRequest.class))
+                    .extracting(RegisterRequest::getPreviousLeaseId)
+                    .containsExactly(0L, 7L);
         }
 
         @Test
