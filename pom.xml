@@ -602,6 +602,10 @@
               <exclude>**/*SmokeTest.java</exclude>
               <exclude>**/*ClusterTest.java</exclude>
               <exclude>**/*IntegrationTest.java</exclude>
+              <!-- These check the code's structure and the checkers, and take long. The profile "thorough" runs them. -->
+              <exclude>**/ArchitectureTest.java</exclude>
+              <exclude>**/TestStyleTest.java</exclude>
+              <exclude>**/Injected*BugsSimulation.java</exclude>
             </excludes>
             <trimStackTrace>false</trimStackTrace>
             <!-- Only failures and totals are printed. The rest is in target/surefire-reports. -->
@@ -773,10 +777,6 @@
           <name>!quick</name>
         </property>
       </activation>
-      <modules>
-        <module>registry-client/shaded</module>
-        <module>registry-spring-boot-starter/boot4</module>
-      </modules>
       <build>
         <plugins>
           <plugin>
@@ -784,6 +784,35 @@
             <artifactId>maven-failsafe-plugin</artifactId>
           </plugin>
         </plugins>
+      </build>
+    </profile>
+    <!-- `mvn -B -Dthorough verify`: adds the remaining seeds (SeedCount), the slow unit tests and the shaded client. -->
+    <profile>
+      <id>thorough</id>
+      <activation>
+        <property>
+          <name>thorough</name>
+        </property>
+      </activation>
+      <modules>
+        <module>registry-client/shaded</module>
+      </modules>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <excludes combine.self="override">
+                  <exclude>**/*SmokeTest.java</exclude>
+                  <exclude>**/*ClusterTest.java</exclude>
+                  <exclude>**/*IntegrationTest.java</exclude>
+                </excludes>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
     </profile>
     <!-- `mvn -B -Dcluster verify`: *ClusterTest and *IntegrationTest instead of the default tests. -Dgroups=TAG selects long ones. -->
@@ -794,6 +823,9 @@
           <name>cluster</name>
         </property>
       </activation>
+      <modules>
+        <module>registry-spring-boot-starter/boot4</module>
+      </modules>
       <properties>
         <groups>!long-form &amp; !planted-faults</groups>
       </properties>
@@ -829,6 +861,10 @@
           <name>lint</name>
         </property>
       </activation>
+      <modules>
+        <module>registry-client/shaded</module>
+        <module>registry-spring-boot-starter/boot4</module>
+      </modules>
       <properties>
         <!-- Error Prone's default errors, and no warnings. The next property promotes the warnings that indicate a bug. -->
         <lint.error-prone>-Xplugin:ErrorProne -XepDisableAllWarnings -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true ${lint.promoted}</lint.error-prone>

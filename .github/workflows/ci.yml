@@ -121,7 +121,7 @@ jobs:
           # On macOS, this selects bash 3.2 and the BSD tools even if Homebrew has others.
           export PATH=$JAVA_HOME/bin:/bin:/usr/bin:$PATH
           .ci/workstation-smoke
-          mvn -B -ntp verify
+          mvn -B -ntp -Dthorough verify
       - name: Upload test reports
         if: failure() || cancelled()
         uses: actions/upload-artifact@v6

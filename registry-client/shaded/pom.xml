@@ -18,7 +18,6 @@
   <properties>
     <java.module.name>io.serviceregistry.client</java.module.name>
     <shaded.package>io.serviceregistry.client.internal.shaded</shaded.package>
-    <shaded.phase>package</shaded.phase>
   </properties>
 
   <dependencies>
@@ -46,7 +45,6 @@
         <executions>
           <execution>
             <id>default-jar</id>
-            <phase>${shaded.phase}</phase>
             <configuration>
               <!-- Otherwise the shaded jar of the previous build would be an input of this one. -->
               <forceCreation>true</forceCreation>
@@ -60,7 +58,7 @@
         <version>3.6.2</version>
         <executions>
           <execution>
-            <phase>${shaded.phase}</phase>
+            <phase>package</phase>
             <goals>
               <goal>shade</goal>
             </goals>
@@ -161,19 +159,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- No cluster test uses this jar. .ci/applications tests it. -->
-    <profile>
-      <id>cluster</id>
-      <activation>
-        <property>
-          <name>cluster</name>
-        </property>
-      </activation>
-      <properties>
-        <shaded.phase>none</shaded.phase>
-      </properties>
-    </profile>
-  </profiles>
 </project>

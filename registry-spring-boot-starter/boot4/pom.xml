@@ -123,7 +123,7 @@
   </build>
 
   <profiles>
-    <!-- Only the cluster tests of registration and health, which differ most between the Spring Boot versions.
+    <!-- All unit tests, but only the cluster tests of registration and health, which differ most between the Spring Boot versions.
          -Dit.test selects the others, as the lane long-spring does. -->
     <profile>
       <id>cluster</id>
@@ -134,6 +134,12 @@
       </activation>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </plugin>
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>

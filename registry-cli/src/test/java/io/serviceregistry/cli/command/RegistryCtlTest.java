@@ -45,14 +45,15 @@ class RegistryCtlTest {
     /** Every example in the help must parse, because users copy it. */
     @Test
     void everyHelpHasAnExample() {
-        for (CommandSpec command : allSubcommands(program())) {
+        CommandLine program = program();
+        for (CommandSpec command : allSubcommands(program)) {
             String example = command.usageMessage().footer()[0];
             assertThat(example).startsWith("  " + command.qualifiedName()).hasSizeLessThan(80);
             // Split the example as a shell would. The pattern handles the quoted arguments, which have three words.
             String[] words = example.replaceAll("\"(\\S+) (\\S+) (\\S+)\"", "$1\u00a0$2\u00a0$3")
                     .strip()
                     .split(" ");
-            CommandLine.ParseResult parsed = program().parseArgs(Arrays.copyOfRange(words, 1, words.length));
+            CommandLine.ParseResult parsed = program.parseArgs(Arrays.copyOfRange(words, 1, words.length));
             assertThat(parsed.errors()).as(example).isEmpty();
         }
     }

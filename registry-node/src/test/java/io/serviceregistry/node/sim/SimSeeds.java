@@ -1,5 +1,6 @@
 package io.serviceregistry.node.sim;
 
+import io.serviceregistry.node.testkit.SeedCount;
 import java.util.stream.LongStream;
 
 /** Selects the seeds of a simulation and runs them, adding the command that reproduces a failure to its message. */
@@ -11,7 +12,7 @@ final class SimSeeds {
         Long only = Long.getLong("seed");
         return only != null
                 ? new long[] {only}
-                : LongStream.rangeClosed(1, Integer.getInteger("seeds", count)).toArray();
+                : LongStream.rangeClosed(1, SeedCount.of(count)).toArray();
     }
 
     /** Runs the simulation for one seed. A failure message includes the seed. */

@@ -13,7 +13,7 @@ import java.util.function.LongConsumer;
 public final class SeededProperty {
     private SeededProperty() {}
 
-    /** Checks a property with seeds 1 to {@code fixed}, and with one random seed. */
+    /** Checks a property with the first {@link SeedCount} of {@code fixed} seeds, and with one random seed. */
     public static void check(Class<?> test, int fixed, LongConsumer property) {
         for (long seed : seeds(fixed)) {
             try {
@@ -53,7 +53,7 @@ public final class SeededProperty {
             return List.of(Long.parseLong(given));
         }
         List<Long> seeds = new ArrayList<>();
-        for (long seed = 1; seed <= Integer.getInteger("seeds", fixed); seed++) {
+        for (long seed = 1; seed <= SeedCount.of(fixed); seed++) {
             seeds.add(seed);
         }
         seeds.add(new SplittableRandom().nextLong(1_000_000_000));

@@ -20,6 +20,7 @@ import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.RandomLog;
 import io.serviceregistry.node.testkit.RandomLog.LogEntry;
+import io.serviceregistry.node.testkit.SeedCount;
 import io.serviceregistry.proto.log.v1.Entry;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Test;
 
 /** Differential test of the model against the node's independently written state machine, on random logs. */
 class ModelMatchesNodeTest {
-    private static final int SEEDS = Integer.getInteger("seeds", 500);
+    private static final int SEEDS = SeedCount.of(500);
     private static final int ENTRIES = 100;
     private static final int FULL_COMPARE_EVERY = 10;
 

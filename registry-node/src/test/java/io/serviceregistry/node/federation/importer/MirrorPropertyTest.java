@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 /** Connects a mirror to a real state machine and watch hub, with random changes, delays and disconnects. */
 class MirrorPropertyTest {
     private static final int STEPS = 120;
-    private static final int FIXED_SEEDS = 3;
+    private static final int FIXED_SEEDS = 15;
 
     @Test
     void aMirrorEqualsItsRemoteAtEachRevisionThatItReaches() {
