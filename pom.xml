@@ -85,6 +85,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <swagger-parser.version>2.1.48</swagger-parser.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <playwright.version>1.62.0</playwright.version>
     <protoc.version>${protobuf.version}</protoc.version>
     <!-- The newest generator with a published Linux binary. Its output also runs on later gRPC versions. -->
@@ -851,6 +853,56 @@
             </plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+    <!-- Mutation testing with PIT, instead of the tests. .ci/mutation-test selects the classes. -->
+    <profile>
+      <id>mutation</id>
+      <activation>
+        <property>
+          <name>mutation</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${pitest.version}</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${pitest-junit5.version}</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <threads>2</threads>
+              <outputFormats>CSV,HTML</outputFormats>
+              <!-- Only fast tests take part. -->
+              <excludedTestClasses>*ClusterTest*,*IntegrationTest*,*SmokeTest*,*Simulation*,*FuzzTest*,*ArchitectureTest,*TestStyleTest</excludedTestClasses>
+              <jvmArgs>${test.jvm.heap},${test.jvm.compiler},-XX:+UseSerialGC,-Dseed=1</jvmArgs>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <!-- `mvn -B -Dlint test-compile`: format, dependency rules, javac warnings, Error Prone and NullAway. Every finding is an error. -->
