@@ -33,7 +33,7 @@ has_second_operand() {
   while (($# > 0)); do
     case $1 in
       --) ((operands += $# - 1)); break ;;
-      --keep-alive | --if-absent | --no-port-check | --verbose | -*=* | -[!-]?*) ;;
+      --keep-alive | --if-absent | --no-port-check | --probe-skip-verify | --verbose | -*=* | -[!-]?*) ;;
       -*) shift ;;
       *) ((operands += 1)) ;;
     esac
