@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.metrics.MetricHistory;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.metrics.RequestMetrics;
@@ -35,6 +36,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** Builds a node's servers for clients: gRPC, HTTP and each enabled {@link OptionalProtocol}. All call the same API operations. */
@@ -80,7 +82,13 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                         node.threads.rpcRenewals(), node.threads.rpc(), operations.registrations()::pendingWrites)));
         List<ProtocolServer> servers = new ArrayList<>();
         HttpServersBuilder http = new HttpServersBuilder(config, node.tls, node.quotas);
-        http.add(() -> routes(api, new MetricsRoutes(diagnostics, scraper, node.threads.scrapes())));
+        http.add(() -> routes(
+                context(calls),
+                api,
+                new MetricsRoutes(diagnostics, scraper, node.threads.scrapes()),
+                metricHistory(),
+                node.tls.mode(),
+                node.threads.searches()));
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class)) {
             http.add(protocol.api(), protocol.routes().apply(context(calls), servers::add));
         }
@@ -114,32 +122,40 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                 new Random(new SecureRandom().nextLong()));
     }
 
-    private List<HttpRoutes> routes(List<BindableService> api, MetricsRoutes metricsRoutes) {
+    /** Returns the routes of the main HTTP port, apart from those of optional protocols. */
+    static List<HttpRoutes> routes(
+            ProtocolContext node,
+            List<BindableService> api,
+            MetricsRoutes metricsRoutes,
+            MetricHistory history,
+            NodeTlsMode tls,
+            Executor searches) {
+        ApiOperations operations = node.operations();
         return List.of(
                 new NodeHealthRoutes(operations.administration()::self),
                 metricsRoutes,
-                new ScrapeTargetRoutes(operations.discovery(), node.threads.scrapes()),
+                new ScrapeTargetRoutes(operations.discovery(), node.background()),
                 new RestRoutes(
                         new InProcessGrpcInvoker(api, maxRestResponseBytes()),
-                        node.roster.id(),
-                        node.threads.rpc(),
+                        node.cluster().id(),
+                        node.rpc(),
                         new SecureRandom()),
                 new SimpleApiRoutes(
                         operations.registrations(),
                         operations.discovery(),
                         operations.administration()::self,
-                        new Random(new SecureRandom().nextLong())),
-                new UiRoutes(node.roster, node.tls.mode()),
-                new UiDataRoutes(operations.discovery().catalog(), node.threads.searches(), node.clock),
-                metricHistory());
+                        node.random()),
+                new UiRoutes(node.cluster(), tls),
+                new UiDataRoutes(operations.discovery().catalog(), searches, node.clock()),
+                new MetricHistoryRoutes(operations.administration(), history));
     }
 
-    private HttpRoutes metricHistory() {
+    private MetricHistory metricHistory() {
         AdminOperations admin = operations.administration();
         MetricHistory history = new MetricHistory(
                 metrics, () -> admin.self().ready(), () -> admin.self().instances(), node.clock);
         var unused = node.threads.timer().scheduleWithFixedDelay(history::tick, 0, 1, TimeUnit.SECONDS);
-        return new MetricHistoryRoutes(admin, history);
+        return history;
     }
 
     /**
