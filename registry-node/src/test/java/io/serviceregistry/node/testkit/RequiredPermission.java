@@ -51,6 +51,30 @@ public enum RequiredPermission {
         return grants;
     }
 
+    /**
+     * Returns the grants for {@link #tokenForOneService}. Each has only the verbs of its permission, so that a list that is filtered by
+     * another verb is empty. If the permission has no verb, the grant has DISCOVER.
+     */
+    static List<SetGrant> grantsForOneService() {
+        List<SetGrant> grants = new ArrayList<>();
+        for (RequiredPermission permission : values()) {
+            List<AccessVerb> verbs =
+                    Stream.of(AccessVerb.values()).filter(permission::is).toList();
+            List<AccessRule> rules = new ArrayList<>();
+            rules.add(new AccessRule(verbs.isEmpty() ? List.of(AccessVerb.DISCOVER) : verbs, "default", Team.OWN));
+            if (permission == LOCK) {
+                rules.add(AuthFixtures.rule(AccessVerb.LOCK, "consul/" + Team.OWN)); // the name of a Consul session
+            }
+            grants.add(AuthFixtures.grant("one-" + permission, rules.toArray(AccessRule[]::new)));
+        }
+        return grants;
+    }
+
+    /** Returns a token that has this permission only on the service of {@link Team#own}. */
+    public String tokenForOneService() {
+        return AuthFixtures.token("one-" + this);
+    }
+
     /** Returns the expected outcome by token: no token, an invalid one, one without the permission, and one with it. */
     public Map<String, Verdict> verdicts() {
         Map<String, Verdict> verdicts = new LinkedHashMap<>();

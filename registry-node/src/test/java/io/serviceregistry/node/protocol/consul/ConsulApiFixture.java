@@ -15,9 +15,6 @@ import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.net.limits.ClientBacklog;
-import io.serviceregistry.node.net.listener.CallMetricsRecorder;
-import io.serviceregistry.node.protocol.common.ProtocolContext;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.HttpServerFixture;
@@ -30,9 +27,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 
 /** Runs the Consul API on a loopback socket over a single-node log, and sends requests to it. JSON is written with single quotes. */
 public final class ConsulApiFixture implements AutoCloseable {
@@ -61,19 +56,7 @@ public final class ConsulApiFixture implements AutoCloseable {
                 NodeConfigs.with("consul: {enabled: true, bridge: '" + bridge.orElse("") + "'}")
                         .consul(),
                 MAX_WAITING,
-                new ProtocolContext(
-                        node.useCases,
-                        node.admission,
-                        GrpcApiFixture.CLUSTER,
-                        node.consensus,
-                        node.responseMemory,
-                        new ClientBacklog(node.clock),
-                        CallMetricsRecorder.NONE,
-                        node.clock,
-                        name -> Executors.defaultThreadFactory(),
-                        Runnable::run,
-                        Runnable::run,
-                        new Random(1)));
+                node.protocolContext());
         http = HttpServerFixture.open(node.responseMemory, any -> server -> {
             new CrossOriginPolicy(GrpcApiFixture.CLUSTER, PlaintextFixtures.TLS.mode(), WebUiConfig.DEFAULT)
                     .addTo(server);

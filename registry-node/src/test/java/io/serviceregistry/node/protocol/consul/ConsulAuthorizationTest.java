@@ -11,14 +11,20 @@ import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.RequestScope;
 import io.serviceregistry.node.testkit.RequiredPermission;
+import io.serviceregistry.node.testkit.TeamData;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 
 /** Tests the Consul API with access control enforced. */
 class ConsulAuthorizationTest {
-    private final ConsulApiFixture agent = new ConsulApiFixture();
+    private ConsulApiFixture agent = new ConsulApiFixture();
 
     ConsulAuthorizationTest() throws Exception {
         agent.register("'Name':'secret','Check':{'TTL':'1h'}");
@@ -37,13 +43,49 @@ class ConsulAuthorizationTest {
     @Test
     void eachOperationRequiresItsPermission() throws Exception {
         agent.node.applyAsOperator(RequiredPermission.grants().toArray(Command[]::new));
-        assertThat(((ConsulRoutes) agent.api.routes()).operations())
-                .hasSameSizeAs(ConsulPermissionTable.TABLE.lines().toList())
-                .allSatisfy(operation ->
-                        assertThat(ConsulPermissionTable.TABLE).contains(operation.method() + " " + operation.path()));
         ConsulPermissionTable.verifyAllOperations(
                 false,
                 (token, method, path, body) -> agent.send(method + ' ' + path + ' ' + body, "X-Consul-Token", token));
+    }
+
+    @Test
+    void everyOperationIsInTheTable() {
+        List<ConsulOperation> operations = ((ConsulRoutes) agent.api.routes()).operations();
+
+        assertThat(ConsulPermissionTable.rows().stream()
+                        .map(row -> row.request().split("[ ?]", 3))
+                        .map(request -> operations.stream()
+                                .filter(each -> each.method().name().equals(request[0]) && each.matches(request[1]))
+                                .findFirst()
+                                .orElseThrow()))
+                .hasSameElementsAs(operations);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> eachOperationLimitsATokenToItsService() throws Exception {
+        agent.close();
+        agent = new ConsulApiFixture(Optional.empty(), true);
+        TeamData data = new TeamData(agent.node, team -> {
+            String[] root = tokenHeader("root");
+            agent.register(team.expand("'Name':'$service','Check':{'TTL':'1h','Status':'passing'}"), root);
+            agent.put(team.expand("catalog/register {'Node':'$service','Address':'h'}"), root);
+            String session = agent.send(team.expand("PUT session/create {'Node':'$service','NodeChecks':[]}"), root);
+            team.set(
+                    "uuid",
+                    ConsulApiFixture.json(session.substring("200 ".length()))
+                            .get("ID")
+                            .asText());
+        });
+        RequestScope.Client client = (token, request) -> {
+            var response = agent.sendAsync(request, "X-Consul-Token", token).join();
+            return RequestScope.Response.ofHttp(response.statusCode(), response.body());
+        };
+        return ConsulPermissionTable.rows().stream()
+                .flatMap(row -> Stream.of("", "?dc=west")
+                        .filter(query -> query.isEmpty() || readsMirror(row.request()))
+                        .map(query -> row.request() + query)
+                        .map(request -> DynamicTest.dynamicTest(
+                                request, () -> row.scope().verify(row.permission(), request, data, client))));
     }
 
     @Test
@@ -110,6 +152,11 @@ class ConsulAuthorizationTest {
         agent.node.applyAsOperator(new RevokeGrant("token:all"));
         agent.add(ConsulApiFixture.nonConsulInstance("secret", "p1"));
         assertThat(waiting.join().statusCode()).isEqualTo(403);
+    }
+
+    /** Returns true if the request can read the mirror, in which the instances of the shared node have no checks. */
+    private static boolean readsMirror(String request) {
+        return request.matches("GET (catalog|health|query)/.*") && !request.contains("health/node/127.0.0.1");
     }
 
     private static String[] tokenHeader(String name) {

@@ -2,13 +2,15 @@ package io.serviceregistry.node.protocol.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.testkit.RequestScope;
 import io.serviceregistry.node.testkit.RequiredPermission;
 import io.serviceregistry.node.testkit.RequiredPermission.Verdict;
+import io.serviceregistry.node.testkit.Team;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The permission that each Consul API operation requires. {@link ConsulAuthorizationTest} fails if an operation is missing here. */
+/** The permission and the {@link RequestScope} of each Consul API operation. {@link ConsulAuthorizationTest} fails if an operation is missing here. */
 public final class ConsulPermissionTable {
     /** The routes that the Consul API registers with the HTTP server. The API dispatches to the operations behind them itself. */
     public static final List<String> ROUTES = Stream.concat(
@@ -17,58 +19,69 @@ public final class ConsulPermissionTable {
             .toList();
 
     /**
-     * The required permission and a valid request for each operation. {@link ConsulKvApiTest} covers the permissions that apply with a bridge.
+     * A row ends with a valid request, which has the variables of a {@link Team}. All teams share the caller's Consul node. {@link
+     * ConsulKvApiTest} covers the permissions that apply with a bridge.
      */
-    static final String TABLE = """
-            REGISTER  PUT agent/service/register {'Name':'a'}
-            REGISTER  PUT agent/check/register {'Name':'a','ServiceID':'a','TTL':'9s'}
-            REGISTER  PUT agent/check/pass/a
-            REGISTER  PUT agent/check/warn/a
-            REGISTER  PUT agent/check/fail/a
-            REGISTER  PUT agent/check/update/a {'Status':'passing'}
-            REGISTER  PUT agent/check/deregister/a
-            REGISTER  PUT agent/service/maintenance/a?enable=true
-            REGISTER  PUT agent/maintenance?enable=true
-            REGISTER  PUT agent/service/deregister/a
-            REGISTER  PUT catalog/register {'Node':'n','Address':'h','Service':{'Service':'a'}}
-            REGISTER  PUT catalog/deregister {'Node':'n'}
-            REGISTER  PUT agent/heartbeat {'TTL':'1h'}
-            REGISTER  PUT agent/leave
-            ANY_GRANT GET agent/services
-            ANY_GRANT GET agent/checks
-            ANY_GRANT GET agent/service/a
-            ANY_GRANT GET agent/health/service/id/a
-            ANY_GRANT GET agent/health/service/name/a
-            ANY_GRANT GET agent/self
-            ANY_GRANT GET agent/members
-            PUBLIC    GET status/leader
-            ANY_GRANT GET status/peers
-            ANY_GRANT GET catalog/datacenters
-            NOTHING   GET catalog/services
-            DISCOVER  GET catalog/service/a
-            DISCOVER  GET catalog/nodes
-            DISCOVER  GET catalog/node/a
-            DISCOVER  GET catalog/node-services/a
-            DISCOVER  GET catalog/connect/a
-            DISCOVER  GET health/connect/a
-            DISCOVER  GET health/service/a
-            DISCOVER  GET health/checks/a
-            DISCOVER  GET health/node/a
-            DISCOVER  GET health/state/any
-            DISCOVER  GET query/a/execute
-            KV_READ   GET kv/a
-            KV_WRITE  PUT kv/a
-            KV_WRITE  DELETE kv/a
-            KV_WRITE  PUT txn [{'KV':{'Verb':'delete','Key':'a'}}]
-            LOCK      GET session/info/a
-            LOCK      GET session/node/a
-            LOCK      GET session/list
-            LOCK      PUT session/create
-            LOCK      PUT session/renew/a
-            LOCK      PUT session/destroy/a
-            KV_READ   GET event/list
-            KV_WRITE  PUT event/fire/a
+    private static final String TABLE = """
+            REGISTER  NAMED  PUT agent/service/register {'Name':'$service'}
+            REGISTER  HIDDEN PUT agent/check/register {'Name':'a','ServiceID':'$service','TTL':'1h'}
+            REGISTER  HIDDEN PUT agent/check/pass/service:$service
+            REGISTER  HIDDEN PUT agent/check/warn/service:$service
+            REGISTER  HIDDEN PUT agent/check/fail/service:$service
+            REGISTER  HIDDEN PUT agent/check/update/service:$service {'Status':'passing'}
+            REGISTER  HIDDEN PUT agent/check/deregister/service:$service
+            REGISTER  HIDDEN PUT agent/service/maintenance/$service?enable=true
+            REGISTER  BROAD  PUT agent/maintenance?enable=true
+            REGISTER  HIDDEN PUT agent/service/deregister/$service
+            REGISTER  NAMED  PUT catalog/register {'Node':'n','Address':'h','Service':{'Service':'$service'}}
+            REGISTER  NAMED  PUT catalog/register {'Node':'$service','Address':'h'}
+            REGISTER  HIDDEN PUT catalog/deregister {'Node':'127.0.0.1','ServiceID':'$service'}
+            REGISTER  BROAD  PUT catalog/deregister {'Node':'127.0.0.1'}
+            REGISTER  BROAD  PUT agent/heartbeat {'TTL':'1h'}
+            REGISTER  BROAD  PUT agent/leave
+            ANY_GRANT LIST   GET agent/services
+            ANY_GRANT LIST   GET agent/checks
+            ANY_GRANT HIDDEN GET agent/service/$service
+            ANY_GRANT HIDDEN GET agent/health/service/id/$service
+            ANY_GRANT HIDDEN GET agent/health/service/name/$service
+            ANY_GRANT NONE   GET agent/self
+            ANY_GRANT NONE   GET agent/members
+            PUBLIC    NONE   GET status/leader
+            ANY_GRANT NONE   GET status/peers
+            ANY_GRANT NONE   GET catalog/datacenters
+            NOTHING   LIST   GET catalog/services
+            DISCOVER  NAMED  GET catalog/service/$service
+            DISCOVER  LIST   GET catalog/nodes
+            DISCOVER  LIST   GET catalog/node/127.0.0.1
+            DISCOVER  HIDDEN GET catalog/node/$label.example
+            DISCOVER  LIST   GET catalog/node-services/127.0.0.1
+            DISCOVER  NAMED  GET catalog/connect/$service
+            DISCOVER  NAMED  GET health/connect/$service
+            DISCOVER  NAMED  GET health/service/$service
+            DISCOVER  NAMED  GET health/checks/$service
+            DISCOVER  LIST   GET health/node/127.0.0.1
+            DISCOVER  HIDDEN GET health/node/$label.example
+            DISCOVER  LIST   GET health/state/any
+            DISCOVER  NAMED  GET query/$service/execute
+            KV_READ   NAMED  GET kv/$service
+            KV_READ   LIST   GET kv/?recurse
+            KV_READ   LIST   GET kv/?keys
+            KV_WRITE  NAMED  PUT kv/$service
+            KV_WRITE  NAMED  DELETE kv/$service
+            KV_WRITE  BROAD  DELETE kv/$service?recurse
+            KV_WRITE  NAMED  PUT txn [{'KV':{'Verb':'delete','Key':'$service'}}]
+            LOCK      HIDDEN GET session/info/$uuid
+            LOCK      HIDDEN GET session/node/$service
+            LOCK      LIST   GET session/list
+            LOCK      NAMED  PUT session/create {'Node':'$service','NodeChecks':[]}
+            LOCK      NAMED  PUT session/renew/$uuid
+            LOCK      NAMED  PUT session/destroy/$uuid
+            KV_READ   BROAD  GET event/list
+            KV_WRITE  BROAD  PUT event/fire/$service
             """;
+
+    /** A row of the table. The request has a method, a path below {@code /v1/} and an optional body. */
+    record Row(RequiredPermission permission, RequestScope scope, String request) {}
 
     /** A client of a registry that enforces access control and has the grants of {@link RequiredPermission#grants}. */
     public interface Client {
@@ -78,17 +91,26 @@ public final class ConsulPermissionTable {
 
     private ConsulPermissionTable() {}
 
+    static List<Row> rows() {
+        return TABLE.lines()
+                .map(line -> line.split(" +", 3))
+                .map(row -> new Row(RequiredPermission.valueOf(row[0]), RequestScope.valueOf(row[1]), row[2]))
+                .toList();
+    }
+
     /** Calls each operation without a token, with an invalid token, without the required permission, and with it. */
     public static void verifyAllOperations(boolean kvEnabled, Client client) throws Exception {
-        // Without the store, its endpoints are empty and require only a grant.
-        String table = kvEnabled ? TABLE : TABLE.replaceAll("(?m)^(KV_READ|KV_WRITE|LOCK) ", "ANY_GRANT ");
-        for (String line : table.lines().toList()) {
-            String[] row = (line.replace('\'', '"') + ' ').split(" +", 4);
-            for (Map.Entry<String, Verdict> caller :
-                    RequiredPermission.valueOf(row[0]).verdicts().entrySet()) {
-                boolean asOwner = row[2].startsWith("health/checks") && caller.getValue() == Verdict.DENIED;
-                assertThat(client.send(caller.getKey(), row[1], "/v1/" + row[2], row[3]))
-                        .as("%s by %s", line, caller.getKey())
+        for (Row row : rows()) {
+            String[] request = (Team.own().expand(row.request()).replace('\'', '"') + ' ').split(" +", 3);
+            // Without the store, its endpoints are empty and require only a grant.
+            RequiredPermission permission =
+                    kvEnabled || !row.permission().name().matches("KV_.*|LOCK")
+                            ? row.permission()
+                            : RequiredPermission.ANY_GRANT;
+            for (Map.Entry<String, Verdict> caller : permission.verdicts().entrySet()) {
+                boolean asOwner = request[1].startsWith("health/checks") && caller.getValue() == Verdict.DENIED;
+                assertThat(client.send(caller.getKey(), request[0], "/v1/" + request[1], request[2]))
+                        .as("%s by %s", row.request(), caller.getKey())
                         .matches(
                                 caller.getValue() == Verdict.ALLOWED || asOwner
                                         ? "(200|404) .*|400 .* without kv.enabled or consul.bridge"

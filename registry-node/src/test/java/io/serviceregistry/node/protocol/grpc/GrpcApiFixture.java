@@ -58,7 +58,9 @@ import io.serviceregistry.node.feed.ChangeFeed;
 import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.mirror.MirrorReport;
 import io.serviceregistry.node.mirror.MirrorSet;
+import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
+import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.peer.OriginSource;
@@ -66,6 +68,7 @@ import io.serviceregistry.node.peer.PeerGrpcService;
 import io.serviceregistry.node.peer.PeerGrpcService.ForwardedWriteHandler;
 import io.serviceregistry.node.peer.PeerGrpcService.ReadIndexProvider;
 import io.serviceregistry.node.peer.PeerServer;
+import io.serviceregistry.node.protocol.common.ProtocolContext;
 import io.serviceregistry.node.protocol.grpc.service.BidiStreamGrpcService;
 import io.serviceregistry.node.protocol.grpc.service.PublicGrpcServices;
 import io.serviceregistry.node.protocol.xds.XdsServer;
@@ -92,6 +95,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -105,6 +109,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /**
  * A complete gRPC server on loopback, backed by a single-node in-memory log. Tests may set its fields at any time. Also used to test other
@@ -136,6 +141,7 @@ public final class GrpcApiFixture implements AutoCloseable {
     public volatile CompletableFuture<CatalogView> barrier = new CompletableFuture<>();
     public final ManualReadiness readiness = new ManualReadiness();
     public volatile OptionalLong ageMillis = OptionalLong.of(250);
+    public volatile List<String> heldServices = List.of("default/payments");
     volatile Duration lastReadTimeout = Duration.ZERO;
     /** Runs before each read barrier, to simulate changes that the node learns of only from the leader. */
     public volatile Runnable beforeBarrier = () -> {};
@@ -167,6 +173,7 @@ public final class GrpcApiFixture implements AutoCloseable {
     private final Executor backupThreads = task -> new Thread(task, "backup").start();
     public final ApiOperations useCases;
     public final List<BindableService> services;
+    public final MirrorSet mirrors;
     public final XdsServer xds;
     /** The services of the gRPC port: those of the public API, and xDS. */
     final List<BindableService> allServices;
@@ -216,7 +223,7 @@ public final class GrpcApiFixture implements AutoCloseable {
         DiscoveryOperations discovery =
                 new DiscoveryOperations("local", new LocalCatalogSource(reads, admission, feed, hub));
         WatchOperations watches = new WatchOperations("local", reads, admission, hub);
-        MirrorSet mirrors = new MirrorSet(
+        mirrors = new MirrorSet(
                 Duration.ofSeconds(30),
                 Long.MAX_VALUE,
                 clock,
@@ -365,6 +372,33 @@ public final class GrpcApiFixture implements AutoCloseable {
         return ClientInterceptors.intercept(channel, AuthFixtures.bearerInterceptor(token));
     }
 
+    /** Returns the components with which a protocol serves this node. Its pools run tasks on the calling thread. */
+    public ProtocolContext protocolContext() {
+        return new ProtocolContext(
+                useCases,
+                admission,
+                CLUSTER,
+                consensus,
+                responseMemory,
+                new ClientBacklog(clock),
+                CallMetricsRecorder.NONE,
+                clock,
+                name -> Executors.defaultThreadFactory(),
+                Runnable::run,
+                Runnable::run,
+                new Random(1));
+    }
+
+    /** Waits until the server has noticed that its clients closed their watches. */
+    public void awaitNoWatches() {
+        Awaitility.await()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> hub.open() == 0);
+    }
+
     public HostPort peerAddress() {
         return address(InetAddress.getLoopbackAddress().getHostAddress(), peers.port());
     }
@@ -384,7 +418,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 1,
                 2,
                 3,
-                List.of("default/payments"),
+                heldServices,
                 4,
                 5,
                 6,

@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grpc.CallOptions;
@@ -10,17 +11,22 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.serviceregistry.node.api.request.ApiRequestKind;
-import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.xds.TestXdsClient;
 import io.serviceregistry.node.protocol.xds.XdsServer;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.RequestScope;
+import io.serviceregistry.node.testkit.RequestScope.Response;
 import io.serviceregistry.node.testkit.RequiredPermission;
 import io.serviceregistry.node.testkit.RequiredPermission.Verdict;
+import io.serviceregistry.node.testkit.Team;
+import io.serviceregistry.node.testkit.TeamData;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -31,88 +37,105 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Lists every gRPC method with its required permission and its admission control action. A method that is missing from the table fails the
- * build.
+ * Lists every gRPC method with its required permission, its admission control action and its {@link RequestScope}. A method that is missing
+ * from the table fails the build.
  */
 class GrpcAuthorizationTest {
-    private static final List<Row> TABLE = List.of(
-            new Row("Register", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),
-            new Row("ImportInstance", RequiredPermission.REGISTER, ApiRequestKind.RENEW),
-            new Row("Update", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),
-            new Row("ReportCheck", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),
-            new Row("Deregister", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),
-            new Row("Renew", RequiredPermission.RENEW, ApiRequestKind.RENEW),
-            new Row("KeepAlive", RequiredPermission.RENEW, ApiRequestKind.RENEW),
-            new Row("Discover", RequiredPermission.DISCOVER, ApiRequestKind.READ),
-            new Row("GetInstance", RequiredPermission.DISCOVER, ApiRequestKind.READ),
-            new Row("ListServices", RequiredPermission.DISCOVER, ApiRequestKind.READ),
-            new Row("ListNamespaces", RequiredPermission.DISCOVER, ApiRequestKind.READ),
-            new Row("ListChanges", RequiredPermission.DISCOVER, ApiRequestKind.READ),
-            new Row("Watch", RequiredPermission.DISCOVER, ApiRequestKind.WATCH),
-            new Row("StreamAggregatedResources", RequiredPermission.DISCOVER, ApiRequestKind.WATCH),
-            new Row("Status", RequiredPermission.ANY_GRANT, ApiRequestKind.LOOK),
-            new Row("ListMembers", RequiredPermission.ANY_GRANT, ApiRequestKind.LOOK),
-            new Row("ListClusterEvents", RequiredPermission.ANY_GRANT, ApiRequestKind.LOOK),
-            new Row("TransferLeadership", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
-            new Row("AddMember", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
-            new Row("RemoveMember", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
-            new Row("ReplaceMember", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
-            new Row("FinalizeUpgrade", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
-            new Row("SetOverride", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
-            new Row("ClearOverride", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
-            new Row("SearchHistory", RequiredPermission.HISTORY, ApiRequestKind.READ),
-            new Row("ListLosses", RequiredPermission.INCIDENTS, ApiRequestKind.READ),
-            new Row("ListHolds", RequiredPermission.INCIDENTS, ApiRequestKind.READ),
-            new Row("ExtendHold", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
-            new Row("ReleaseHold", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
-            new Row("ListOverrides", RequiredPermission.OPERATE, ApiRequestKind.READ),
-            new Row("SetWeightOverride", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
-            new Row("ClearWeightOverride", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
-            new Row("ListWeightOverrides", RequiredPermission.OPERATE, ApiRequestKind.READ),
-            new Row("ListConsumers", RequiredPermission.HISTORY, ApiRequestKind.LOOK),
-            new Row("GetDiagnostics", RequiredPermission.OPERATE, ApiRequestKind.LOOK),
-            new Row("ListHistory", RequiredPermission.HISTORY, ApiRequestKind.READ),
-            new Row("Backup", RequiredPermission.ADMIN, ApiRequestKind.BACK_UP),
-            new Row("OpenSession", RequiredPermission.LOCK, ApiRequestKind.LOCK),
-            new Row("CloseSession", RequiredPermission.LOCK, ApiRequestKind.LOCK),
-            new Row("AcquireLock", RequiredPermission.LOCK, ApiRequestKind.LOCK),
-            new Row("ResumeLocks", RequiredPermission.ADMIN, ApiRequestKind.OVERRULE),
-            new Row("ReleaseLock", RequiredPermission.LOCK, ApiRequestKind.LOCK),
-            new Row("ListSessions", RequiredPermission.LOCK, ApiRequestKind.READ),
-            new Row("GetLock", RequiredPermission.LOCK, ApiRequestKind.READ),
-            new Row("WatchLock", RequiredPermission.LOCK, ApiRequestKind.READ),
-            new Row("ListLocks", RequiredPermission.LOCK, ApiRequestKind.READ),
-            new Row("GetKey", RequiredPermission.KV_READ, ApiRequestKind.READ),
-            new Row("ListKeys", RequiredPermission.KV_READ, ApiRequestKind.READ),
-            new Row("DescribeKeyStore", RequiredPermission.KV_READ, ApiRequestKind.READ),
-            new Row("WatchKeys", RequiredPermission.KV_READ, ApiRequestKind.READ),
-            new Row("PutKey", RequiredPermission.KV_WRITE, ApiRequestKind.WRITE_KEYS),
-            new Row("DeleteKey", RequiredPermission.KV_WRITE, ApiRequestKind.WRITE_KEYS),
-            new Row("Transact", RequiredPermission.KV_WRITE, ApiRequestKind.WRITE_KEYS),
-            new Row("DiscoverInCluster", RequiredPermission.DISCOVER, ApiRequestKind.READ),
-            new Row("ListServicesInCluster", RequiredPermission.DISCOVER, ApiRequestKind.READ),
-            new Row("WatchInCluster", RequiredPermission.DISCOVER, ApiRequestKind.WATCH),
-            new Row("DiscoverWithFailover", RequiredPermission.DISCOVER, ApiRequestKind.READ),
-            new Row("WatchWithFailover", RequiredPermission.DISCOVER, ApiRequestKind.WATCH),
-            new Row("ListRemotes", RequiredPermission.DISCOVER, ApiRequestKind.READ),
-            new Row("SetRemote", RequiredPermission.ADMIN, ApiRequestKind.CHANGE_REMOTES),
-            new Row("RemoveRemote", RequiredPermission.ADMIN, ApiRequestKind.CHANGE_REMOTES),
-            new Row("WhoAmI", RequiredPermission.NOTHING, ApiRequestKind.LOOK),
-            new Row("SetGrant", RequiredPermission.ADMIN, ApiRequestKind.GRANT),
-            new Row("RevokeGrant", RequiredPermission.ADMIN, ApiRequestKind.GRANT),
-            new Row("SetAccessMode", RequiredPermission.ADMIN, ApiRequestKind.GRANT),
-            new Row("ListGrants", RequiredPermission.ADMIN, ApiRequestKind.READ),
-            new Row("ListMissingRights", RequiredPermission.ADMIN, ApiRequestKind.READ));
+    /** The last column is a valid request, with the variables of a {@link Team}. A method has a row for each scope that it can address. */
+    private static final String TABLE = """
+            Register                  REGISTER  REGISTER       NAMED      instance { KEY }
+            ImportInstance            REGISTER  RENEW          BROAD      instance { spec { key { SERVICE instance_id: 'imported' } } }
+            Update                    REGISTER  REGISTER       NAMED      KEY weight: 2
+            ReportCheck               REGISTER  REGISTER       NAMED      KEY name: 'up' status: CHECK_STATUS_WARNING
+            Deregister                REGISTER  REGISTER       NAMED      KEY
+            Renew                     RENEW     RENEW          NAMED      lease_ids: $lease
+            Renew                     RENEW     RENEW          NAMED      lease_ids: $session
+            KeepAlive                 RENEW     RENEW          NAMED      lease_ids: $lease
+            Discover                  DISCOVER  READ           NAMED      SERVICE
+            GetInstance               DISCOVER  READ           NAMED      KEY
+            ListServices              DISCOVER  READ           LIST       NS
+            ListNamespaces            DISCOVER  READ           NAMESPACES
+            ListChanges               DISCOVER  READ           LIST       NS
+            ListChanges               DISCOVER  READ           HIDDEN     service: '$service'
+            Watch                     DISCOVER  WATCH          LIST       NS
+            Watch                     DISCOVER  WATCH          NAMED      NS services: '$service'
+            StreamAggregatedResources DISCOVER  WATCH          LIST
+            Status                    ANY_GRANT LOOK           LIST
+            ListMembers               ANY_GRANT LOOK           LIST
+            ListClusterEvents         ANY_GRANT LOOK           OUTAGES
+            TransferLeadership        OPERATE   MANAGE         BROAD
+            AddMember                 OPERATE   MANAGE         BROAD      node_id: 'n4' grpc_address: 'h:1' peer_address: 'h:2' raft_address: 'h:3'
+            RemoveMember              OPERATE   MANAGE         BROAD      node_id: 'n2'
+            ReplaceMember             OPERATE   MANAGE         BROAD      node_id: 'n2'
+            FinalizeUpgrade           OPERATE   MANAGE         BROAD
+            SetOverride               OPERATE   OVERRULE       NAMED      KEY status: EFFECTIVE_STATUS_DOWN
+            SetOverride               OPERATE   OVERRULE       NAMED      service { SERVICE } status: EFFECTIVE_STATUS_DOWN
+            SetOverride               OPERATE   OVERRULE       BROAD      zone { NS zone: '$service' } status: EFFECTIVE_STATUS_DOWN
+            ClearOverride             OPERATE   OVERRULE       NAMED      KEY
+            ClearOverride             OPERATE   OVERRULE       NAMED      service { SERVICE }
+            ClearOverride             OPERATE   OVERRULE       BROAD      zone { NS zone: '$service' }
+            SearchHistory             HISTORY   READ           LIST
+            SearchHistory             HISTORY   READ           NAMED      SERVICE
+            ListLosses                INCIDENTS READ           OUTAGES
+            ListLosses                INCIDENTS READ           NAMED      SERVICE
+            ListHolds                 INCIDENTS READ           OUTAGES
+            ListHolds                 INCIDENTS READ           NAMED      SERVICE
+            ExtendHold                OPERATE   OVERRULE       NAMED      SERVICE min_remaining_millis: 1000
+            ReleaseHold               OPERATE   OVERRULE       NAMED      SERVICE
+            ListOverrides             OPERATE   READ           LIST
+            ListOverrides             OPERATE   READ           LIST       NS
+            SetWeightOverride         OPERATE   OVERRULE       NAMED      SERVICE weight: 5
+            ClearWeightOverride       OPERATE   OVERRULE       NAMED      SERVICE
+            ListWeightOverrides       OPERATE   READ           LIST
+            ListWeightOverrides       OPERATE   READ           LIST       NS
+            ListConsumers             HISTORY   LOOK           NAMED      SERVICE
+            GetDiagnostics            OPERATE   LOOK           BROAD
+            ListHistory               HISTORY   READ           NAMED      SERVICE
+            Backup                    ADMIN     BACK_UP        BROAD
+            OpenSession               LOCK      LOCK           NAMED      NAME
+            CloseSession              LOCK      LOCK           NAMED      NS session_id: $session
+            AcquireLock               LOCK      LOCK           NAMED      NAME session_id: $session
+            ResumeLocks               ADMIN     OVERRULE       BROAD
+            ReleaseLock               LOCK      LOCK           NAMED      NAME session_id: $session
+            ListSessions              LOCK      READ           LIST       NS
+            GetLock                   LOCK      READ           NAMED      NAME
+            WatchLock                 LOCK      READ           NAMED      NAME known_revision: 999999
+            ListLocks                 LOCK      READ           LIST       NS
+            GetKey                    KV_READ   READ           NAMED      NS key: '$service'
+            ListKeys                  KV_READ   READ           LIST       NS
+            DescribeKeyStore          KV_READ   READ           NAMESPACES
+            WatchKeys                 KV_READ   READ           LIST       NS after_revision: 1
+            PutKey                    KV_WRITE  WRITE_KEYS     NAMED      NS key: '$service'
+            DeleteKey                 KV_WRITE  WRITE_KEYS     NAMED      NS key: '$service'
+            DeleteKey                 KV_WRITE  WRITE_KEYS     BROAD      NS key: '$service' prefix: true
+            Transact                  KV_WRITE  WRITE_KEYS     NAMED      NS writes { key: '$service' }
+            Transact                  KV_WRITE  WRITE_KEYS     BROAD      NS writes { key: '$service' } deletions { key: 'other' }
+            DiscoverInCluster         DISCOVER  READ           NAMED      SERVICE cluster: 'west'
+            ListServicesInCluster     DISCOVER  READ           LIST       NS cluster: 'west'
+            WatchInCluster            DISCOVER  WATCH          LIST       NS cluster: 'west'
+            WatchInCluster            DISCOVER  WATCH          NAMED      NS cluster: 'west' services: '$service'
+            DiscoverWithFailover      DISCOVER  READ           NAMED      SERVICE
+            WatchWithFailover         DISCOVER  WATCH          NAMED      NS services: '$service'
+            ListRemotes               DISCOVER  READ           NAMESPACES
+            SetRemote                 ADMIN     CHANGE_REMOTES BROAD      remote { name: 'north' addresses: 'h:1' namespaces: 'a' }
+            RemoveRemote              ADMIN     CHANGE_REMOTES BROAD      name: 'north'
+            WhoAmI                    NOTHING   LOOK           NONE
+            SetGrant                  ADMIN     GRANT          BROAD      who: 'jwt:ana'
+            RevokeGrant               ADMIN     GRANT          BROAD      who: 'jwt:ana'
+            SetAccessMode             ADMIN     GRANT          BROAD      mode: ACCESS_MODE_CLOSED
+            ListGrants                ADMIN     READ           BROAD
+            ListMissingRights         ADMIN     READ           BROAD
+            """;
 
     private static GrpcApiFixture fixture;
+    private static TeamData data;
 
-    record Row(String method, RequiredPermission right, ApiRequestKind action) {}
+    record Row(String method, RequiredPermission right, ApiRequestKind action, RequestScope scope, String request) {}
 
     @BeforeAll
     static void open() throws Exception {
         fixture = GrpcApiFixture.open();
-        fixture.applyAsOperator(new SetClosed(true));
-        RequiredPermission.grants().forEach(fixture::applyAsOperator);
+        data = new TeamData(fixture, team -> {});
     }
 
     @AfterAll
@@ -121,35 +144,70 @@ class GrpcAuthorizationTest {
     }
 
     static List<Row> table() {
-        return TABLE;
+        return TABLE.lines()
+                .map(line -> (line + ' ').split(" +", 5))
+                .map(row -> new Row(
+                        row[0],
+                        RequiredPermission.valueOf(row[1]),
+                        ApiRequestKind.valueOf(row[2]),
+                        RequestScope.valueOf(row[3]),
+                        row[4].replace("KEY", "key { SERVICE instance_id: '$id' }")
+                                .replace("SERVICE", "NS service: '$service'")
+                                .replace("NAME", "NS name: '$service'")
+                                .replace("NS", "namespace: '$ns'")))
+                .toList();
     }
 
     @Test
     void everyMethodIsInTheTable() {
         assertThat(methods().map(MethodDescriptor::getBareMethodName))
                 .containsExactlyInAnyOrderElementsOf(
-                        TABLE.stream().map(Row::method).toList());
+                        table().stream().map(Row::method).distinct().toList());
     }
 
     @ParameterizedTest
     @MethodSource("table")
     void allowsOnlyCallersWithTheRequiredPermission(Row row) throws Exception {
-        var method = methods()
-                .filter(each -> row.method().equals(each.getBareMethodName()))
-                .findAny()
-                .orElseThrow();
         for (Map.Entry<String, Verdict> caller : row.right().verdicts().entrySet()) {
             int before = effects();
             fixture.admissions.clear();
 
-            assertThat(call(method, caller.getKey())).as(caller.getKey()).isEqualTo(caller.getValue());
+            Response response = call(method(row.method()), caller.getKey(), data.own.expand(row.request()));
 
+            assertThat(response.verdict()).as(caller.getKey()).isEqualTo(caller.getValue());
             assertThat(fixture.admissions.element().action()).isEqualTo(row.action());
             assertThat(fixture.admissions.element().caller().address()).isEqualTo("127.0.0.1");
             if (caller.getValue() != Verdict.ALLOWED) {
                 assertThat(effects()).isEqualTo(before);
             }
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("table")
+    void limitsATokenToItsService(Row row) throws Exception {
+        row.scope()
+                .verify(
+                        row.right(),
+                        row.request(),
+                        data,
+                        (token, request) -> call(method(row.method()), token, request));
+    }
+
+    @Test
+    void aDryRunOfAnImportNeedsToDiscoverTheWholeNamespace() throws Exception {
+        String request = "dry_run: true instance { spec { key { service: 'own-app' instance_id: 'a' } } }";
+        AccessRule register = AuthFixtures.rule(AccessVerb.REGISTER, "*");
+        fixture.applyAsOperator(
+                AuthFixtures.grant("one", register, AuthFixtures.rule(AccessVerb.DISCOVER, Team.OWN)),
+                AuthFixtures.grant("all", register, AuthFixtures.rule(AccessVerb.DISCOVER, "*")));
+
+        assertThat(call(method("ImportInstance"), AuthFixtures.token("one"), request)
+                        .verdict())
+                .isEqualTo(Verdict.DENIED);
+        assertThat(call(method("ImportInstance"), AuthFixtures.token("all"), request)
+                        .successful())
+                .isTrue();
     }
 
     private static int effects() {
@@ -165,53 +223,62 @@ class GrpcAuthorizationTest {
                 .flatMap(service -> service.bindService().getServiceDescriptor().getMethods().stream());
     }
 
-    /** Calls the method, and derives the authorization result from its first response or its final status. */
-    private static <Q, A> Verdict call(MethodDescriptor<Q, A> method, String token) throws Exception {
-        CompletableFuture<String> reason = new CompletableFuture<>();
+    private static MethodDescriptor<?, ?> method(String name) {
+        return methods()
+                .filter(each -> name.equals(each.getBareMethodName()))
+                .findAny()
+                .orElseThrow();
+    }
+
+    /** Calls the method, and returns its first response or its final status. */
+    private static <Q, A> Response call(MethodDescriptor<Q, A> method, String token, String request) throws Exception {
+        CompletableFuture<Map.Entry<String, String>> outcome = new CompletableFuture<>();
         ClientCall<Q, A> call = fixture.channel(token).newCall(method, CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
-                    public void onMessage(A answer) {
-                        reason.complete(
-                                answer instanceof KeepAliveResponse renewed && !renewed.hasHeader()
+                    public void onMessage(A message) {
+                        outcome.complete(Map.entry(
+                                message instanceof KeepAliveResponse renewed && !renewed.hasHeader()
                                         ? ApiErrors.name(renewed.getError())
-                                        : "OK");
+                                        : "OK",
+                                message instanceof ByteString bytes ? bytes.toStringUtf8() : message.toString()));
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        reason.complete(status.getCode().name());
+                        outcome.complete(Map.entry(status.getCode().name(), status.toString()));
                     }
                 },
                 new Metadata());
         call.request(1);
-        call.sendMessage(validRequest(method));
-        call.halfClose();
-        String outcome = reason.get(1, TimeUnit.MINUTES);
+        call.sendMessage(parse(method, request));
+        if (!isXds(method)) { // the end of the requests would close that stream
+            call.halfClose();
+        }
+        String code = outcome.get(1, TimeUnit.MINUTES).getKey();
+        String text = outcome.join().getValue();
         call.cancel("enough", null);
-        return switch (outcome) {
+        fixture.awaitNoWatches();
+        Verdict verdict = switch (code) {
             case "UNAUTHENTICATED" -> Verdict.UNAUTHENTICATED;
             case "PERMISSION_DENIED" -> Verdict.DENIED;
             case "OK", "NOT_FOUND", "FAILED_PRECONDITION" -> Verdict.ALLOWED;
-            default -> throw new AssertionError(outcome);
+            default -> throw new AssertionError(text);
         };
+        return new Response(verdict, code.equals("OK"), text);
     }
 
-    private static <Q> Q validRequest(MethodDescriptor<Q, ?> method) throws Exception {
-        if (method.getFullMethodName().equals(XdsServer.METHOD)) {
+    private static <Q> Q parse(MethodDescriptor<Q, ?> method, String text) throws Exception {
+        if (isXds(method)) {
             return method.parseRequest(TestXdsClient.wildcardRequest().newInput());
         }
         Message.Builder request = ((Message) method.parseRequest(InputStream.nullInputStream())).toBuilder();
-        String name = request.getDescriptorForType().getName();
-        String text = name.equals("RenewRequest") || name.equals("KeepAliveRequest")
-                ? "lease_ids: 1"
-                : Objects.requireNonNull(InvalidRequestCases.VALID.get(name), name);
-        // a distinct id avoids deduplication
-        TextFormat.merge(text.replace("client_id: 'c'", "client_id: '" + name + "'"), request);
-        if (method.getFullMethodName().endsWith("InCluster")) {
-            TextFormat.merge("cluster: 'west'", request);
-        }
+        TextFormat.merge(text, request);
         return method.parseRequest(request.build().toByteString().newInput());
+    }
+
+    private static boolean isXds(MethodDescriptor<?, ?> method) {
+        return method.getFullMethodName().equals(XdsServer.METHOD);
     }
 }
