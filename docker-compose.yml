@@ -46,8 +46,8 @@ x-node: &node
   # election timeout loses its leadership.
   mem_limit: 1g
   pids_limit: 1024
-  # Each connection needs a file descriptor; half of them may be watches (watch.max-watches).
-  ulimits: { nofile: 16384 }
+  # Enough file descriptors for 11,400 client connections and 2,048 concurrent health check probes.
+  ulimits: { nofile: 18432 }
 
 x-environment: &environment
   # Lets `docker compose exec n1 registryctl cluster status` find the nodes.

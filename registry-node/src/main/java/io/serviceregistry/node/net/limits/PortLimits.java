@@ -1,6 +1,7 @@
 package io.serviceregistry.node.net.limits;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.serviceregistry.checks.HealthCheckEngine;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
@@ -64,6 +65,8 @@ public record PortLimits(
     /** File descriptors that clients cannot use: up to 896 for the peer and Raft ports, the rest for JARs, selectors and Raft files. */
     private static final int RESERVED_FILES = 2_048;
 
+    /** Clients also leave one in this many file descriptors to health check probes, up to the engine's limit. */
+    private static final int FILES_PER_PROBE = 8;
     /** Heap bytes counted per connection, doubled with TLS. An idle gRPC connection was measured at 8 KiB, and at 24 KiB with TLS. */
     private static final int HEAP_PER_CONNECTION = 32 << 10;
 
@@ -88,7 +91,8 @@ public record PortLimits(
 
     static PortLimits forClients(LimitsConfig config, NodeTlsMode mode, long files, long heapBytes) {
         long heapPerConnection = HEAP_PER_CONNECTION * (mode.acceptsTls() ? 2L : 1L);
-        long free = files - Math.min(RESERVED_FILES, files / 2) - SPARE_FILES;
+        long probes = Math.min(HealthCheckEngine.MAX_CONCURRENT_PROBES, files / FILES_PER_PROBE);
+        long free = unreserved(files) - probes - SPARE_FILES;
         long wanted = Math.max(config.maxConnections(), heapBytes / heapPerConnection);
         int fitting = (int)
                 Math.max(SLOTS_PER_HANDSHAKE, Math.min(free * SLOTS_PER_HANDSHAKE / (SLOTS_PER_HANDSHAKE + 1), wanted));
@@ -110,12 +114,19 @@ public record PortLimits(
     }
 
     /**
-     * Returns the number of file descriptors that health check probes may use: those that clients cannot fill, plus an eighth of the
-     * reserve. Hanging probes must not use up the descriptors that the Raft log needs.
+     * Returns the maximum number of concurrent health check probes, each of which needs a file descriptor. Probes get those that clients
+     * cannot fill, and never the reserved ones, which the Raft log needs.
      */
-    public static long filesForProbes(NodeConfig config) {
-        long reserved = Math.min(RESERVED_FILES, maxFiles() / 2);
-        return Math.max(0, maxFiles() - reserved - forClients(config).maxSockets()) + reserved / 8;
+    public static int filesForProbes(NodeConfig config) {
+        return forClients(config).filesForProbes(maxFiles());
+    }
+
+    int filesForProbes(long files) {
+        return (int) Math.max(1, Math.min(HealthCheckEngine.MAX_CONCURRENT_PROBES, unreserved(files) - maxSockets()));
+    }
+
+    private static long unreserved(long files) {
+        return files - Math.min(RESERVED_FILES, files / 2);
     }
 
     private static long maxFiles() {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConnectionQuotaTest {
@@ -99,8 +100,23 @@ class ConnectionQuotaTest {
     void allPortsTogetherLeaveAThousandFileDescriptors(int files) {
         PortLimits clients = PortLimits.forClients(DEFAULTS, NodeTlsMode.OFF, files, 64L << 30);
 
-        assertThat(files - clients.maxSockets() - 2 * PortLimits.FOR_NODES.maxSockets())
+        assertThat(files - clients.maxSockets() - clients.filesForProbes(files) - 2 * PortLimits.FOR_NODES.maxSockets())
                 .isBetween(1_000, 1_200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "4096, 512, 1177, 513",
+        "16384, 512, 9779, 2048",
+        "18432, 512, 11417, 2048",
+        "65536, 4096, 49100, 2048",
+        "8192, 32, 1024, 2048"
+    })
+    void clientsLeaveFileDescriptorsForProbes(int files, long heapMiB, int connections, int probes) {
+        PortLimits clients = PortLimits.forClients(DEFAULTS, NodeTlsMode.OFF, files, heapMiB << 20);
+
+        assertThat(clients.connections()).isEqualTo(connections);
+        assertThat(clients.filesForProbes(files)).isEqualTo(probes);
     }
 
     @Test
