@@ -44,6 +44,9 @@ final class CheckStatusReconciler {
     /** This node's latest check result; null before the first result and after the check is stopped. */
     private @Nullable ProbeResult own;
 
+    /** The latest confirmation request. A result that is not critical completes it, because it may be queued behind thousands of others. */
+    private @Nullable CompletableFuture<ProbeResult> confirmation;
+
     private boolean stopped;
     private boolean reconciling;
     /** True if a second node reached the service while this node could not, so that this node's consecutive failures prove nothing. */
@@ -69,6 +72,9 @@ final class CheckStatusReconciler {
         if (!isCritical(result)) {
             overruled = false;
             consecutive = 0;
+            if (confirmation != null) {
+                confirmation.complete(result);
+            }
         }
         reconcile();
     }
@@ -85,15 +91,19 @@ final class CheckStatusReconciler {
             return;
         }
         reconciling = true;
-        CompletableFuture<Void> step = isCritical(result)
-                ? cluster.confirm(check, result, !isReplicatedCritical()).thenCompose(this::onConfirmation)
-                : reportIfChanged(result);
+        CompletableFuture<Void> step =
+                isCritical(result) ? confirm(result).thenCompose(this::onConfirmation) : reportIfChanged(result);
         var unused = step.whenComplete((done, failure) -> {
             reconciling = false;
             if (failure != null || !result.equals(own)) {
                 cluster.retryLater(this);
             }
         });
+    }
+
+    private CompletableFuture<ProbeResult> confirm(ProbeResult result) {
+        confirmation = cluster.confirm(check, result, !isReplicatedCritical()).copy();
+        return confirmation;
     }
 
     private CompletableFuture<Void> onConfirmation(ProbeResult second) {

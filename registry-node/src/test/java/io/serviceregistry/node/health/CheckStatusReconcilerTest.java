@@ -65,6 +65,16 @@ class CheckStatusReconcilerTest {
     }
 
     @Test
+    void aRecoveryDoesNotWaitForAQueuedConfirmation() {
+        logged = BAD;
+        check.onResult(BAD);
+        check.onResult(GOOD);
+        assertThat(reported).containsExactly(GOOD);
+        confirmations.remove().complete(BAD);
+        assertThat(reported).containsExactly(GOOD);
+    }
+
+    @Test
     void updatesTheOutputOfACriticalCheckAtMostOnceAMinute() {
         ProbeResult other = ProbeResult.critical("HTTP 404");
         logged = ProbeResult.critical("");
