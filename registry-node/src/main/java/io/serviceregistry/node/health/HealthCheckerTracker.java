@@ -1,17 +1,15 @@
 package io.serviceregistry.node.health;
 
-import io.serviceregistry.checks.HealthCheckEngine;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.health.HealthCheckCounters.ConfirmationResult;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -23,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * completes its futures.
  */
 final class HealthCheckerTracker {
-    /** Maximum concurrent confirmation requests per node; more would only queue there. Checks that are already critical get half. */
-    private static final int MAX_REQUESTS_PER_NODE = HealthCheckEngine.MAX_CONCURRENT_PROBES;
-
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
     /** Added to the probe timeout of a confirmation request, because the probe is queued if thousands of others hang. */
     private static final Duration QUEUE_ALLOWANCE = Duration.ofMinutes(1);
@@ -36,7 +31,7 @@ final class HealthCheckerTracker {
     private final ProbeAddressFilter rules;
     private final HealthCheckCounters counts;
     private final Executor thread;
-    private final Map<String, Set<CompletableFuture<ProbeResult>>> requests = new HashMap<>();
+    private final Map<String, OpenConfirmations> requests = new HashMap<>();
     private HealthCheckAssignment assignment = HealthCheckAssignment.NONE;
     private boolean polling;
 
@@ -92,7 +87,7 @@ final class HealthCheckerTracker {
         assignment = new HealthCheckAssignment(zones);
         requests.forEach((node, open) -> {
             if (!assignment.has(node)) {
-                open.forEach(request -> request.cancel(false)); // retried on another node
+                open.cancelAll(); // retried on another node
             }
         });
         requests.keySet().retainAll(zones.keySet());
@@ -104,10 +99,9 @@ final class HealthCheckerTracker {
         if (cluster.members().stream().allMatch(member -> member.id().equals(self))) {
             return CompletableFuture.completedFuture(own);
         }
-        int maxOpen = urgent ? MAX_REQUESTS_PER_NODE : MAX_REQUESTS_PER_NODE / 2;
         return assignment
                 .findConfirmingNode(self, check)
-                .flatMap(confirmer -> requestProbe(confirmer, check, maxOpen))
+                .flatMap(confirmer -> requestProbe(confirmer, check, urgent))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new RejectedExecutionException("no node is available to confirm the result")))
                 .whenComplete((second, failure) ->
@@ -115,15 +109,16 @@ final class HealthCheckerTracker {
     }
 
     private Optional<CompletableFuture<ProbeResult>> requestProbe(
-            String confirmer, HealthCheckDefinition check, int maxOpen) {
-        Set<CompletableFuture<ProbeResult>> open = requests.computeIfAbsent(confirmer, first -> new HashSet<>());
-        if (open.size() >= maxOpen) {
+            String confirmer, HealthCheckDefinition check, boolean urgent) {
+        OpenConfirmations open = requests.computeIfAbsent(confirmer, first -> new OpenConfirmations());
+        ServiceKey service = check.key().service();
+        if (!open.hasRoom(service, urgent)) {
             return Optional.empty();
         }
         Duration timeout = check.schedule().timeout().plus(QUEUE_ALLOWANCE);
         CompletableFuture<ProbeResult> request = peers.confirm(confirmer, check.key(), check.fingerprint(), timeout);
-        open.add(request);
-        return Optional.of(request.whenCompleteAsync((second, failure) -> open.remove(request), thread));
+        open.add(service, request);
+        return Optional.of(request.whenCompleteAsync((second, failure) -> open.remove(service, request), thread));
     }
 
     private static ConfirmationResult classify(@Nullable ProbeResult second) {
