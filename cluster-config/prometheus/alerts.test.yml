@@ -1075,6 +1075,26 @@ tests:
         eval_time: 6m
         exp_samples: []
 
+  - name: health checks run late for ten minutes on one node, and during one pause on another
+    interval: 15s
+    input_series:
+      - series: 'registry_check_probes_late_total{job="registry", instance="n1"}'
+        values: '0+100x40 4000+0x20'
+      - series: 'registry_check_probes_late_total{job="registry", instance="n2"}'
+        values: '0+0x4 500+0x56'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryHealthChecksLate"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertstate="pending"}', value: 2 }
+      - expr: count by (alertstate, instance) (ALERTS{alertname="RegistryHealthChecksLate"})
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertstate="firing", instance="n1"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryHealthChecksLate"})
+        eval_time: 13m
+        exp_samples: []
+
   - name: the annotations of an alert name the node and the cause
     interval: 15s
     input_series:

@@ -218,6 +218,14 @@ groups:
           summary: "{{ $labels.instance }} rejected lease renewals because too many were pending"
           description: Clients retry on other nodes. If all nodes reject renewals, the leases of healthy instances expire.
 
+      - alert: RegistryHealthChecksLate
+        expr: rate(registry_check_probes_late_total[2m]) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} runs health checks late"
+          description: Failures and recoveries are noticed late. See "Health checks run late" in docs/operations/runbooks.md.
+
       - alert: RegistryReadsOld
         expr: registry_read_age_seconds > 10
         for: 1m

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs thousands of health checks on one thread, with non-blocking I/O. Thread-safe.
@@ -27,19 +27,47 @@ public final class HealthCheckEngine implements AutoCloseable {
     private final ProbeConnector connector;
     private final ProbeScheduler scheduler;
 
-    /** Creates an engine with daemon threads whose names start with {@code name}. */
-    public HealthCheckEngine(String name, AddressFilter rule) {
-        this(name, rule, MAX_CONCURRENT_PROBES);
+    /** The counters of an engine, for metrics. Thread-safe. */
+    public static final class ProbeCounters {
+        private final LongAdder started = new LongAdder();
+        private final LongAdder queued = new LongAdder();
+        private final LongAdder late = new LongAdder();
+
+        public LongAdder started() {
+            return started;
+        }
+
+        /** Returns the counter of probes that are waiting for a slot. */
+        public LongAdder queued() {
+            return queued;
+        }
+
+        /** Returns the counter of probes that started late, or were skipped for lack of resources. */
+        public LongAdder late() {
+            return late;
+        }
     }
 
-    /** Creates an engine with a custom limit on concurrent probes, for a process that has few sockets to spare. */
+    /** Creates an engine with the highest limit on concurrent probes, for a process that has no metrics. */
+    public HealthCheckEngine(String name, AddressFilter rule, Consumer<String> warnings) {
+        this(name, rule, MAX_CONCURRENT_PROBES, new ProbeCounters(), warnings);
+    }
+
+    /**
+     * Creates an engine with daemon threads whose names start with {@code name}.
+     *
+     * @param warnings receives at most one message a minute while probes are late or skipped. Called on the probe thread, so it must not
+     *     block
+     */
     @SuppressWarnings("deprecation") // a node embedded in Spring Boot 3 runs on Netty 4.1
-    public HealthCheckEngine(String name, AddressFilter rule, int maxConcurrent) {
+    public HealthCheckEngine(
+            String name, AddressFilter rule, int maxConcurrent, ProbeCounters counters, Consumer<String> warnings) {
         // Timers run on the I/O thread, so a stall that delays a response also delays its timeout.
         loops = new NioEventLoopGroup(1, new DefaultThreadFactory(name, true));
         resolver = new ProbeHostResolver(new DefaultThreadFactory(name + "-names", true), InetAddress::getAllByName);
         connector = new ProbeConnector(loops, resolver, rule);
-        scheduler = new ProbeScheduler(loops.next(), System::nanoTime, new SplittableRandom(), maxConcurrent);
+        scheduler = new ProbeScheduler(
+                loops.next(), System::nanoTime, new SplittableRandom(), maxConcurrent, counters, warnings);
     }
 
     /** Returns a prober that passes if the port accepts a TCP connection. It sends nothing, not even a TLS handshake. */
@@ -72,17 +100,23 @@ public final class HealthCheckEngine implements AutoCloseable {
      *     so it must not block
      */
     public PeriodicHealthCheck start(
-            HealthProber prober, ProbeSchedule schedule, ProbeStatus initial, Consumer<ProbeResult> listener) {
-        return PeriodicHealthCheck.start(scheduler, prober, schedule, initial, listener);
+            HealthProber prober,
+            ProbeGroup group,
+            ProbeSchedule schedule,
+            ProbeStatus initial,
+            Consumer<ProbeResult> listener) {
+        return PeriodicHealthCheck.start(scheduler, prober, group, schedule, initial, listener);
     }
 
     /**
      * Runs a single probe. The future fails only if local resources prevented the attempt. Cancelling it aborts the probe.
      *
-     * @param last the previous result, if known; a probe that timed out last time has lower priority
+     * @param status the current status of the check. If it is critical, the probe is queued like that of a long-dead target
      */
-    public CompletableFuture<ProbeResult> once(HealthProber prober, Duration timeout, @Nullable ProbeResult last) {
-        return scheduler.probe(prober, timeout, last);
+    public CompletableFuture<ProbeResult> once(
+            HealthProber prober, ProbeGroup group, Duration timeout, ProbeStatus status) {
+        int backoff = status == ProbeStatus.CRITICAL ? ProbeQueue.MAX_BACKOFF : 0;
+        return scheduler.probe(prober, group, timeout, backoff, scheduler.nowNanos());
     }
 
     /** Stops all health checks and cancels their probes, without waiting for termination. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.checks;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -14,8 +15,12 @@ import org.slf4j.LoggerFactory;
 public final class PeriodicHealthCheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicHealthCheck.class);
 
+    /** Duration from which a failed probe is a miss even without a timeout. An unreachable host in the same subnet takes three seconds. */
+    private static final long SLOW_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final ProbeScheduler scheduler;
     private final HealthProber prober;
+    private final ProbeGroup group;
     private final ProbeSchedule schedule;
     private final Consumer<ProbeResult> listener;
 
@@ -23,7 +28,10 @@ public final class PeriodicHealthCheck implements AutoCloseable {
     /** Number of consecutive probe results that contradict {@link #critical}. */
     private int consecutive;
 
-    private @Nullable ProbeResult last;
+    /** The level in the {@link ProbeQueue}: the number of consecutive misses. A quick failure is no miss: it delays no other probe. */
+    private int backoff;
+
+    private long startedNanos;
     private boolean first = true;
     /** The timer of the next probe, or the probe in progress. */
     private @Nullable Future<?> pending;
@@ -33,11 +41,13 @@ public final class PeriodicHealthCheck implements AutoCloseable {
     private PeriodicHealthCheck(
             ProbeScheduler scheduler,
             HealthProber prober,
+            ProbeGroup group,
             ProbeSchedule schedule,
             ProbeStatus initial,
             Consumer<ProbeResult> listener) {
         this.scheduler = scheduler;
         this.prober = prober;
+        this.group = group;
         this.schedule = schedule;
         this.listener = listener;
         this.critical = initial == ProbeStatus.CRITICAL;
@@ -46,10 +56,11 @@ public final class PeriodicHealthCheck implements AutoCloseable {
     static PeriodicHealthCheck start(
             ProbeScheduler scheduler,
             HealthProber prober,
+            ProbeGroup group,
             ProbeSchedule schedule,
             ProbeStatus initial,
             Consumer<ProbeResult> listener) {
-        PeriodicHealthCheck check = new PeriodicHealthCheck(scheduler, prober, schedule, initial, listener);
+        PeriodicHealthCheck check = new PeriodicHealthCheck(scheduler, prober, group, schedule, initial, listener);
         scheduler.execute(() -> check.probeAt(scheduler.firstProbeNanos(schedule.interval())));
         return check;
     }
@@ -66,25 +77,43 @@ public final class PeriodicHealthCheck implements AutoCloseable {
     }
 
     private void probeAt(long nanos) {
-        pending = scheduler.at(nanos, this::probe);
+        long dueNanos = nanos - scheduler.nowNanos() > 0 ? nanos : scheduler.nowNanos();
+        pending = scheduler.at(dueNanos, () -> probe(dueNanos));
     }
 
-    private void probe() {
-        long nextNanos = scheduler.nextProbeNanos(schedule.interval(), first);
-        long soonerNanos = scheduler.nextProbeNanos(schedule.retryInterval(), false);
+    private void probe(long dueNanos) {
+        long gapNanos = scheduler.gapNanos(schedule.interval(), first);
+        long retryGapNanos = scheduler.gapNanos(schedule.retryInterval(), false);
         first = false;
-        CompletableFuture<ProbeResult> probe = scheduler.probe(prober, schedule.timeout(), last);
+        CompletableFuture<ProbeResult> probe =
+                scheduler.probe(this::startProbe, group, schedule.timeout(), backoff, dueNanos);
         pending = probe;
         var unused = probe.whenComplete((result, failure) -> {
             if (closed || probe.isCancelled()) {
                 return;
             }
-            last = result;
-            if (result != null && meetsThreshold(result)) {
-                notifyListener(result);
+            if (result != null) {
+                boolean report = meetsThreshold(result);
+                updateBackoff(result);
+                if (report) {
+                    notifyListener(result);
+                }
             }
-            probeAt(!critical && consecutive > 0 ? soonerNanos : nextNanos);
+            probeAt(startedNanos + (!critical && consecutive > 0 ? retryGapNanos : gapNanos));
         });
+    }
+
+    private CompletableFuture<ProbeResult> startProbe() {
+        startedNanos = scheduler.nowNanos();
+        return prober.probe();
+    }
+
+    /** Counts a miss, or resets the count. A check that is not yet critical is never long-dead, because its instance still gets traffic. */
+    private void updateBackoff(ProbeResult result) {
+        boolean slow = scheduler.nowNanos() - startedNanos
+                >= Math.min(SLOW_NANOS, schedule.timeout().toNanos());
+        int max = critical ? ProbeQueue.MAX_BACKOFF : ProbeQueue.MAX_BACKOFF - 1;
+        backoff = slow && result.health() == ProbeStatus.CRITICAL ? Math.min(backoff + 1, max) : 0;
     }
 
     /** Counts a probe result, and returns true if it matches the check's status or has met the threshold to change it. */

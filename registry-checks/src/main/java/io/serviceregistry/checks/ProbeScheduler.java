@@ -1,8 +1,8 @@
 package io.serviceregistry.checks;
 
+import io.serviceregistry.checks.HealthCheckEngine.ProbeCounters;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -14,19 +14,22 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Schedules probes: spreads them over their interval, limits their concurrency and enforces their timeouts.
+ * Schedules probes: spreads them over their interval, starts them when the {@link ProbeQueue} has a slot, and enforces their timeouts.
  *
- * <p>Confined to one thread, which also completes all results. Only {@link #execute}, {@link #probe} and {@link #close} are thread-safe.
+ * <p>Confined to one thread, which also completes all results. Only {@link #execute}, {@link #probe}, {@link #nowNanos} and
+ * {@link #close} are thread-safe.
  */
 final class ProbeScheduler implements Executor {
-    private static final Logger LOG = LoggerFactory.getLogger(ProbeScheduler.class);
+    /** Delay after which a probe counts as late. Longer than an ordinary pause of the process. */
+    private static final Duration LATE_AFTER = Duration.ofSeconds(5);
+    /** Delay after which the probe of a long-dead target counts as late. A shorter one is the intended back-off. */
+    private static final Duration LONG_DEAD_LATE_AFTER = Duration.ofMinutes(1);
 
     private static final long WARN_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long START_GAP_NANOS = Duration.ofMillis(5).toNanos();
@@ -42,22 +45,30 @@ final class ProbeScheduler implements Executor {
     private final LongSupplier nanos;
     private final PauseAwareClock clock;
     private final RandomGenerator random;
-    private final int maxConcurrent;
-    private final Set<ProbeTask> waiting = new LinkedHashSet<>();
-    /** Queued probes that timed out last time. They may use only half of the slots, so that thousands of them cannot delay other checks. */
-    private final Set<ProbeTask> lowPriority = new LinkedHashSet<>();
+    private final ProbeQueue<ProbeTask> queue;
+    private final ProbeCounters counters;
+    private final Consumer<String> warnings;
+    /** The queued and running probes. */
+    private final Set<ProbeTask> tasks = new LinkedHashSet<>();
 
-    private final Set<ProbeTask> running = new HashSet<>();
     private long nextStartNanos;
     private long nextWarningNanos;
     private boolean closed;
 
-    ProbeScheduler(ScheduledExecutorService thread, LongSupplier nanos, RandomGenerator random, int maxConcurrent) {
+    ProbeScheduler(
+            ScheduledExecutorService thread,
+            LongSupplier nanos,
+            RandomGenerator random,
+            int maxConcurrent,
+            ProbeCounters counters,
+            Consumer<String> warnings) {
         this.thread = thread;
         this.nanos = nanos;
-        this.clock = new PauseAwareClock(thread, nanos, () -> !running.isEmpty());
+        this.clock = new PauseAwareClock(thread, nanos, () -> !tasks.isEmpty());
         this.random = random;
-        this.maxConcurrent = maxConcurrent;
+        this.queue = new ProbeQueue<>(maxConcurrent);
+        this.counters = counters;
+        this.warnings = warnings;
         this.nextStartNanos = nanos.getAsLong();
         this.nextWarningNanos = nextStartNanos;
     }
@@ -73,20 +84,31 @@ final class ProbeScheduler implements Executor {
         return now + wait;
     }
 
-    /** Returns the time of the next probe, at most one interval away. After a check's first probe it is random, to spread checks evenly. */
-    long nextProbeNanos(Duration interval, boolean randomPhase) {
-        return nanos.getAsLong() + (long) (interval.toNanos() * (1 - random.nextDouble(randomPhase ? 1 : JITTER)));
+    /** Returns the time between two probes, at most one interval. After a check's first probe it is random, to spread checks evenly. */
+    long gapNanos(Duration interval, boolean randomPhase) {
+        return (long) (interval.toNanos() * (1 - random.nextDouble(randomPhase ? 1 : JITTER)));
+    }
+
+    long nowNanos() {
+        return nanos.getAsLong();
     }
 
     Future<?> at(long dueNanos, Runnable task) {
         return thread.schedule(task, dueNanos - nanos.getAsLong(), TimeUnit.NANOSECONDS);
     }
 
-    CompletableFuture<ProbeResult> probe(HealthProber prober, Duration timeout, @Nullable ProbeResult last) {
-        boolean hung = last != null && last.output().startsWith(timedOut(timeout));
-        ProbeTask probeTask = new ProbeTask(prober, timeout, hung ? lowPriority : waiting);
+    /**
+     * Queues a probe.
+     *
+     * @param backoff the level in the {@link ProbeQueue}, from 0 for a responsive target
+     * @param dueNanos the time at which the probe should start
+     */
+    CompletableFuture<ProbeResult> probe(
+            HealthProber prober, ProbeGroup group, Duration timeout, int backoff, long dueNanos) {
+        Duration allowed = backoff == ProbeQueue.MAX_BACKOFF ? LONG_DEAD_LATE_AFTER : LATE_AFTER;
+        ProbeTask probeTask = new ProbeTask(prober, group, timeout, dueNanos, allowed);
         try {
-            thread.execute(probeTask::enqueue);
+            thread.execute(() -> probeTask.enqueue(backoff));
         } catch (RejectedExecutionException e) {
             probeTask.result.cancel(false);
         }
@@ -105,40 +127,35 @@ final class ProbeScheduler implements Executor {
     void close() {
         execute(() -> {
             closed = true;
-            List.copyOf(waiting).forEach(ProbeTask::finish);
-            List.copyOf(lowPriority).forEach(ProbeTask::finish);
-            List.copyOf(running).forEach(ProbeTask::finish);
+            List.copyOf(tasks).forEach(ProbeTask::finish);
         });
     }
 
-    private void startNext() {
+    private void startQueued() {
         if (closed) {
             return;
         }
-        if (running.size() < maxConcurrent && !waiting.isEmpty()) {
-            waiting.iterator().next().start();
-        } else if (running.size() < maxConcurrent / 2 && !lowPriority.isEmpty()) {
-            lowPriority.iterator().next().start();
+        for (ProbeTask next = queue.poll(); next != null; next = queue.poll()) {
+            next.start();
         }
     }
 
-    private void warnSkipped(Throwable rejection) {
+    /** Counts a late or skipped probe, and warns at most once a minute. */
+    private void reportLate(Supplier<String> warning) {
+        counters.late().increment();
         if (nanos.getAsLong() - nextWarningNanos >= 0) {
             nextWarningNanos = nanos.getAsLong() + WARN_INTERVAL_NANOS;
-            LOG.warn("Skipping probes; their health checks keep their status: {}", rejection.getMessage());
+            warnings.accept(warning.get());
         }
-    }
-
-    private static String timedOut(Duration timeout) {
-        return "no answer within " + timeout.toMillis() + " ms";
     }
 
     private static ProbeResult resultAtTimeout(Future<?> probe, Duration timeout) {
+        String timedOut = "no answer within " + timeout.toMillis() + " ms";
         if (!(probe instanceof ProbeFuture pending)) {
-            return ProbeResult.critical(timedOut(timeout));
+            return ProbeResult.critical(timedOut);
         }
         String soFar = pending.progressText().isEmpty() ? "" : "; so far: " + pending.progressText();
-        return pending.findResultOnTimeout().orElse(ProbeResult.critical(timedOut(timeout) + soFar));
+        return pending.findResultOnTimeout().orElse(ProbeResult.critical(timedOut + soFar));
     }
 
     /** One probe, from being queued until it completes. */
@@ -146,28 +163,43 @@ final class ProbeScheduler implements Executor {
         private final CompletableFuture<ProbeResult> result = new CompletableFuture<>();
         private final List<Future<?>> futures = new ArrayList<>();
         private final HealthProber prober;
+        private final ProbeGroup group;
         private final Duration timeout;
-        private final Set<ProbeTask> waitQueue;
+        private final long startDueNanos;
+        private final Duration allowedDelay;
+        private Runnable leaveQueue = () -> {};
+        private boolean started;
 
-        ProbeTask(HealthProber prober, Duration timeout, Set<ProbeTask> waitQueue) {
+        ProbeTask(HealthProber prober, ProbeGroup group, Duration timeout, long startDueNanos, Duration allowedDelay) {
             this.prober = prober;
+            this.group = group;
             this.timeout = timeout;
-            this.waitQueue = waitQueue;
+            this.startDueNanos = startDueNanos;
+            this.allowedDelay = allowedDelay;
         }
 
-        void enqueue() {
+        void enqueue(int backoff) {
             if (closed) {
-                finish();
+                result.cancel(false);
                 return;
             }
-            waitQueue.add(this);
+            tasks.add(this);
+            leaveQueue = queue.add(this, group, backoff);
+            counters.queued().increment();
             var unused = result.whenCompleteAsync((found, failure) -> finish(), ProbeScheduler.this);
-            startNext();
+            startQueued();
         }
 
         void start() {
-            waitQueue.remove(this);
-            running.add(this);
+            started = true;
+            counters.queued().decrement();
+            counters.started().increment();
+            long delayNanos = nanos.getAsLong() - startDueNanos;
+            if (delayNanos > allowedDelay.toNanos()) {
+                reportLate(() -> "Health checks run late: a probe of " + group.namespace() + '/' + group.service()
+                        + " started " + TimeUnit.NANOSECONDS.toSeconds(delayNanos) + " s late; " + queue
+                        + ". If probes are queued, deregister dead instances or shorten their checks' timeouts");
+            }
             try {
                 CompletableFuture<ProbeResult> probe = prober.probe();
                 futures.add(probe);
@@ -207,7 +239,7 @@ final class ProbeScheduler implements Executor {
             Throwable cause =
                     failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
             if (cause instanceof RejectedExecutionException) {
-                warnSkipped(cause);
+                reportLate(() -> "Skipping probes; their health checks keep their status: " + cause.getMessage());
                 result.completeExceptionally(cause);
             } else {
                 result.complete(ProbeResult.critical(Objects.requireNonNullElse(cause.getMessage(), cause.toString())));
@@ -215,11 +247,16 @@ final class ProbeScheduler implements Executor {
         }
 
         void finish() {
+            if (!tasks.remove(this)) {
+                return;
+            }
             result.cancel(false);
             futures.forEach(future -> future.cancel(false));
-            waitQueue.remove(this);
-            running.remove(this);
-            startNext();
+            leaveQueue.run();
+            if (!started) {
+                counters.queued().decrement();
+            }
+            startQueued();
         }
     }
 }

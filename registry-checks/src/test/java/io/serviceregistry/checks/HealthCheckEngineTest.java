@@ -61,6 +61,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests TCP, HTTP and gRPC probes against servers that the test starts. */
 class HealthCheckEngineTest {
+    private static final ProbeGroup GROUP = new ProbeGroup("default", "web");
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final String OK = "HTTP/1.1 200 OK\r\n\r\n";
@@ -68,7 +69,7 @@ class HealthCheckEngineTest {
     private static X509Bundle root;
     private static Properties propertiesBefore;
 
-    private final HealthCheckEngine engine = new HealthCheckEngine("checks", AddressFilter.ALLOW_ALL);
+    private final HealthCheckEngine engine = new HealthCheckEngine("checks", AddressFilter.ALLOW_ALL, warning -> {});
     private final List<String> request = new ArrayList<>();
     private ServerSocket server;
 
@@ -248,9 +249,10 @@ class HealthCheckEngineTest {
         try (ServerSocket forbidden = new ServerSocket(0, 8, LOOPBACK);
                 HealthCheckEngine strict = new HealthCheckEngine(
                         "strict",
-                        address -> Optional.of("not probed")
-                                .filter(why -> address.getPort() == forbidden.getLocalPort()))) {
-            var result = strict.once(strict.http(target(), HttpProbeSpec.get("")), TIMEOUT, null);
+                        address ->
+                                Optional.of("not probed").filter(why -> address.getPort() == forbidden.getLocalPort()),
+                        warning -> {})) {
+            var result = strict.once(strict.http(target(), HttpProbeSpec.get("")), GROUP, TIMEOUT, ProbeStatus.PASSING);
             respond(redirect(302, "/next"));
             respond(redirect(302, "//localhost:" + forbidden.getLocalPort()));
             assertThat(result.join()).isEqualTo(ProbeResult.critical("redirect not probed"));
@@ -260,7 +262,8 @@ class HealthCheckEngineTest {
     @Test
     void aCancelledProbeClosesItsConnection() throws IOException {
         for (HealthProber prober : List.of(engine.http(target(), HttpProbeSpec.get("")), engine.grpc(target(), ""))) {
-            CompletableFuture<ProbeResult> result = engine.once(prober, TIMEOUT.multipliedBy(2), null);
+            CompletableFuture<ProbeResult> result =
+                    engine.once(prober, GROUP, TIMEOUT.multipliedBy(2), ProbeStatus.PASSING);
             try (Socket connection = accept()) {
                 assertThat(connection.getInputStream().read()).isPositive();
                 result.cancel(false);
@@ -273,7 +276,7 @@ class HealthCheckEngineTest {
     void theAddressFilterChecksTheResolvedAddress() {
         AddressFilter rule =
                 address -> Optional.of("loopback: " + address.getAddress().isLoopbackAddress());
-        try (HealthCheckEngine strict = new HealthCheckEngine("strict", rule)) {
+        try (HealthCheckEngine strict = new HealthCheckEngine("strict", rule, warning -> {})) {
             assertThat(probeOnce(strict.tcp(new ProbeTarget("localhost", server.getLocalPort(), false, false))))
                     .isEqualTo(ProbeResult.critical("loopback: true"));
         }
@@ -309,7 +312,8 @@ class HealthCheckEngineTest {
                 .startsWith("TLS: the certificate is not trusted");
 
         var named = new HttpProbeSpec("", "", Map.of("host", "shop:443"), List.of(), "");
-        var unused = engine.once(engine.http(target(server.getLocalPort(), true, true), named), TIMEOUT, null);
+        var unused = engine.once(
+                engine.http(target(server.getLocalPort(), true, true), named), GROUP, TIMEOUT, ProbeStatus.PASSING);
         try (SSLSocket connection = (SSLSocket) accept()) {
             assertThat(((ExtendedSSLSession) connection.getSession()).getRequestedServerNames())
                     .containsExactly(new SNIHostName("shop"));
@@ -417,7 +421,7 @@ class HealthCheckEngineTest {
     }
 
     private ProbeResult probeOnce(HealthProber prober) {
-        return engine.once(prober, TIMEOUT, null).join();
+        return engine.once(prober, GROUP, TIMEOUT, ProbeStatus.PASSING).join();
     }
 
     private static String redirect(int status, String location) {
@@ -439,7 +443,8 @@ class HealthCheckEngineTest {
 
     private ProbeResult probeWithResponses(ProbeTarget target, HttpProbeSpec spec, String... responses)
             throws IOException {
-        CompletableFuture<ProbeResult> result = engine.once(engine.http(target, spec), TIMEOUT, null);
+        CompletableFuture<ProbeResult> result =
+                engine.once(engine.http(target, spec), GROUP, TIMEOUT, ProbeStatus.PASSING);
         for (String rawResponse : responses) {
             respond(rawResponse);
         }

@@ -3,6 +3,7 @@ package io.serviceregistry.checks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.serviceregistry.checks.HealthCheckEngine.ProbeCounters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -22,13 +23,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PeriodicHealthCheckTest {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final ProbeGroup GROUP = new ProbeGroup("default", "web");
     private static final ProbeResult GOOD = ProbeResult.passing("good");
     private static final ProbeResult BAD = ProbeResult.critical("bad");
 
     private long nowNanos;
     private final EmbeddedChannel thread = new EmbeddedChannel();
+    private final ProbeCounters counters = new ProbeCounters();
+    private final List<String> warnings = new ArrayList<>();
     private final ProbeScheduler scheduler = new ProbeScheduler(
-            thread.eventLoop(), () -> nowNanos, new SplittableRandom(1), HealthCheckEngine.MAX_CONCURRENT_PROBES);
+            thread.eventLoop(),
+            () -> nowNanos,
+            new SplittableRandom(1),
+            HealthCheckEngine.MAX_CONCURRENT_PROBES,
+            counters,
+            warnings::add);
     private final List<ProbeResult> reported = new ArrayList<>();
     private final List<CompletableFuture<ProbeResult>> hanging = new ArrayList<>();
 
@@ -68,7 +77,7 @@ class PeriodicHealthCheckTest {
         assertThat(hanging).hasSize(failures);
         assertThat(critical).isLessThanOrEqualTo(interval.multipliedBy(failures).minus(timeout.multipliedBy(2)));
 
-        CompletableFuture<ProbeResult> confirmation = scheduler.probe(this::hang, timeout, null);
+        CompletableFuture<ProbeResult> confirmation = scheduler.probe(this::hang, GROUP, timeout, 0, nowNanos);
         jump(Duration.ZERO);
         advance(timeout);
         assertThat(confirmation).isCompletedWithValue(reported.get(reported.size() - 1));
@@ -87,7 +96,7 @@ class PeriodicHealthCheckTest {
     void failuresForOneIntervalDoNotMakeACheckCritical(int timeoutSeconds) {
         HealthProber restarting = () -> CompletableFuture.completedFuture(nowNanos < INTERVAL.toNanos() ? BAD : GOOD);
         ProbeSchedule schedule = new ProbeSchedule(INTERVAL, Duration.ofSeconds(timeoutSeconds), 1, 3);
-        PeriodicHealthCheck.start(scheduler, restarting, schedule, ProbeStatus.PASSING, reported::add);
+        PeriodicHealthCheck.start(scheduler, restarting, GROUP, schedule, ProbeStatus.PASSING, reported::add);
         advance(INTERVAL.multipliedBy(3));
         assertThat(reported).containsOnly(GOOD);
     }
@@ -163,6 +172,26 @@ class PeriodicHealthCheckTest {
     }
 
     @Test
+    void aProbeThatAPauseDelaysIsLate() {
+        start(() -> CompletableFuture.completedFuture(GOOD), ProbeStatus.PASSING);
+        jump(INTERVAL.multipliedBy(2));
+        advance(INTERVAL.multipliedBy(3));
+        assertThat(counters.late().sum()).isOne();
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains("default/web", "1 of at most 2048 probes", "0 are queued");
+    }
+
+    @Test
+    void skippedProbesAreCountedAndCauseOneWarningAMinute() {
+        start(results(), ProbeStatus.PASSING);
+        advance(Duration.ofSeconds(100));
+        assertThat(counters.late().sum()).isEqualTo(counters.started().sum()).isGreaterThan(9);
+        assertThat(warnings).hasSize(2).allMatch(warning -> warning.startsWith("Skipping probes"));
+    }
+
+    @Test
     void aClosedCheckCancelsItsProbeAndStopsReporting() {
         start(this::hang, ProbeStatus.CRITICAL).close();
         advance(INTERVAL.multipliedBy(3));
@@ -173,10 +202,12 @@ class PeriodicHealthCheckTest {
     @Test
     void probesBeyondTheLimitQueueAndGetTheirFullTimeout() {
         var probeResults = IntStream.rangeClosed(0, HealthCheckEngine.MAX_CONCURRENT_PROBES)
-                .mapToObj(i -> scheduler.probe(this::hang, TIMEOUT, null))
+                .mapToObj(
+                        i -> scheduler.probe(this::hang, new ProbeGroup("namespace-" + i, "web"), TIMEOUT, 0, nowNanos))
                 .toList();
         jump(Duration.ZERO);
         assertThat(hanging).hasSize(HealthCheckEngine.MAX_CONCURRENT_PROBES);
+        assertThat(counters.queued().sum()).isOne();
         advance(TIMEOUT.plusSeconds(1));
         assertThat(hanging).hasSameSizeAs(probeResults);
         assertThat(probeResults.get(HealthCheckEngine.MAX_CONCURRENT_PROBES)).isNotDone();
@@ -189,7 +220,7 @@ class PeriodicHealthCheckTest {
     @Test
     void probesThatTimedOutBeforeDoNotDelayOtherChecks() {
         for (int i = 0; i < 2 * HealthCheckEngine.MAX_CONCURRENT_PROBES; i++) {
-            var unused = scheduler.probe(this::hang, TIMEOUT, ProbeResult.critical("no answer within 2000 ms"));
+            var unused = scheduler.probe(this::hang, GROUP, TIMEOUT, ProbeQueue.MAX_BACKOFF, nowNanos);
         }
         start(results(GOOD), ProbeStatus.PASSING);
         assertThat(reported).containsExactly(GOOD);
@@ -212,7 +243,7 @@ class PeriodicHealthCheckTest {
 
     private PeriodicHealthCheck start(HealthProber prober, ProbeStatus initial) {
         PeriodicHealthCheck check = PeriodicHealthCheck.start(
-                scheduler, prober, new ProbeSchedule(INTERVAL, TIMEOUT, 2, 3), initial, reported::add);
+                scheduler, prober, GROUP, new ProbeSchedule(INTERVAL, TIMEOUT, 2, 3), initial, reported::add);
         jump(Duration.ZERO);
         return check;
     }
@@ -221,7 +252,7 @@ class PeriodicHealthCheckTest {
     private Duration timeUntilCritical(ProbeSchedule schedule) {
         List<Long> reportedNanos = new ArrayList<>();
         HealthProber freezing = () -> reported.size() < 2 ? CompletableFuture.completedFuture(GOOD) : hang();
-        PeriodicHealthCheck.start(scheduler, freezing, schedule, ProbeStatus.PASSING, results -> {
+        PeriodicHealthCheck.start(scheduler, freezing, GROUP, schedule, ProbeStatus.PASSING, results -> {
             reported.add(results);
             reportedNanos.add(nowNanos);
         });

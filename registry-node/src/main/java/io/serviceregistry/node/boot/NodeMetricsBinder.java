@@ -17,6 +17,7 @@ import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.limits.ConnectionQuota;
 import io.serviceregistry.node.net.limits.PortLimitKind;
+import io.serviceregistry.node.net.limits.PortLimits;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.tls.NodeTls;
@@ -64,7 +65,7 @@ final class NodeMetricsBinder {
                 () -> LostInstance.listIn(views.current(), node.clock.wallMillis())
                         .size());
         bindLocksAndKeys(() -> views.current().image(), node.replica.state().topicWaiters());
-        bindChecks(node.checks.counts());
+        bindChecks(node.checks.counts(), PortLimits.filesForProbes(node.config));
         bindReads(node.reads, node.replica.barrier());
         bindAccess(node.auth, node.admission, views);
         bindResponses(node.responses);
@@ -153,12 +154,15 @@ final class NodeMetricsBinder {
         }
     }
 
-    private void bindChecks(HealthCheckCounters counts) {
+    private void bindChecks(HealthCheckCounters counts, int probeLimit) {
         for (CheckStatus status : CheckStatus.values()) {
             metrics.gauge(MetricDefinition.CHECKS, counts.checks(status)::sum, "status", tag(status));
         }
         metrics.gauge(MetricDefinition.CHECKS_OWNED, counts.owned()::sum);
-        metrics.counter(MetricDefinition.CHECK_PROBES, counts.probes()::sum);
+        metrics.counter(MetricDefinition.CHECK_PROBES, counts.probes().started()::sum);
+        metrics.gauge(MetricDefinition.CHECK_PROBE_LIMIT, () -> probeLimit);
+        metrics.gauge(MetricDefinition.CHECK_PROBES_QUEUED, counts.probes().queued()::sum);
+        metrics.counter(MetricDefinition.CHECK_PROBES_LATE, counts.probes().late()::sum);
         for (HealthCheckCounters.ConfirmationResult opinion : HealthCheckCounters.ConfirmationResult.values()) {
             metrics.counter(
                     MetricDefinition.CHECK_OPINIONS, counts.confirmations(opinion)::sum, "outcome", tag(opinion));

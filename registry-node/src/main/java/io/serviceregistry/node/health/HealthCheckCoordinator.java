@@ -122,8 +122,7 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
         CompletableFuture<CompletableFuture<ProbeResult>> started = CompletableFuture.supplyAsync(
                 () -> index.find(key, fingerprint)
                         .filter(check -> peerCheckers.assignment().has(self.id()))
-                        .map(check ->
-                                probes.once(check, reports.findReplicated(check).orElse(null)))
+                        .map(check -> probes.once(check, replicatedStatus(check)))
                         .orElseThrow(),
                 executor);
         CompletableFuture<ProbeResult> result = started.thenCompose(probe -> probe);
@@ -178,11 +177,14 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
 
     private ActiveCheck start(HealthCheckDefinition check) {
         CheckStatusReconciler reporting = new CheckStatusReconciler(check, reports, clock);
-        ProbeStatus logged =
-                reports.findReplicated(check).map(ProbeResult::health).orElse(ProbeStatus.CRITICAL);
-        PeriodicHealthCheck probing = probes.start(check, logged, result -> dispatch(() -> reporting.onResult(result)));
+        PeriodicHealthCheck probing =
+                probes.start(check, replicatedStatus(check), result -> dispatch(() -> reporting.onResult(result)));
         counts.owned().increment();
         return new ActiveCheck(probing, reporting);
+    }
+
+    private ProbeStatus replicatedStatus(HealthCheckDefinition check) {
+        return reports.findReplicated(check).map(ProbeResult::health).orElse(ProbeStatus.CRITICAL);
     }
 
     private HealthCheckerNodeStatus ownStatus() {

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.health;
 
+import io.serviceregistry.checks.HealthCheckEngine.ProbeCounters;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,7 +18,7 @@ public final class HealthCheckCounters {
     private final Map<CheckStatus, LongAdder> checks = new ConcurrentHashMap<>();
     private final Map<ConfirmationResult, LongAdder> confirmations = new ConcurrentHashMap<>();
     private final LongAdder owned = new LongAdder();
-    private final LongAdder probes = new LongAdder();
+    private final ProbeCounters probes = new ProbeCounters();
 
     /** Returns the counter of health checks with a status in the whole catalog, regardless of which node runs them. */
     public LongAdder checks(CheckStatus status) {
@@ -32,8 +33,8 @@ public final class HealthCheckCounters {
         return owned;
     }
 
-    /** Returns the counter of probes started on this node, for its own checks or to confirm another node's result. */
-    public LongAdder probes() {
+    /** Returns the counters of the probes on this node, for its own checks or to confirm another node's result. */
+    public ProbeCounters probes() {
         return probes;
     }
 }

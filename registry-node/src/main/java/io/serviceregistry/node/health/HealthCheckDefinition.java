@@ -3,6 +3,7 @@ package io.serviceregistry.node.health;
 import io.serviceregistry.checks.HealthCheckEngine;
 import io.serviceregistry.checks.HealthProber;
 import io.serviceregistry.checks.HttpProbeSpec;
+import io.serviceregistry.checks.ProbeGroup;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeSchedule;
 import io.serviceregistry.checks.ProbeStatus;
@@ -50,6 +51,10 @@ record HealthCheckDefinition(InstanceKey key, long leaseId, String name, ProbeSp
     /** Returns a hash that identifies this health check in requests to other nodes. */
     long fingerprint() {
         return new Fingerprint(0).add(leaseId).add(name).add(probe).add(uri).value();
+    }
+
+    ProbeGroup group() {
+        return new ProbeGroup(key.service().namespace(), key.service().service());
     }
 
     ProbeSchedule schedule() {

@@ -2,37 +2,41 @@ package io.serviceregistry.node.health;
 
 import io.serviceregistry.checks.AddressFilter;
 import io.serviceregistry.checks.HealthCheckEngine;
-import io.serviceregistry.checks.HealthProber;
+import io.serviceregistry.checks.HealthCheckEngine.ProbeCounters;
 import io.serviceregistry.checks.PeriodicHealthCheck;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.net.limits.PortLimits;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The health check engine of a node, created when the first probe needs it. Thread-safe. */
 final class LazyCheckEngine {
+    private static final Logger LOG = LoggerFactory.getLogger(LazyCheckEngine.class);
+
     private final NodeConfig config;
     private final AddressFilter rule;
-    private final LongAdder started;
+    private final ProbeCounters counters;
     private @Nullable HealthCheckEngine engine;
     private boolean closed;
 
-    LazyCheckEngine(NodeConfig config, AddressFilter rule, LongAdder started) {
+    LazyCheckEngine(NodeConfig config, AddressFilter rule, ProbeCounters counters) {
         this.config = config;
         this.rule = rule;
-        this.started = started;
+        this.counters = counters;
     }
 
     PeriodicHealthCheck start(HealthCheckDefinition check, ProbeStatus initial, Consumer<ProbeResult> listener) {
-        return engine().start(counted(check), check.schedule(), initial, listener);
+        return engine().start(check.prober(engine()), check.group(), check.schedule(), initial, listener);
     }
 
-    CompletableFuture<ProbeResult> once(HealthCheckDefinition check, @Nullable ProbeResult logged) {
-        return engine().once(counted(check), check.schedule().timeout(), logged);
+    CompletableFuture<ProbeResult> once(HealthCheckDefinition check, ProbeStatus logged) {
+        return engine().once(
+                        check.prober(engine()), check.group(), check.schedule().timeout(), logged);
     }
 
     synchronized void close() {
@@ -42,18 +46,10 @@ final class LazyCheckEngine {
         }
     }
 
-    private HealthProber counted(HealthCheckDefinition check) {
-        HealthProber prober = check.prober(engine());
-        return () -> {
-            started.increment();
-            return prober.probe();
-        };
-    }
-
     private synchronized HealthCheckEngine engine() {
         if (engine == null) {
-            int sockets = (int) Math.min(HealthCheckEngine.MAX_CONCURRENT_PROBES, PortLimits.filesForProbes(config));
-            engine = new HealthCheckEngine(config.node().id() + "-probes", rule, sockets);
+            engine = new HealthCheckEngine(
+                    config.node().id() + "-probes", rule, PortLimits.filesForProbes(config), counters, LOG::warn);
             if (closed) {
                 engine.close(); // a closed engine runs no probes
             }

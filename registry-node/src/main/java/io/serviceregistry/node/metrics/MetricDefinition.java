@@ -139,6 +139,9 @@ public enum MetricDefinition {
     CHECKS("registry_checks", "Health checks of all instances, by status"),
     CHECKS_OWNED("registry_checks_owned", "Health checks that this node runs"),
     CHECK_PROBES("registry_check_probes_total", "Health check probes that this node started"),
+    CHECK_PROBE_LIMIT("registry_check_probe_limit", "Maximum number of concurrent health check probes"),
+    CHECK_PROBES_QUEUED("registry_check_probes_queued", "Health check probes that are waiting for a slot"),
+    CHECK_PROBES_LATE("registry_check_probes_late_total", "Health check probes that started late or were skipped"),
     /** Labels: {@code outcome} (confirmed, overruled, unanswered). */
     CHECK_OPINIONS(
             "registry_check_opinions_total",

@@ -5,6 +5,7 @@ import io.serviceregistry.checks.AddressFilter;
 import io.serviceregistry.checks.HealthCheckEngine;
 import io.serviceregistry.checks.HealthProber;
 import io.serviceregistry.checks.PeriodicHealthCheck;
+import io.serviceregistry.checks.ProbeGroup;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeSchedule;
 import io.serviceregistry.checks.ProbeStatus;
@@ -29,7 +30,7 @@ public final class AgentCheckRunner implements AutoCloseable {
 
     private final RegistryClient client;
     private final Consumer<String> log;
-    private final HealthCheckEngine engine = new HealthCheckEngine("agent-checks", AddressFilter.ALLOW_ALL);
+    private final HealthCheckEngine engine;
     /** The thread pool for check commands. It has no queue, because queued commands would time out behind hanging ones. */
     private final ExecutorService commands = new ThreadPoolExecutor(
             0,
@@ -46,12 +47,13 @@ public final class AgentCheckRunner implements AutoCloseable {
     public AgentCheckRunner(RegistryClient client, Consumer<String> log) {
         this.client = client;
         this.log = log;
+        this.engine = new HealthCheckEngine("agent-checks", AddressFilter.ALLOW_ALL, log);
     }
 
     /** Starts a health check with the given initial status, and returns an action that stops it. */
-    public Runnable start(CheckDefinition check, CheckStatus status, Consumer<ProbeResult> listener) {
+    public Runnable start(CheckDefinition check, ProbeGroup group, CheckStatus status, Consumer<ProbeResult> listener) {
         Function<HealthProber, PeriodicHealthCheck> run =
-                prober -> engine.start(prober, check.schedule(), ProbeStatus.valueOf(status.name()), listener);
+                prober -> engine.start(prober, group, check.schedule(), ProbeStatus.valueOf(status.name()), listener);
         CheckKind kind = check.kind();
         if (kind instanceof CheckKind.Tcp tcp) {
             return run.apply(engine.tcp(tcp.target()))::close;
@@ -81,8 +83,9 @@ public final class AgentCheckRunner implements AutoCloseable {
     }
 
     /** Starts a health check that uses the caller's prober, and returns an action that stops it. */
-    public Runnable start(HealthProber prober, ProbeSchedule schedule, Consumer<ProbeResult> listener) {
-        return engine.start(prober, schedule, ProbeStatus.CRITICAL, listener)::close;
+    public Runnable start(
+            HealthProber prober, ProbeGroup group, ProbeSchedule schedule, Consumer<ProbeResult> listener) {
+        return engine.start(prober, group, schedule, ProbeStatus.CRITICAL, listener)::close;
     }
 
     @Override

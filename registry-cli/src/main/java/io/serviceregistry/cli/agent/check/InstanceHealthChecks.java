@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.agent.check;
 
+import io.serviceregistry.checks.ProbeGroup;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeSchedule;
 import io.serviceregistry.checks.ProbeStatus;
@@ -42,6 +43,8 @@ public final class InstanceHealthChecks {
     public void define(InstanceDefinition instance, List<Check> inherited, long nowNanos) {
         boolean moved = !endpoints.equals(instance.spec().endpoints());
         boolean restarted = incarnation != 0 && incarnation != instance.incarnation();
+        ProbeGroup group =
+                new ProbeGroup(instance.key().namespace(), instance.key().service());
         Map<String, ActiveCheck> next = new LinkedHashMap<>();
         for (CheckDefinition check : instance.checks()) {
             ActiveCheck previous = restarted ? null : checks.get(check.name());
@@ -56,7 +59,7 @@ public final class InstanceHealthChecks {
                 Check first = previous == null || moved
                         ? saved.orElse(new Check(check.name(), check.initial(), NO_RESULT))
                         : previous.result(nowNanos);
-                next.put(check.name(), new ActiveCheck(check, first, restarted || saved.isPresent(), nowNanos));
+                next.put(check.name(), new ActiveCheck(check, group, first, restarted || saved.isPresent(), nowNanos));
             }
         }
         incarnation = instance.incarnation();
@@ -108,12 +111,12 @@ public final class InstanceHealthChecks {
         /** The time when the check started or, for a TTL check, when the service last reported, in nanoseconds. */
         private long sinceNanos;
 
-        ActiveCheck(CheckDefinition definition, Check first, boolean reportFirst, long nowNanos) {
+        ActiveCheck(CheckDefinition definition, ProbeGroup group, Check first, boolean reportFirst, long nowNanos) {
             this.definition = definition;
             this.first = first;
             this.reportFirst = reportFirst;
             this.sinceNanos = nowNanos;
-            this.stopAction = checker.start(definition, first.status(), this::onResult);
+            this.stopAction = checker.start(definition, group, first.status(), this::onResult);
         }
 
         void onResult(ProbeResult finding) {

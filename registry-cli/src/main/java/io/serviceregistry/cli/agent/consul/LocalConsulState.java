@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.agent.consul;
 
 import io.serviceregistry.checks.HealthProber;
+import io.serviceregistry.checks.ProbeGroup;
 import io.serviceregistry.checks.ProbeSchedule;
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
 import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
@@ -105,6 +106,7 @@ final class LocalConsulState {
             previous.stop();
         }
         AgentCheckDefinition definition = check.definition;
+        ProbeGroup group = new ProbeGroup("", definition.serviceId());
         if (definition.kind() instanceof CheckKind.ConsulAlias alias) {
             HealthProber prober = new ConsulAliasProber(
                     upstream,
@@ -113,12 +115,13 @@ final class LocalConsulState {
                     definition.id(),
                     check.owner);
             // The request times out first, so that an outage of the registry is not a failed probe.
-            check.start(listener ->
-                    runner.start(prober, new ProbeSchedule(ALIAS_INTERVAL, Duration.ofMinutes(5), 1, 1), listener));
+            check.start(listener -> runner.start(
+                    prober, group, new ProbeSchedule(ALIAS_INTERVAL, Duration.ofMinutes(5), 1, 1), listener));
         } else {
             check.start(listener -> runner.start(
                     new CheckDefinition(
                             definition.id(), definition.kind(), definition.schedule(), CheckStatus.CRITICAL),
+                    group,
                     CheckStatus.CRITICAL,
                     listener));
         }
