@@ -4,6 +4,7 @@ import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.List;
@@ -51,8 +52,8 @@ public final class AliasPermissions {
     public static boolean isGrantedByName(AuthorizedReadView from, ServiceKey service) {
         return registrants(from, service)
                 .flatMap(grant -> grant.rules().stream())
-                .anyMatch(rule ->
-                        rule.service().equals(service.service()) && rule.verbs().contains(AccessVerb.REGISTER));
+                .anyMatch(rule -> rule.service().equals(service.service())
+                        && rule.allows(AccessVerb.REGISTER, AccessScope.of(service)));
     }
 
     private static boolean allows(Grant grant, RequiredPermission need) {
