@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -107,6 +108,29 @@ class JwtAuthenticatorTest {
         assertThat(errorOf(signed(VALID_CLAIMS.replace("600", "600, 'nbf': 61"))))
                 .contains("not valid yet");
         assertThat(errorOf(signed(VALID_CLAIMS.replace("ana", "a\\nb")))).contains("claim groups");
+    }
+
+    @Test
+    void acceptsAnIssuerThatIsAMinuteAheadAndTheMaximumOfNames() throws Exception {
+        reload();
+        String names = IntStream.range(0, JwtAuthenticator.MAX_NAMES)
+                .mapToObj(i -> "'group-" + i + "'")
+                .collect(Collectors.joining(","));
+        String claims = VALID_CLAIMS.replace("600", "600, 'nbf': 60").replace("'ana'", '[' + names + ']');
+
+        assertThat(authenticateJwt(signed(claims)).identity().names()).hasSize(JwtAuthenticator.MAX_NAMES);
+        assertThat(errorOf(signed(claims.replace("[", "['one-more',")))).contains("33 names");
+    }
+
+    @Test
+    void aForgedSignatureIsNotWorthARetryOnAnotherNode() throws Exception {
+        reload();
+        clock.advance(Duration.ofMinutes(1));
+        JWK forged = new ECKeyGenerator(Curve.P_256).keyID(key.getKeyID()).generate();
+
+        assertThat(authenticateJwt(signed(VALID_CLAIMS, forged, JWSAlgorithm.ES256))
+                        .credentialError())
+                .hasValueSatisfying(error -> assertThat(error.retryable()).isFalse());
     }
 
     @Test

@@ -8,6 +8,8 @@ import java.util.Optional;
 public final class ManualReadiness implements NodeReadiness {
     private volatile Optional<String> notReadyReason = Optional.empty();
     private volatile Optional<String> divergence = Optional.empty();
+    private volatile boolean servesStaleReads;
+    private volatile boolean mayBeRevoked;
 
     /** Sets the reason why the node is not ready, or makes it ready if the reason is empty. */
     public void notReady(Optional<String> reason) {
@@ -17,6 +19,16 @@ public final class ManualReadiness implements NodeReadiness {
     /** Marks the node's state as diverged, with the given description. */
     public void diverges(String description) {
         divergence = Optional.of(description);
+    }
+
+    /** Makes the node serve reads of unknown age while it is not ready. */
+    public void serveStaleReads() {
+        servesStaleReads = true;
+    }
+
+    /** Simulates a restarted node whose unapplied log may revoke any grant. */
+    public void mayRevokeGrants() {
+        mayBeRevoked = true;
     }
 
     @Override
@@ -31,11 +43,11 @@ public final class ManualReadiness implements NodeReadiness {
 
     @Override
     public boolean servesStaleReads() {
-        return false;
+        return servesStaleReads;
     }
 
     @Override
     public boolean mayBeRevoked(Permissions rights) {
-        return false;
+        return mayBeRevoked;
     }
 }
