@@ -93,10 +93,9 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
 
     @Override
     public void beginTerm(long newTerm, Supplier<CatalogView> current) {
-        granted.clear();
+        endTerm();
         isLeader = true;
         term = newTerm;
-        index.clear();
         // A view is published before its changes are reported, so a lease missing from a view taken after the leader
         // flag was set will still be reported. A lease found both ways is checked twice, which is harmless.
         CatalogView view = current.get();
@@ -123,7 +122,7 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
         List<LeaseExpiryCandidate> due = new ArrayList<>();
         dueSessions = 0;
         for (int i = 0; i < MAX_PER_ENTRY && dueSessions < MAX_SESSIONS_PER_ENTRY && index.isDue(timeMillis); i++) {
-            index.poll(timeMillis, 1, leaseId -> check(leaseId, view, timeMillis, due));
+            check(index.removeFirst(), view, timeMillis, due);
         }
         more = index.isDue(timeMillis);
         return due.isEmpty() ? List.of() : List.of(new ExpireLeases(term, due));

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.lease;
 
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 
 /**
  * The leader's index of leases, ordered by the time at which each must next be checked for expiry.
@@ -28,21 +28,15 @@ final class LeaseExpiryIndex {
         size++;
     }
 
-    /** Removes up to {@code limit} leases whose check is due, and passes them to {@code due}. */
-    void poll(long nowMillis, int limit, LongConsumer due) {
-        int left = limit;
-        while (left > 0 && isDue(nowMillis)) {
-            Long slot = slots.firstKey();
-            LeaseIds ids = slots.get(slot);
-            while (left > 0 && ids != null && ids.size > 0) {
-                left--;
-                size--;
-                due.accept(ids.removeLast());
-            }
-            if (ids == null || ids.size == 0) {
-                slots.remove(slot);
-            }
+    /** Removes and returns a lease of the earliest slot. The index must not be empty. */
+    long removeFirst() {
+        Long slot = slots.firstKey();
+        LeaseIds ids = Objects.requireNonNull(slots.get(slot));
+        if (ids.size == 1) {
+            slots.remove(slot);
         }
+        size--;
+        return ids.removeLast();
     }
 
     /** Returns true if the check of any lease is due. */

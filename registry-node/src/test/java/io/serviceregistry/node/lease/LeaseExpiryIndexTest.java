@@ -40,10 +40,10 @@ class LeaseExpiryIndexTest {
     }
 
     @Test
-    void aLeaseMayBeRescheduledDuringAPoll() {
+    void aRemovedLeaseMayBeRescheduled() {
         index.add(1, 1_000);
 
-        index.poll(2_000, 10, lease -> index.add(lease, 2_001));
+        index.add(index.removeFirst(), 2_001);
 
         assertThat(index.size()).isEqualTo(1);
         assertThat(polled(3_000, 10)).containsExactly(1L);
@@ -60,7 +60,9 @@ class LeaseExpiryIndexTest {
 
     private List<Long> polled(long nowMillis, int limit) {
         List<Long> polled = new ArrayList<>();
-        index.poll(nowMillis, limit, polled::add);
+        while (polled.size() < limit && index.isDue(nowMillis)) {
+            polled.add(index.removeFirst());
+        }
         return polled;
     }
 }
