@@ -23,6 +23,31 @@ class LeaderReachabilityMonitorTest {
     }
 
     @Test
+    void transfersAfterFourResponsesWithoutACall() {
+        tick(1, Set.of(), Set.of()); // a new follower counts as having called
+        tick(LeaderReachabilityMonitor.BLOCKED_TICKS, Set.of(), Set.of("n2"));
+        assertThat(transfers).isEmpty();
+
+        tick(1, Set.of(), Set.of("n2"));
+
+        assertThat(transfers).containsExactly("n2");
+    }
+
+    @Test
+    void retriesSoonAgainAfterAQuietPeriod() {
+        tick(100, Set.of(), Set.of("n2"));
+        tick(2 * LeaderReachabilityMonitor.RETRY_TICKS, Set.of("n2"), Set.of("n2"));
+        transfers.clear();
+
+        tick(
+                LeaderReachabilityMonitor.BLOCKED_TICKS + 1 + LeaderReachabilityMonitor.FIRST_RETRY_TICKS,
+                Set.of(),
+                Set.of("n2"));
+
+        assertThat(transfers).containsExactly("n2", "n2");
+    }
+
+    @Test
     void triesTheBlockedFollowersInTurnAtGrowingIntervals() {
         tick(11, Set.of(), Set.of("n2", "n3"));
         assertThat(transfers).containsExactly("n2", "n3");

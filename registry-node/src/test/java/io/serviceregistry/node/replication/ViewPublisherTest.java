@@ -7,6 +7,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.ManualReplicator;
 import io.serviceregistry.node.testkit.WriteFixtures;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,16 @@ class ViewPublisherTest {
     }
 
     @Test
+    void wakesAllWaitersForTheSameIndex() {
+        var waiters = List.of(views.awaitIndex(1), views.awaitIndex(1));
+
+        publishNext();
+        runHandedOver();
+
+        assertThat(waiters).allMatch(CompletableFuture::isDone);
+    }
+
+    @Test
     void wakesByRevisionWhenTheCatalogChanged() {
         CompletableFuture<CatalogView> waiter = views.awaitRevision(1);
         publishNext();
@@ -67,7 +78,7 @@ class ViewPublisherTest {
 
     @Test
     void removesCancelledWaiters() {
-        CompletableFuture<CatalogView> cancelled = views.awaitIndex(100);
+        CompletableFuture<CatalogView> cancelled = views.awaitIndex(1);
         cancelled.cancel(false);
 
         publishNext();

@@ -1,6 +1,8 @@
 package io.serviceregistry.node.testkit;
 
 import io.serviceregistry.node.replication.PeerTransport;
+import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
+import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +18,16 @@ public final class ManualPeers implements PeerTransport {
     private final List<PeerRequest<Long, ReadIndexResult>> readIndexes = new ArrayList<>();
     private final List<PeerRequest<String, Long>> terms = new ArrayList<>();
     private final List<PeerRequest<Long, OptionalLong>> digests = new ArrayList<>();
+    private Duration lastForwardTimeout = Duration.ZERO;
 
     /** Returns the batches of commands forwarded so far. */
     public List<PeerRequest<List<ForwardedCommand>, List<ForwardedOutcome>>> forwards() {
         return forwards;
+    }
+
+    /** Returns the timeout of the last forwarded batch. */
+    public Duration lastForwardTimeout() {
+        return lastForwardTimeout;
     }
 
     /** Returns the read index requests so far, each with its term. */
@@ -43,6 +51,7 @@ public final class ManualPeers implements PeerTransport {
         PeerRequest<List<ForwardedCommand>, List<ForwardedOutcome>> call =
                 new PeerRequest<>(nodeId, commands, new CompletableFuture<>());
         forwards.add(call);
+        lastForwardTimeout = timeout;
         return call.response();
     }
 

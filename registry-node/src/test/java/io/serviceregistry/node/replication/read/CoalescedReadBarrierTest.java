@@ -351,6 +351,22 @@ class CoalescedReadBarrierTest {
     }
 
     @Test
+    void aFailedRoundDoesNotMakeTheStateLookFresh() {
+        assertThat(barrier.succeededAtNanos()).isEmpty();
+        barrier.await(TIMEOUT);
+        clock.advance(Duration.ofMillis(40));
+        respond(0, new ReadIndexResult.Index(0));
+        long succeededAtNanos = clock.monotonicNanos();
+
+        barrier.await(TIMEOUT);
+        respond(1, new ReadIndexResult.Index(1_000));
+        clock.advance(Duration.ofMinutes(1));
+
+        assertThat(barrier.ageMillis()).hasValue(60_040);
+        assertThat(barrier.succeededAtNanos()).hasValue(succeededAtNanos);
+    }
+
+    @Test
     void roundsTheAgeUpToWholeMilliseconds() {
         barrier.await(TIMEOUT);
         clock.advance(Duration.ofNanos(1));

@@ -2,6 +2,7 @@ package io.serviceregistry.node.replication.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,28 @@ class KeyWriteRateLimiterTest {
         assertThat(accepted(WriteCost.Kind.LARGE_KEY_LOCK, 2_000, 0)).isEqualTo(4);
         assertThat(accepted(1_000, 8 * SECOND)).isZero();
         assertThat(accepted(1_000, 9 * SECOND)).isOne();
+    }
+
+    @Test
+    void locksRegainTheirBytesAtTheSameRate() {
+        assertThat(accepted(WriteCost.Kind.LARGE_KEY_LOCK, 1_000, 100 * SECOND)).isEqualTo(8);
+
+        assertThat(accepted(WriteCost.Kind.LARGE_KEY_LOCK, 1_000, 103 * SECOND)).isEqualTo(3);
+    }
+
+    @Test
+    void admitsOnlyABacklogThatCanPassInTime() {
+        Duration within = Duration.ofSeconds(4);
+        assertThat(accepted(8_000, 0)).isOne();
+
+        assertThat(limiter.canDrain(WriteCost.Kind.SMALL_KEY_WRITE, 49, 100_000, within, SECOND))
+                .isTrue();
+        assertThat(limiter.canDrain(WriteCost.Kind.SMALL_KEY_WRITE, 50, 0, within, SECOND))
+                .isFalse();
+        assertThat(limiter.canDrain(WriteCost.Kind.LARGE_KEY_WRITE, 1, 4_999, within, SECOND))
+                .isTrue();
+        assertThat(limiter.canDrain(WriteCost.Kind.LARGE_KEY_WRITE, 1, 5_000, within, SECOND))
+                .isFalse();
     }
 
     private long accepted(int size, long nowNanos) {

@@ -92,6 +92,41 @@ class PendingWriteTest {
     }
 
     @Test
+    void aRetryReturnsAFinalRejectionOfTheFirstAttempt() {
+        CommandResult denied =
+                new CommandResult(RESULT.position(), CommandOutcome.rejected(RejectionReason.PERMISSION_DENIED));
+        PendingWrite write = write(WriteFixtures.withRequestId("i-1", 1), false);
+        write.tryStartAttempt();
+        write.onIndeterminate();
+        write.tryStartAttempt();
+
+        write.complete(denied);
+
+        assertThat(write.done()).isCompletedWithValue(denied);
+    }
+
+    @Test
+    void cannotBeCancelledOnceAnAttemptMayReachTheLog() {
+        PendingWrite write = write(WriteFixtures.withRequestId("i-1", 1), false);
+        write.tryStartAttempt();
+        assertThat(write.tryCancel()).isFalse();
+
+        write.onIndeterminate();
+
+        assertThat(write.tryCancel()).isFalse();
+        assertThat(write.tryStartAttempt()).isTrue();
+    }
+
+    @Test
+    void startsNoAttemptAfterItWasCancelled() {
+        PendingWrite write = write(WriteFixtures.withRequestId("i-1", 1), false);
+
+        assertThat(write.tryCancel()).isTrue();
+
+        assertThat(write.tryStartAttempt()).isFalse();
+    }
+
+    @Test
     void theFirstCompletionWins() {
         PendingWrite write = write(WriteFixtures.withoutRequestId("i-1"), false);
         write.tryStartAttempt();
@@ -133,6 +168,26 @@ class PendingWriteTest {
                     .isInstanceOfSatisfying(
                             NotProposedException.class,
                             failure -> assertThat(failure.reason()).isEqualTo(Reason.OVERLOADED));
+        }
+
+        @Test
+        void doesNotRetryAfterTheDeadline() {
+            PendingWrite write = write(WriteFixtures.withRequestId("i-1", 1), false);
+            write.tryStartAttempt();
+
+            write.fail(Reason.DEADLINE_PASSED);
+
+            assertThat(write.onIndeterminate()).isFalse();
+            assertThat(write.onRateLimited()).isFalse();
+        }
+
+        @Test
+        void leavesTheRetryOfARateLimitedWriteToTheNodeThatForwardedIt() {
+            PendingWrite write = write(WriteFixtures.withRequestId("i-1", 1), true);
+            write.tryStartAttempt();
+
+            assertThat(write.onRateLimited()).isFalse();
+            assertThat(failureOf(write)).isInstanceOf(NotProposedException.class);
         }
 
         private static boolean isRetried(LoggedCommand command, boolean forwarded) {

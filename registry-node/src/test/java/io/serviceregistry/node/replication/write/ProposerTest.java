@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.cluster.AdoptSettings;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
@@ -12,6 +13,7 @@ import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.state.StateImage;
@@ -36,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProposerTest {
     private static final Duration BATCH_DELAY = Duration.ofNanos(WriteBatchConfig.BATCH_DELAY_NANOS);
     private static final Duration TICK = Duration.ofMillis(50);
+    private static final long WALL_MILLIS = 1_700_000_000_000L;
     private static final Command TASK_COMMAND = new EndDue(7);
 
     private final ManualClock clock = new ManualClock();
@@ -169,6 +172,23 @@ class ProposerTest {
 
             assertThat(log.lastCommands())
                     .containsExactly(new RenewLeases(new long[] {1}), new Barrier(), TASK_COMMAND);
+        }
+
+        @Test
+        void canDelayWritesUntilTheirCommandIsApplied() {
+            lead();
+            clock.advance(TICK);
+            task.due = List.of(TASK_COMMAND);
+            task.delaysWrites = true;
+            offered(WritePriority.REGISTRATION, new Barrier());
+            runRound();
+            assertThat(log.lastCommands()).containsExactly(TASK_COMMAND);
+            log.commit();
+
+            task.delaysWrites = false;
+            runRound();
+
+            assertThat(log.lastCommands()).containsExactly(new Barrier());
         }
 
         @Test
@@ -334,6 +354,25 @@ class ProposerTest {
     }
 
     @Test
+    void addsTheWallClockTimeOnlyToCommandsAndOnlyIfAllNodesCanReadIt() {
+        lead();
+        offered(WritePriority.DUTY, new RaiseFeatureLevel(1, FeatureLevel.ACCESS_CONTROL));
+        runRound();
+        assertThat(lastEntry().wallMillis()).isZero();
+        log.commit();
+
+        offered(WritePriority.REGISTRATION, new Barrier());
+        runRound();
+        assertThat(lastEntry().wallMillis()).isEqualTo(WALL_MILLIS);
+        log.commit();
+
+        clock.advance(Duration.ofSeconds(1));
+        runRound();
+        assertThat(lastEntry().commands()).isEmpty();
+        assertThat(lastEntry().wallMillis()).isZero();
+    }
+
+    @Test
     void neverHasMoreThanAFewEntriesInFlight() {
         lead();
         fillPipeline();
@@ -345,6 +384,21 @@ class ProposerTest {
 
         assertThat(runRound()).isTrue();
         assertThat(log.inFlight()).isEqualTo(4);
+    }
+
+    @Test
+    void proposesTheFirstExtraEntryOneSecondAfterThePipelineIsFull() {
+        lead();
+        fillPipeline();
+        clock.advance(Duration.ofMillis(999).minus(BATCH_DELAY));
+        runRound();
+        assertThat(log.inFlight()).isEqualTo(4);
+
+        clock.advance(Duration.ofMillis(1));
+        runRound();
+
+        assertThat(log.inFlight()).isEqualTo(5);
+        assertThat(proposer.entriesProposed()).isEqualTo(log.proposed().size());
     }
 
     @Test
@@ -404,6 +458,17 @@ class ProposerTest {
             assertThat(proposer.suspension().total()).isZero();
         }
 
+        @Test
+        void theTimeAsAFollowerIsNoStall() {
+            proposer.endTerm();
+            clock.advance(Duration.ofMinutes(1));
+
+            consensus.becomeLeader(3);
+            run(Duration.ofSeconds(1), log::commitAll);
+
+            assertThat(proposer.suspension().total()).isZero();
+        }
+
         private long registryMillisDuring(Duration duration) {
             long beforeMillis = log.views().current().image().timeMillis();
             run(duration, log::commitAll);
@@ -450,6 +515,19 @@ class ProposerTest {
             clock.advance(TICK);
             assertThat(runRound()).isTrue();
             assertThat(log.lastCommands()).containsExactly(TASK_COMMAND);
+        }
+
+        @Test
+        void proposesAnEntryEachSecondSoThatTheStatesAreComparedAgain() {
+            lead();
+            consensus.isTrusted(false);
+            clock.advance(Duration.ofMillis(999));
+            assertThat(runRound()).isFalse();
+
+            clock.advance(Duration.ofMillis(1));
+
+            assertThat(runRound()).isTrue();
+            assertThat(log.inFlight()).isOne();
         }
 
         @Test
@@ -564,7 +642,7 @@ class ProposerTest {
                 queues,
                 List.of(only),
                 WriteBatchConfig.of(TICK, WriteQueueLimits.DEFAULT, settings),
-                () -> 0,
+                () -> WALL_MILLIS,
                 Runnable::run,
                 (write, failure) -> failed.add(write));
     }
@@ -577,6 +655,7 @@ class ProposerTest {
         private Runnable onBegin = () -> {};
         private boolean goesOnUntrusted;
         private boolean hasMore;
+        private boolean delaysWrites;
         private CatalogView seen = new CatalogView(StateImage.empty());
         private long seenMillis;
 
@@ -602,6 +681,11 @@ class ProposerTest {
         @Override
         public boolean runsWhenDiverged() {
             return goesOnUntrusted;
+        }
+
+        @Override
+        public boolean delaysWrites(CatalogView view) {
+            return delaysWrites;
         }
 
         @Override

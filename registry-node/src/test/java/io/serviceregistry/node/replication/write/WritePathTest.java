@@ -155,6 +155,10 @@ class WritePathTest {
 
             assertThat(write.join().outcome()).isEqualTo(new CommandOutcome.Registered(1));
             assertThat(timesProposed()).isEqualTo(6);
+            assertThat(writes.entriesProposed()).isEqualTo(6);
+            assertThat(writes.commandsProposed())
+                    .as("with the start of the term")
+                    .isEqualTo(7);
         }
 
         @Test
@@ -230,6 +234,38 @@ class WritePathTest {
 
             assertFails(submit(WriteFixtures.withoutRequestId("i-3")), Reason.OVERLOADED);
             assertThat(writes.depth(WritePriority.REGISTRATION)).isEqualTo(3);
+            assertThat(writes.shed(WritePriority.REGISTRATION)).isOne();
+        }
+
+        @Test
+        void aRetryThatFindsTheQueueFullIsRejected() {
+            consensus.becomeLeader(1);
+            CompletableFuture<CommandResult> write = submit(WriteFixtures.withoutRequestId("i-3"));
+            work();
+            log.reject();
+            for (int i = 0; i < 3; i++) {
+                submit(WriteFixtures.withoutRequestId("i-" + i));
+            }
+
+            clock.advance(Duration.ofMillis(20));
+
+            assertFails(write, Reason.OVERLOADED);
+        }
+
+        @Test
+        void anOverloadedMemberSuspendsExpiryOnlyWhileThisNodeLeads() {
+            writes.onOverload("n3");
+            consensus.becomeLeader(1);
+            work();
+            assertThat(writes.suspension().reason()).isEmpty();
+
+            writes.onOverload("n2");
+            work();
+            assertThat(writes.suspension().reason()).contains("n2");
+
+            consensus.becomeFollower("n2", 2);
+            work();
+            assertThat(writes.suspension().reason()).isEmpty();
         }
 
         @Test
@@ -318,6 +354,29 @@ class WritePathTest {
             respond(1, new ForwardedOutcome(null, Reason.NOT_LEADER));
             clock.advance(TIMEOUT);
             assertFails(repeatable, IndeterminateOutcomeException.class);
+        }
+
+        @Test
+        void anOutcomeThatTheLeaderDoesNotKnowIsIndeterminate() {
+            consensus.becomeFollower("n2", 1);
+            CompletableFuture<CommandResult> write = submit(WriteFixtures.withoutRequestId("i-1"));
+            work();
+
+            respond(0, ForwardedOutcome.INDETERMINATE);
+
+            assertFails(write, IndeterminateOutcomeException.class);
+        }
+
+        @Test
+        void waitsForASlowLeaderUntilTheLatestDeadlineOfABatch() {
+            consensus.becomeFollower("n2", 1);
+            var unused = writes.submit(
+                    WritePriority.REGISTRATION, WriteFixtures.withoutRequestId("i-1"), Duration.ofMinutes(1));
+            submit(WriteFixtures.withoutRequestId("i-2"));
+
+            work();
+
+            assertThat(peers.lastForwardTimeout()).hasMinutes(1);
         }
 
         @Test
@@ -495,6 +554,7 @@ class WritePathTest {
     }
 
     private static void assertFails(CompletableFuture<CommandResult> write, Reason reason) {
+        assertThat(write).isDone();
         assertThatThrownBy(write::join)
                 .cause()
                 .isInstanceOfSatisfying(

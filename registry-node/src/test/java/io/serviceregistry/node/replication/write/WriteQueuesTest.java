@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
+import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
 import io.serviceregistry.node.replication.WritePriority;
 import java.util.List;
@@ -73,6 +74,44 @@ class WriteQueuesTest {
     }
 
     @Test
+    void fillsABatchUpToExactlyItsSize() {
+        List<PendingWrite> writes = List.of(offered(WritePriority.RENEWAL, 600), offered(WritePriority.LEAVE, 400));
+        assertThat(queues.isEmpty()).isFalse();
+
+        assertThat(queues.take(100, 1_000, cost -> true)).isEqualTo(writes);
+        assertThat(queues.isEmpty()).isTrue();
+    }
+
+    @Test
+    void limitsTheWorkThatOneQueueAddsToABatch() {
+        WriteQueues roomy = new WriteQueues(WriteQueueLimits.DEFAULT, () -> 0);
+        for (int i = 0; i < 10; i++) {
+            roomy.offer(write(
+                    WritePriority.REGISTRATION,
+                    10,
+                    new WriteCost(WriteCost.Kind.VARIABLE, WriteQueues.MAX_BATCH_ROWS / 8)));
+        }
+
+        assertThat(roomy.take(100, 1_000, cost -> true)).hasSize(8);
+        assertThat(roomy.take(100, 1_000, cost -> true)).hasSize(2);
+    }
+
+    @Test
+    void rejectsAWriteOnlyWhileItsQueueIsThrottled() {
+        PendingWrite throttled = offered(WritePriority.REGISTRATION, 10);
+        queues.take(100, 1_000, cost -> false);
+        queues.shedIfThrottled(throttled);
+        assertThat(PendingWriteTest.failureOf(throttled)).isInstanceOf(NotProposedException.class);
+        assertThat(queues.take(100, 1_000, cost -> true)).isEmpty();
+
+        PendingWrite later = offered(WritePriority.REGISTRATION, 10);
+        queues.shedIfThrottled(later);
+
+        assertThat(later.done()).isNotDone();
+        assertThat(queues.shed(WritePriority.REGISTRATION)).isOne();
+    }
+
+    @Test
     void drainsAnOversizedWriteAlone() {
         PendingWrite oversized = offered(WritePriority.RENEWAL, 5_000);
         PendingWrite next = offered(WritePriority.RENEWAL, 10);
@@ -109,7 +148,10 @@ class WriteQueuesTest {
     }
 
     private static PendingWrite write(WritePriority priority, int bytes) {
-        return new PendingWrite(
-                priority, LoggedCommand.internal(new Barrier()), bytes, WriteCost.FIXED, false, 0, null);
+        return write(priority, bytes, WriteCost.FIXED);
+    }
+
+    private static PendingWrite write(WritePriority priority, int bytes, WriteCost cost) {
+        return new PendingWrite(priority, LoggedCommand.internal(new Barrier()), bytes, cost, false, 0, null);
     }
 }

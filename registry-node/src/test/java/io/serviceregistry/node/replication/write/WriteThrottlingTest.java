@@ -2,6 +2,8 @@ package io.serviceregistry.node.replication.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
+import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandResult;
@@ -17,6 +19,7 @@ import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
 import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import io.serviceregistry.node.testkit.ManualPeers;
@@ -129,6 +132,41 @@ class WriteThrottlingTest {
     }
 
     @Test
+    void afterTheUpgradeAForwardedWriteWaitsForTheRateLimit() {
+        log.apply(0, new RaiseFeatureLevel(1, FeatureLevel.SEPARATE_FORWARDING));
+        var unused = Stream.generate(() -> write(Type.SET, LARGEST)).limit(20).toList();
+        runFor(300);
+
+        var forwarded = writes.submitForwarded(new ForwardedCommand(
+                WritePriority.KEY_VALUE, LoggedCommand.internal(transaction(Type.SET, LARGEST)), TIMEOUT));
+        runFor(3_000);
+
+        assertThat(forwarded).isCompletedWithValueMatching(outcome -> outcome.result() != null);
+    }
+
+    @Test
+    void aDelayedHeavyCommandIsRejectedWhileAQuarterOfItsTimeoutIsLeft() {
+        for (int i = 0; i <= WriteCost.MAX_LIGHT_ROWS; i++) {
+            log.apply(0, Fixtures.register("pay/i-" + i));
+        }
+        Command drain = Fixtures.override(OverrideScope.of(Fixtures.service("pay")), DeclaredInstanceStatus.DOWN);
+        var unused = submit(WritePriority.LEAVE, drain);
+        var delayed = writes.submit(WritePriority.LEAVE, LoggedCommand.internal(drain), Duration.ofSeconds(2));
+        writes.runOnce();
+
+        clock.advance(Duration.ofMillis(1_499));
+        assertThat(delayed).isNotDone();
+        clock.advance(Duration.ofMillis(1));
+
+        assertThat(delayed)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(NotProposedException.class)
+                .withMessage("OVERLOADED");
+    }
+
+    @Test
     void aHeavyCommandIsFollowedByAPauseThatRenewalsUse() {
         for (int first = 0; first <= WriteCost.MAX_LIGHT_ROWS; first += 100) {
             var puts = IntStream.range(first, first + 100)
@@ -183,6 +221,23 @@ class WriteThrottlingTest {
         runFor(10);
 
         assertThat(write).isCompletedExceptionally();
+    }
+
+    @Test
+    void afterTheUpgradeAFollowerDoesNotRetryARateLimitedWrite() {
+        log.apply(0, new RaiseFeatureLevel(1, FeatureLevel.SEPARATE_FORWARDING));
+        consensus.becomeFollower("n2", 2);
+        var write = write(Type.SET, ByteValue.EMPTY);
+        writes.runOnce();
+
+        peers.forwards()
+                .get(0)
+                .response()
+                .complete(List.of(new ForwardedOutcome(null, NotProposedException.Reason.KEY_WRITE_RATE_LIMIT)));
+        clock.advance(Duration.ofMillis(50));
+
+        assertThat(write).isCompletedExceptionally();
+        assertThat(writes.depth(WritePriority.KEY_VALUE)).isZero();
     }
 
     private CompletableFuture<CommandResult> renew() {
