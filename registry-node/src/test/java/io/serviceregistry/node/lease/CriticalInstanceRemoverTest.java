@@ -9,9 +9,11 @@ import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.RemoveCritical;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
@@ -21,6 +23,7 @@ import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.ManualReplicator;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +101,88 @@ class CriticalInstanceRemoverTest {
     }
 
     @Test
+    void findsMissedInstancesWhenTheFeedIsReset() {
+        registry.apply(registration("a", 0, CRITICAL, AFTER_MILLIS));
+
+        remover.onReset(new CatalogView(registry.image()));
+
+        assertRemovedAfter(AFTER_MILLIS);
+    }
+
+    @Test
+    void aFollowerProposesNothingAndIgnoresChanges() {
+        register("a", 1, CRITICAL, AFTER_MILLIS);
+
+        remover.endTerm();
+
+        run(2 * AFTER_MILLIS);
+        assertThat(registry.find(I0)).isNotNull();
+        assertThat(remover.accepts(
+                        new ChangeSet(registry.revision(), registry.timeMillis(), List.<InstanceChange>of())))
+                .isFalse();
+    }
+
+    @Test
+    void deregisteredInstancesDoNotCountAsAMassFailure() {
+        register("a", 3, CRITICAL, AFTER_MILLIS);
+        run(TICK_MILLIS);
+
+        apply(Fixtures.deregister("shop/a-2", UpdateInstance.ANY));
+
+        assertRemovedAfter(AFTER_MILLIS - TICK_MILLIS);
+    }
+
+    @Test
+    void aReelectedLeaderForgetsInstancesThatLeftMeanwhile() {
+        register("a", 1, CRITICAL, AFTER_MILLIS);
+        for (int i = 1; i <= 2; i++) {
+            apply(registration("a", i, CRITICAL, 10 * AFTER_MILLIS));
+        }
+        run(TICK_MILLIS);
+        registry.apply(Fixtures.deregister("shop/a-2", UpdateInstance.ANY));
+
+        beginTerm();
+
+        assertRemovedAfter(AFTER_MILLIS - TICK_MILLIS);
+    }
+
+    @Test
+    void removesNothingUntilAllChangesOfAMassFailureAreIndexed() {
+        ManualReplicator log = new ManualReplicator();
+        log.apply(0, new RaiseFeatureLevel(1, FeatureLevel.PROBES));
+        remover.beginTerm(1, log.views()::current);
+        // Changes are indexed in the order of their keys, so the first tick sees only one critical instance.
+        log.apply(0, registration("a", 0, CRITICAL, AFTER_MILLIS));
+        for (int i = 1; i < RemoveCritical.MAX_LEASES; i++) {
+            log.apply(0, registration("b", i, PASSING, AFTER_MILLIS));
+        }
+        for (int i = 0; i <= RemoveCritical.MAX_LEASES; i++) {
+            log.apply(0, registration("c", i, CRITICAL, AFTER_MILLIS));
+        }
+        remover.onReset(log.views().current());
+
+        for (int tick = 0; tick < 5; tick++) {
+            assertThat(remover.dueCommands(log.views().current(), AFTER_MILLIS + TICK_MILLIS))
+                    .isEmpty();
+        }
+        assertThat(remover.dueCommands(
+                        log.views().current(), AFTER_MILLIS + ClusterSettings.DEFAULT.maxPreservationMillis()))
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0, false", "3, 0, true", "3, 2, true", "3, 3, false"})
+    void aMassFailureNeedsEnoughInstancesAndMoreThanHalfOfThem(int critical, int passing, boolean deferred) {
+        register("a", critical + passing, PASSING, AFTER_MILLIS);
+        run(AFTER_MILLIS);
+        for (int i = 0; i < critical; i++) {
+            apply(report("shop/a-" + i, "ready", CRITICAL, ""));
+        }
+
+        assertRemovedAfter(AFTER_MILLIS + (deferred ? MAX_HOLD_MILLIS : 0));
+    }
+
+    @Test
     void removesNoInstanceBeforeItsProbeCouldPass() {
         register("a", 1, CRITICAL, 1);
         assertRemovedAfter(TO_PASS_MILLIS);
@@ -171,11 +256,15 @@ class CriticalInstanceRemoverTest {
     }
 
     private void register(String zone, int count, CheckStatus status, long removeAfterMillis) {
-        HealthCheck check = Fixtures.probed("ready", status, Fixtures.probe("/"), removeAfterMillis);
         for (int i = 0; i < count; i++) {
-            InstanceSpec spec = Fixtures.spec("shop/" + zone + '-' + i, InstanceSpec.NO_TTL, 0);
-            apply(Fixtures.register(Fixtures.inZone(zone, spec).withChecks(List.of(check))));
+            apply(registration(zone, i, status, removeAfterMillis));
         }
+    }
+
+    private static Command registration(String zone, int number, CheckStatus status, long removeAfterMillis) {
+        HealthCheck check = Fixtures.probed("ready", status, Fixtures.probe("/"), removeAfterMillis);
+        InstanceSpec spec = Fixtures.spec("shop/" + zone + '-' + number, InstanceSpec.NO_TTL, 0);
+        return Fixtures.register(Fixtures.inZone(zone, spec).withChecks(List.of(check)));
     }
 
     private void beginTerm() {

@@ -14,6 +14,8 @@ import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kv.KeyOperation;
+import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
@@ -21,6 +23,7 @@ import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeFeed;
 import io.serviceregistry.node.testkit.ManualReplicator;
 import io.serviceregistry.node.testkit.WriteFixtures;
 import java.util.ArrayList;
@@ -39,7 +42,9 @@ class LeaseExpirerTest {
     private long nowMillis;
 
     LeaseExpirerTest() {
-        log.listen(changes -> expirer.onChanges(List.of(changes), log.views().current()));
+        ChangeFeed feed = new ChangeFeed(log.views()::current);
+        feed.subscribe(expirer, Runnable::run);
+        log.listen(changes -> feed.publish(List.of(changes)));
         ClusterSettings noHoldsNoGrace = new ClusterSettings(0, 600_000, 1_000, 10_000, 10_000, 100, 5, 600_000);
         log.apply(0, new AdoptSettings(noHoldsNoGrace), new BeginTerm(1));
     }
@@ -92,6 +97,23 @@ class LeaseExpirerTest {
     }
 
     @Test
+    void anEntryEndsFewerSessionsIfTheyHaveManyKeys() {
+        apply(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
+        startTerm();
+        for (int session = 1; session <= LeaseExpirer.MAX_SESSIONS_PER_ENTRY; session++) {
+            apply(new OpenSession(SessionSpec.of(new QualifiedName("default", "s"), TTL)));
+            List<KeyOperation> puts = new ArrayList<>();
+            for (int key = 0; key < LeaseExpirer.KEYS_PER_SESSION; key++) {
+                puts.add(KeyOperation.of(KeyOperation.Type.PUT, session + "/" + key, session));
+            }
+            apply(new KeyTransaction("default", puts));
+        }
+        nowMillis = TTL;
+
+        assertThat(((ExpireLeases) due().get(0)).leases()).hasSize(LeaseExpirer.MAX_SESSIONS_PER_ENTRY / 2);
+    }
+
+    @Test
     void proposesAnUnappliedExpiryAgainAfterASecond() {
         startTerm();
         register("i-1", 0);
@@ -110,6 +132,19 @@ class LeaseExpirerTest {
         startTerm();
 
         assertThat(runUntilNoLeaseIsLeft()).containsExactly("removed at " + TTL);
+    }
+
+    @Test
+    void aReelectedLeaderChecksEachLeaseOnce() {
+        startTerm();
+        register("indexed", 0);
+        due();
+        register("queued", 0);
+
+        startTerm();
+        due();
+
+        assertThat(expirer.scheduledChecks()).isEqualTo(2);
     }
 
     @Test
@@ -197,7 +232,9 @@ class LeaseExpirerTest {
 
         expirer.endTerm();
         register("i-2", 0);
+        expirer.onReset(log.views().current());
 
+        assertThat(due()).isEmpty();
         assertThat(expirer.scheduledChecks()).isZero();
         startTerm();
         runUntilNoLeaseIsLeft();
@@ -253,6 +290,24 @@ class LeaseExpirerTest {
             stepUntil(6 * TTL + 2 * STEP_MILLIS);
 
             assertThat(leases()).isZero();
+        }
+
+        @Test
+        void proposesNoRemovalUntilItHasEnded() {
+            long hold = 2 * LeaseExpirer.PRESERVED_POLL_MILLIS;
+            apply(new AdoptSettings(new ClusterSettings(0, 600_000, 1_000, 1_000, 1_000, 50, 5, hold)));
+            startTerm();
+            for (int i = 0; i < 6; i++) {
+                register("i-" + i, STEP_MILLIS);
+            }
+            stepUntil(TTL);
+            assertThat(lapsed()).isEqualTo(6);
+
+            while (nowMillis < 2 * hold) {
+                nowMillis += STEP_MILLIS;
+                log.apply(nowMillis);
+                assertThat(due()).isEmpty();
+            }
         }
 
         @Test

@@ -2,12 +2,26 @@ package io.serviceregistry.node.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.EndDue;
+import io.serviceregistry.node.core.command.LogEntry;
+import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.state.BackupRestorer;
+import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualReplicator;
+import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +52,53 @@ class OverrideAndGrantExpirerTest {
         expirer.beginTerm(1, log.views()::current);
 
         assertThat(expirer.dueCommands(log.views().current(), 1_000_000_000)).isEmpty();
+    }
+
+    @Test
+    void expiresAWeightOverrideOnTime() {
+        log.apply(
+                0,
+                new RaiseFeatureLevel(1, FeatureLevel.NEWEST),
+                Fixtures.register("pay/i-1"),
+                new SetWeightOverride(new WeightScope(Fixtures.service("pay"), "", ""), 5, "", "", 2_000));
+
+        assertDueAfter(log.views().current(), 2_000);
+    }
+
+    @Test
+    void expiresAGrantOnTime() {
+        log.apply(0, new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
+        SetGrant grant = new SetGrant("token:pay", List.of(AccessRule.EVERYTHING), "", 2_000L, "hash");
+        log.apply(new LogEntry(1, 0, List.of(AuthFixtures.byOperator(grant))));
+
+        assertDueAfter(log.views().current(), 2_000);
+    }
+
+    @Test
+    void endsSelfPreservationOnTime() {
+        StateMachineDriver registry = StateMachineDriver.started();
+        registry.registerMany("pay", 6, 1_000, 0);
+        registry.advance(1_000);
+        registry.expireAll();
+
+        assertDueAfter(new CatalogView(registry.image()), ClusterSettings.DEFAULT.maxPreservationMillis());
+    }
+
+    @Test
+    void keepsRegistryTimeRunningWhileARestoreSuspendsLocks() {
+        CatalogView restored = new CatalogView(BackupRestorer.of(StateImage.empty()));
+        expirer.beginTerm(1, () -> restored);
+
+        assertThat(expirer.dueCommands(restored, restored.image().timeMillis() + 1_000))
+                .containsExactly(new EndDue(1));
+    }
+
+    private void assertDueAfter(CatalogView view, long millis) {
+        long dueMillis = view.image().timeMillis() + millis;
+        expirer.beginTerm(1, () -> view);
+
+        assertThat(expirer.dueCommands(view, dueMillis - 1_000)).isEmpty();
+        assertThat(expirer.dueCommands(view, dueMillis)).containsExactly(new EndDue(1));
     }
 
     private void override(long expiresAfterMillis) {

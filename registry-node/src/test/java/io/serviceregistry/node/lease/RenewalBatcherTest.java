@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.command.CommandOutcome.Renewed;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
@@ -21,6 +22,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RenewalBatcherTest {
     private static final Renewed ALL_RENEWED = new Renewed(List.of(), List.of(), List.of());
@@ -49,6 +52,34 @@ class RenewalBatcherTest {
         batcher.tick();
 
         assertThat(writes.commands).hasSize(1);
+    }
+
+    @Test
+    void requestsOneTickForEachBatch() {
+        AtomicInteger requestedTicks = new AtomicInteger();
+        batcher.onFirstWaiting(requestedTicks::incrementAndGet);
+        var unused = List.of(renew(1), renew(2));
+        batcher.tick();
+        assertThat(requestedTicks).hasValue(1);
+
+        batcher.renew(new long[] {1});
+
+        assertThat(requestedTicks).hasValue(2);
+    }
+
+    @Test
+    void aChangeOfPermissionsRejectsOnlyTheRenewalsThatWereAuthorizedBeforeIt() {
+        var earlier = batcher.renew(new long[] {1}, 5);
+        var later = batcher.renew(new long[] {2}, 6);
+        batcher.tick();
+        assertThat(writes.commands)
+                .containsExactly(new RenewLeases(new long[] {1}, 5), new RenewLeases(new long[] {2}, 6));
+        CommandOutcome changed = CommandOutcome.rejected(RejectionReason.PERMISSION_CHANGED);
+
+        writes.complete(0, changed);
+
+        assertThat(earlier).isCompletedWithValue(new CommandResult(RecordingWrites.POSITION, changed));
+        assertThat(later).isNotDone();
     }
 
     @Test
@@ -88,6 +119,48 @@ class RenewalBatcherTest {
         writes.complete(0, ALL_RENEWED);
         writes.complete(1, ALL_RENEWED);
         assertThat(renewals).allSatisfy(renewal -> assertThat(renewal).isCompleted());
+    }
+
+    @Test
+    void fillsACommandUpToItsLimit() {
+        var unused = List.of(renew(40_000), renew(RenewLeases.MAX_LEASES - 40_000));
+
+        batcher.tick();
+
+        assertThat(writes.commands).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100, 1_000})
+    void aFloodOfRequestsDoesNotDelayThoseOfASmallerOrderOfMagnitude(int size) {
+        for (int leases = 0; leases < RenewalBatcher.MAX_LEASES_IN_FLIGHT; leases += size + 1) {
+            var unused = renew(size + 1);
+        }
+        batcher.tick();
+        var flooding = renew(size + 1);
+        var smaller = renew(size);
+
+        batcher.tick();
+        writes.complete(1, ALL_RENEWED);
+
+        assertThat(smaller).isCompleted();
+        assertThat(flooding).isNotDone();
+    }
+
+    @Test
+    void aQueuedRenewalIsRejectedTenTicksAfterItArrived() {
+        var unused = renew(RenewalBatcher.MAX_LEASES_IN_FLIGHT);
+        batcher.tick();
+        var queued = renew(2_000);
+        for (int i = 1; i < RenewalBatcher.MAX_WAITING_TICKS; i++) {
+            batcher.tick();
+        }
+        assertThat(queued).isNotDone();
+
+        batcher.tick();
+
+        assertThat(queued).isCompletedExceptionally();
+        assertThat(batcher.rejected()).isEqualTo(2_000);
     }
 
     @Test
@@ -137,6 +210,7 @@ class RenewalBatcherTest {
         CompletableFuture<CommandResult> shed = renew(10_000);
         assertThat(renew(1)).as("a small request").isNotDone();
 
+        assertThat(batcher.rejected()).isEqualTo(10_000);
         assertThatThrownBy(shed::join)
                 .cause()
                 .isInstanceOfSatisfying(
