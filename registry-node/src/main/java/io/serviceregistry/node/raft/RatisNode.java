@@ -23,6 +23,7 @@ import io.serviceregistry.node.raft.workaround.MemberIdTransport;
 import io.serviceregistry.node.raft.workaround.PatchedRatisRpcType;
 import io.serviceregistry.node.raft.workaround.SnapshotChunkOrderGuard;
 import io.serviceregistry.node.raft.workaround.SnapshotConfigurationGuard;
+import io.serviceregistry.node.raft.workaround.SnapshotOverLogGuard;
 import io.serviceregistry.node.raft.workaround.StaleSnapshotChunkGuard;
 import io.serviceregistry.node.raft.workaround.UnsyncedAckGuard;
 import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
@@ -143,6 +144,7 @@ public final class RatisNode implements ConsensusControl {
             builder.intercept(new CommitIndexGuard());
             builder.intercept(new SnapshotConfigurationGuard(
                     () -> consensus().commitIndex(), recovered.configuration(), deps.faults()));
+            builder.intercept(new SnapshotOverLogGuard(this::division));
             builder.intercept(
                     new StaleSnapshotChunkGuard(() -> division().getInfo().getCurrentTerm()));
 

@@ -3,11 +3,6 @@ package io.serviceregistry.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.turbo.TurboFilter;
-import ch.qos.logback.core.spi.FilterReply;
 import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,8 +18,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Marker;
 
 /** Tests AckedMeansDurable when a fake leader retransmits or replaces entries while the follower's disk is busy. */
 class UnsyncedAckClusterTest {
@@ -35,21 +28,8 @@ class UnsyncedAckClusterTest {
     private final AppendVoteOrderGuard order = new AppendVoteOrderGuard();
     private final ThreadPausePoint disk = new ThreadPausePoint();
     private final ThreadPausePoint diskAgain = new ThreadPausePoint();
-    private final LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
 
-    /** Pauses Ratis' log writer at the message that it logs right before each fsync. */
-    private final TurboFilter beforeFsync = new TurboFilter() {
-        @Override
-        public FilterReply decide(
-                Marker marker, Logger logger, Level level, String format, Object[] values, Throwable cause) {
-            if ("{}: flush {}".equals(format) && isLogWriterOfFollower(values[0])) {
-                diskAgain.pauseIfArmed();
-                disk.pauseIfArmed();
-            }
-            return FilterReply.NEUTRAL;
-        }
-    };
-
+    private LogFsyncHook beforeFsync;
     private FakeRaftMembers leader;
     private TestRaftMember follower;
 
@@ -58,7 +38,10 @@ class UnsyncedAckClusterTest {
         TestRaftGroupConfig group = new TestRaftGroupConfig(directory, 3);
         leader = new FakeRaftMembers(group, "n1");
         follower = new TestRaftMember(group.settings("n1", NEVER, NEVER.multipliedBy(2)), List.of(order));
-        logs.addTurboFilter(beforeFsync);
+        beforeFsync = LogFsyncHook.install(follower, () -> {
+            diskAgain.pauseIfArmed();
+            disk.pauseIfArmed();
+        });
         assertAcknowledges(send(1, 0), 0);
         assertAcknowledges(send(1, 1), 1);
     }
@@ -67,7 +50,7 @@ class UnsyncedAckClusterTest {
     void stop() throws InterruptedException {
         disk.resume();
         diskAgain.resume();
-        logs.getTurboFilterList().remove(beforeFsync);
+        beforeFsync.close();
         leader.close();
         follower.close();
     }
@@ -107,13 +90,6 @@ class UnsyncedAckClusterTest {
 
         diskAgain.resume();
         assertAcknowledges(second, 2);
-    }
-
-    /** The filter sees the log writers of all nodes in this JVM, including shared ones. A writer's name starts with its member id. */
-    private boolean isLogWriterOfFollower(Object writerName) {
-        return writerName
-                .toString()
-                .startsWith(follower.node().division().getMemberId().toString());
     }
 
     private CompletableFuture<Long> sendIntoTheLog(long term, long index) {

@@ -1,7 +1,11 @@
 package io.serviceregistry.node.raft.reflect;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -29,6 +33,11 @@ public final class RatisInternals {
     private final Field appenderStreams = field(GrpcLogAppender.class, "appendLogRequestObserver", Object.class);
     private final Field entryStream = field(appenderStreams.getType(), "appendLog", CallStreamObserver.class);
     private final Field cacheEviction = field(SegmentedRaftLog.class, "cacheEviction", AwaitToRun.class);
+    private final Field logWriter = field(SegmentedRaftLog.class, "fileLogWorker", Object.class);
+    private final Constructor<?> segmentList =
+            constructor("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogCache$TruncationSegments", 3);
+    private final Method purge = method(logWriter.getType().getName(), "purge", segmentList.getDeclaringClass());
+    private final Method taskFuture = method(purge.getReturnType().getName(), "getFuture");
     private final Method catchUp = method("org.apache.ratis.server.impl.FollowerInfoImpl", "catchUp");
     private final Method serverState = method("org.apache.ratis.server.impl.RaftServerImpl", "getState");
     private final Method setConfiguration =
@@ -76,6 +85,20 @@ public final class RatisInternals {
     /** Returns the thread that evicts the log's cache. */
     public AwaitToRun cacheEviction(RaftLog log) {
         return (AwaitToRun) read(cacheEviction, log);
+    }
+
+    /**
+     * Returns a future that completes when the log's writer has finished all tasks that are queued now. It never completes if the log is
+     * closed first. Blocks while the queue is full.
+     */
+    public CompletableFuture<?> afterQueuedWrites(RaftLog log) {
+        try {
+            // A purge of no segments is the only task without an effect.
+            Object nothing = segmentList.newInstance("barrier", null, List.of());
+            return (CompletableFuture<?>) call(taskFuture, call(purge, read(logWriter, log), nothing));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("failed to call " + segmentList, e);
+        }
     }
 
     /** Makes the leader treat a follower as a voter instead of a joining node. */
@@ -132,6 +155,19 @@ public final class RatisInternals {
             return method;
         } catch (ReflectiveOperationException e) {
             throw unsupported(owner, name, e);
+        }
+    }
+
+    private static Constructor<?> constructor(String owner, int parameters) {
+        try {
+            Constructor<?> constructor = Arrays.stream(Class.forName(owner).getDeclaredConstructors())
+                    .filter(each -> each.getParameterCount() == parameters)
+                    .findFirst()
+                    .orElseThrow(NoSuchMethodException::new);
+            constructor.setAccessible(true);
+            return constructor;
+        } catch (ReflectiveOperationException e) {
+            throw unsupported(owner, "<init>", e);
         }
     }
 
