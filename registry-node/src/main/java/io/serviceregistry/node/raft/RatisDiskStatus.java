@@ -1,16 +1,14 @@
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.raft.storage.TermAndVoteFile;
+import io.serviceregistry.node.raft.transport.FollowerPosition;
 import io.serviceregistry.node.storage.disk.DiskProgress;
 import io.serviceregistry.node.storage.disk.MonitoredDisk;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -38,21 +36,11 @@ record RatisDiskStatus(RatisNode node, RaftServer.Division division, RatisStateM
         return followerIndexes(division);
     }
 
-    /**
-     * Returns the match index of each follower. Ratis lists ids and indexes separately, in appender order. Returns an empty map if the
-     * lists differ in length, as they may during a membership change.
-     */
+    /** Returns the match index of each follower by its node id; see {@link FollowerPosition#listOf}. */
     static Map<String, Long> followerIndexes(RaftServer.Division division) {
-        long[] indexes = division.getInfo().getFollowerMatchIndices();
-        List<ServerRpcProto> followers =
-                division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
-        if (indexes == null || indexes.length != followers.size()) {
-            return Map.of();
-        }
         Map<String, Long> acknowledged = new HashMap<>();
-        for (int i = 0; i < indexes.length; i++) {
-            acknowledged.put(VoterId.nodeIdOf(followers.get(i).getId().getId().toStringUtf8()), indexes[i]);
-        }
+        FollowerPosition.listOf(division)
+                .forEach(follower -> acknowledged.put(RaftPeerMapper.nodeId(follower.id()), follower.matchIndex()));
         return acknowledged;
     }
 

@@ -2,6 +2,8 @@ package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.identity.VoterId;
+import io.serviceregistry.node.raft.transport.FollowerPosition;
+import io.serviceregistry.node.raft.transport.StalledFollowerMonitor;
 import io.serviceregistry.node.raft.workaround.ReplicationProgress;
 import io.serviceregistry.node.replication.ConsensusView;
 import java.time.Duration;
@@ -55,6 +57,17 @@ final class RatisMemberInspector {
         boolean hasLeader = consensus.leaderId().isPresent();
         return new RaftMemberStatus(
                 phase, leads, leads && info.isLeaderReady(), hasLeader, info.getCurrentTerm(), total);
+    }
+
+    List<String> stalledMembers(StalledFollowerMonitor stalls) {
+        if (!division.getInfo().isLeader()) {
+            return List.of();
+        }
+        return stalls.stalled(FollowerPosition.listOf(division)).stream()
+                .filter(id -> division.getRaftConf().getPeer(id) != null)
+                .map(RaftPeerMapper::nodeId)
+                .sorted()
+                .toList();
     }
 
     List<ClusterMember> members() {

@@ -215,9 +215,11 @@ public final class RatisNode implements ConsensusControl {
         repeat(MARK_INTERVAL_MILLIS, () -> snapshotWriter.execute(markUpdater));
         election.start(timer);
         repeat(CHECK_INTERVAL_MILLIS, () -> transport().checkFollowers(division));
-        repeat(CHECK_INTERVAL_MILLIS, new LeaderQuorumCheck(division, () -> {
-            var unused = stepDown(Duration.ofMillis(CHECK_INTERVAL_MILLIS));
-        }));
+        repeat(
+                CHECK_INTERVAL_MILLIS,
+                new LeaderQuorumCheck(division, transport().stalls(), () -> {
+                    var unused = stepDown(Duration.ofMillis(CHECK_INTERVAL_MILLIS));
+                }));
     }
 
     private void repeat(long millis, Runnable task) {
@@ -313,6 +315,16 @@ public final class RatisNode implements ConsensusControl {
     /** Returns the member's status for the watchdog. Does not block, even if Ratis is stuck. */
     public RaftMemberStatus memberStatus() {
         return inspector.status(transport().progress());
+    }
+
+    /** Returns the voters that acknowledge none of this leader's entries, sorted. Empty on a follower. Does not block. */
+    public List<String> stalledMembers() {
+        return inspector.stalledMembers(transport().stalls());
+    }
+
+    /** Returns the number of append streams that were replaced because their follower had stalled. */
+    public long replacedStreams() {
+        return transport().stalls().replacements();
     }
 
     /** Gives up leadership without choosing a successor. Also works for a leader that is not ready. */

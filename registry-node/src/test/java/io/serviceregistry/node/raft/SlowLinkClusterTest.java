@@ -95,6 +95,7 @@ class SlowLinkClusterTest {
             await().atMost(MAX_WAIT)
                     .untilAsserted(() -> assertThat(follower.hasInstance("payments/p" + instances))
                             .isTrue());
+            assertThat(leader.node().replacedStreams()).isZero();
             return follower;
         }
     }

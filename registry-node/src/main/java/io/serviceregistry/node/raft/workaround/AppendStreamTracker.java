@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft.workaround;
 
 import io.serviceregistry.node.raft.reflect.RatisInternals;
+import io.serviceregistry.node.raft.transport.StalledFollowerMonitor;
 import io.serviceregistry.node.time.Clock;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -14,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * left to Ratis' own recovery. Thread-safe.
  */
 final class AppendStreamTracker {
-    /** Bandwidth of the slowest supported link: 64 kbit/s. */
-    private static final long MIN_BYTES_PER_SECOND = 8_000;
-
     private final GrpcLogAppender appender;
     private final Clock clock;
     private long lastIndex = -1;
@@ -33,7 +31,8 @@ final class AppendStreamTracker {
 
     /** Records a batch of entries that Ratis is about to send. */
     synchronized void onSend(long lastIndexOfBatch, long bytes) {
-        long due = clock.monotonicNanos() + TimeUnit.SECONDS.toNanos(bytes) / MIN_BYTES_PER_SECOND;
+        long due =
+                clock.monotonicNanos() + TimeUnit.SECONDS.toNanos(bytes) / StalledFollowerMonitor.MIN_BYTES_PER_SECOND;
         deadlineNanos = hasEntriesInFlight() && deadlineNanos - due > 0 ? deadlineNanos : due;
         lastIndex = lastIndexOfBatch;
         batchStream = current();

@@ -89,7 +89,10 @@ class CatchUpAppender extends GrpcLogAppender {
             return request;
         }
         AppendEntriesRequestProto batch = firstBatch(request);
-        stream.onSend(batch.getEntries(batch.getEntriesCount() - 1).getIndex(), batch.getSerializedSize());
+        long first = batch.getEntries(0).getIndex();
+        long last = first + batch.getEntriesCount() - 1;
+        stream.onSend(last, batch.getSerializedSize());
+        transport().stalls().onSend(batch.getLeaderTerm(), getFollowerId(), first, last, batch.getSerializedSize());
         return batch;
     }
 

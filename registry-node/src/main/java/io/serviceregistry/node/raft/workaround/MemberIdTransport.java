@@ -1,13 +1,16 @@
 package io.serviceregistry.node.raft.workaround;
 
+import io.serviceregistry.node.raft.transport.FollowerPosition;
 import io.serviceregistry.node.raft.transport.MemberResolverProvider;
 import io.serviceregistry.node.raft.transport.RaftIdentityGuard;
+import io.serviceregistry.node.raft.transport.StalledFollowerMonitor;
 import io.serviceregistry.node.raft.workaround.election.PreVoteEnforcer;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -40,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Wraps Ratis' gRPC transport so that it connects to members by id instead of by address. By itself, Ratis keeps using the first address
  * that it saw for an id, even after the member was removed and added again. Also closes the connections to unresponsive members
- * ({@link UnresponsiveMemberMonitor}).
+ * ({@link UnresponsiveMemberMonitor}) and stalled followers ({@link StalledFollowerMonitor}).
  */
 public final class MemberIdTransport implements GrpcServices {
     private static final Logger LOG = LoggerFactory.getLogger(MemberIdTransport.class);
@@ -50,6 +53,7 @@ public final class MemberIdTransport implements GrpcServices {
     private final @Nullable SslContext tls;
     private final ReplicationProgress progress = new ReplicationProgress();
     private final UnresponsiveMemberMonitor silent;
+    private final StalledFollowerMonitor stalls;
     private final PreVoteEnforcer rounds;
     private final BooleanSupplier isFenced;
     private final RaftIdentityGuard identity;
@@ -71,6 +75,7 @@ public final class MemberIdTransport implements GrpcServices {
         this.names = names;
         this.tls = tls;
         this.silent = new UnresponsiveMemberMonitor(clock, requestTimeout, electionTimeout, this::disconnect);
+        this.stalls = new StalledFollowerMonitor(electionTimeout, this::disconnect);
     }
 
     GrpcServicesImpl ratis() {
@@ -85,6 +90,10 @@ public final class MemberIdTransport implements GrpcServices {
         return progress;
     }
 
+    public StalledFollowerMonitor stalls() {
+        return stalls;
+    }
+
     /** Returns a new channel to a member, independent of those of Ratis. The caller shuts it down. */
     ManagedChannel connect(RaftPeerId member) {
         NettyChannelBuilder channel = NettyChannelBuilder.forTarget(names.target(member.toString()))
@@ -94,13 +103,16 @@ public final class MemberIdTransport implements GrpcServices {
         return (tls == null ? channel.usePlaintext() : channel.sslContext(tls)).build();
     }
 
-    /** Disconnects unresponsive followers if this node is the leader. Must be called about once a second. */
+    /** Disconnects unresponsive and stalled followers if this node is the leader. Must be called about once a second. */
     public void checkFollowers(RaftServer.Division division) {
         if (division.getInfo().isLeader()) {
             silent.checkFollowers(
                     division.getInfo().getCurrentTerm(),
                     division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList());
         }
+        List<FollowerPosition> followers = FollowerPosition.listOf(division);
+        long lastIndex = followers.isEmpty() ? -1 : division.getRaftLog().getNextIndex() - 1;
+        stalls.check(division.getInfo().getCurrentTerm(), lastIndex, followers);
     }
 
     /**

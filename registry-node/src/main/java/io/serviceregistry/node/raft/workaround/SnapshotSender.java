@@ -102,6 +102,7 @@ final class SnapshotSender {
         private void acknowledged(InstallSnapshotRequestProto chunk) {
             follower.updateLastRpcResponseTime();
             transport.progress().chunkAcknowledged();
+            transport.stalls().onSnapshotChunk(chunk.getLeaderTerm(), follower.getId());
             FileChunkProto part = chunk.getSnapshotChunk().getFileChunks(0);
             sentBytes = part.getOffset() + part.getData().size();
             long nowNanos = clock.monotonicNanos();

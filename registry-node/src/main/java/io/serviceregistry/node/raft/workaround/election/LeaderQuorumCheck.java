@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft.workaround.election;
 
+import io.serviceregistry.node.raft.transport.StalledFollowerMonitor;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -14,10 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a leader step down if no majority responds to it. Must run once a second, on one thread. Does not block.
+ * Makes a leader step down if no majority responds to it and acknowledges its entries. Must run once a second, on one thread. Does not block.
  *
  * <p>Ratis 3.3.0 checks this only after an election timeout without any event ({@code LeaderStateImpl.EventProcessor}), and each entry
- * that the leader appends is an event.
+ * that the leader appends is an event. It also counts a follower that replies only to heartbeats. Here such a follower stops counting once
+ * new streams have not helped ({@link StalledFollowerMonitor#isLost}), because an election would only add to the delay of slow disks.
  */
 public final class LeaderQuorumCheck implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderQuorumCheck.class);
@@ -34,12 +36,17 @@ public final class LeaderQuorumCheck implements Runnable {
      *
      * @param formerVoters the voters before a membership change that is in progress; otherwise empty
      * @param silence the time since the last response of each follower
+     * @param lost the followers that acknowledge no entries, even on new streams
      * @param electionTimeout the current maximum election timeout
      */
     record Leadership(
-            Set<String> voters, Set<String> formerVoters, Map<String, Duration> silence, Duration electionTimeout) {
+            Set<String> voters,
+            Set<String> formerVoters,
+            Map<String, Duration> silence,
+            Set<String> lost,
+            Duration electionTimeout) {
 
-        static Leadership of(RaftServer.Division division) {
+        static Leadership of(RaftServer.Division division, StalledFollowerMonitor stalls) {
             RaftConfiguration configuration = division.getRaftConf();
             return new Leadership(
                     ids(configuration.getCurrentPeers()),
@@ -49,6 +56,9 @@ public final class LeaderQuorumCheck implements Runnable {
                                     follower -> follower.getId().getId().toStringUtf8(),
                                     follower -> Duration.ofMillis(follower.getLastRpcElapsedTimeMs()),
                                     (first, second) -> second)),
+                    ids(configuration.getAllPeers().stream()
+                            .filter(peer -> stalls.isLost(peer.getId()))
+                            .toList()),
                     Duration.ofMillis(division.properties().maxRpcTimeoutMs()));
         }
 
@@ -62,16 +72,18 @@ public final class LeaderQuorumCheck implements Runnable {
 
         private boolean hasMajority(Set<String> members) {
             long silent = members.stream()
-                    .filter(id ->
-                            silence.getOrDefault(id, Duration.ZERO).compareTo(electionTimeout.multipliedBy(2)) > 0)
+                    .filter(id -> lost.contains(id)
+                            || silence.getOrDefault(id, Duration.ZERO).compareTo(electionTimeout.multipliedBy(2)) > 0)
                     .count();
             return 2 * silent < members.size();
         }
     }
 
     /** @param stepDown must not block; later checks repeat it if it fails */
-    public LeaderQuorumCheck(RaftServer.Division division, Runnable stepDown) {
-        this(() -> division.getInfo().isLeader() ? Optional.of(Leadership.of(division)) : Optional.empty(), stepDown);
+    public LeaderQuorumCheck(RaftServer.Division division, StalledFollowerMonitor stalls, Runnable stepDown) {
+        this(
+                () -> division.getInfo().isLeader() ? Optional.of(Leadership.of(division, stalls)) : Optional.empty(),
+                stepDown);
     }
 
     /** @param leadership returns empty if this node is not the leader */
@@ -85,7 +97,7 @@ public final class LeaderQuorumCheck implements Runnable {
         failedChecks = leadership.get().map(Leadership::hasQuorum).orElse(true) ? 0 : failedChecks + 1;
         if (failedChecks == CHECKS) {
             failedChecks = 0;
-            LOG.warn("Stepping down: no majority responds to this leader");
+            LOG.warn("Stepping down: no majority responds to this leader and acknowledges its entries");
             stepDown.run();
         }
     }

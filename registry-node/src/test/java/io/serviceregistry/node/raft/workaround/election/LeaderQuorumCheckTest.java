@@ -21,6 +21,7 @@ class LeaderQuorumCheckTest {
     private final LeaderQuorumCheck check = new LeaderQuorumCheck(this::leadership, () -> this.stepDowns++);
     private Set<String> voters = Set.of("n1", "n2", "n3");
     private Set<String> formerVoters = Set.of();
+    private Set<String> lost = Set.of();
     private boolean leads = true;
     private int stepDowns;
 
@@ -81,6 +82,16 @@ class LeaderQuorumCheckTest {
     }
 
     @Test
+    void aFollowerThatRespondsOnlyToHeartbeatsDoesNotCount() {
+        lost = Set.of("n2");
+        runSeconds(10, "n2", "n3");
+        assertThat(stepDowns).isZero();
+
+        runSeconds(5, "n2");
+        assertThat(stepDowns).isOne();
+    }
+
+    @Test
     void aFollowerNeverStepsDown() {
         leads = false;
 
@@ -102,7 +113,7 @@ class LeaderQuorumCheckTest {
     private Optional<LeaderQuorumCheck.Leadership> leadership() {
         Map<String, Duration> silence = new HashMap<>();
         respondedAtNanos.forEach((id, nanos) -> silence.put(id, Duration.ofNanos(clock.monotonicNanos() - nanos)));
-        return Optional.of(new LeaderQuorumCheck.Leadership(voters, formerVoters, silence, SECOND))
+        return Optional.of(new LeaderQuorumCheck.Leadership(voters, formerVoters, silence, lost, SECOND))
                 .filter(any -> leads);
     }
 }
