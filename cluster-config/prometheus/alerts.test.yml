@@ -302,6 +302,67 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
+  - name: one of three members is ready but acknowledges no entries, and recovers
+    interval: 15s
+    input_series:
+      - series: 'registry_raft_voters{job="registry", instance="n1"}'
+        values: '3+0x100'
+      - series: 'registry_raft_stalled_members{job="registry", instance="n1"}'
+        values: '0+0x3 1+0x75 0+0x20'
+      - series: 'registry_node_ready{job="registry", instance="n1"}'
+        values: '1+0x100'
+      - series: 'registry_node_ready{job="registry", instance="n2"}'
+        values: '1+0x100'
+      - series: 'registry_node_ready{job="registry", instance="n3"}'
+        values: '1+0x100'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryMemberStalled"})
+        eval_time: 45s
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryMemberStalled"})
+        eval_time: 90s
+        exp_samples:
+          - { labels: '{alertstate="pending"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryMemberStalled"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryNoSpareNode"})
+        eval_time: 17m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryMemberStalled"})
+        eval_time: 21m
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryNoSpareNode"})
+        eval_time: 21m
+        exp_samples: []
+
+  - name: of five members, the only stalled one is not ready
+    interval: 15s
+    input_series:
+      - series: 'registry_raft_voters{job="registry", instance="n1"}'
+        values: '5+0x100'
+      - series: 'registry_raft_stalled_members{job="registry", instance="n1"}'
+        values: '1+0x100'
+      - series: 'registry_node_ready{job="registry", instance="n1"}'
+        values: '1+0x100'
+      - series: 'registry_node_ready{job="registry", instance="n2"}'
+        values: '1+0x100'
+      - series: 'registry_node_ready{job="registry", instance="n3"}'
+        values: '1+0x100'
+      - series: 'registry_node_ready{job="registry", instance="n4"}'
+        values: '1+0x100'
+      - series: 'registry_node_ready{job="registry", instance="n5"}'
+        values: '0+0x100'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryMemberStalled"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryNoSpareNode"})
+        eval_time: 20m
+        exp_samples: []
+
   - name: five nodes tolerate one that is down
     interval: 15s
     input_series:

@@ -33,16 +33,29 @@ groups:
           summary: "{{ $value }} voting members are not ready or not scraped"
           description: Find them with "registryctl cluster status". On Kubernetes, look for Pending pods.
 
+      - alert: RegistryMemberStalled
+        # Members that are down or not ready are stalled too, but have their own alerts.
+        expr: >-
+          max by (job) (registry_raft_stalled_members)
+          > clamp_min(max by (job) (registry_raft_voters) - sum by (job) (registry_node_ready), 0)
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: A member is ready but acknowledges no log entries, so it adds nothing to the quorum
+          description: Find it with "registryctl status". See "A member acknowledges no entries" in docs/operations/runbooks.md.
+
       - alert: RegistryNoSpareNode
         # Release 1.0.0 does not export its voters, so fall back to the number of targets. A single node is exempt.
         expr: >-
           sum by (job) (registry_node_ready)
           <= floor(((max by (job) (registry_raft_voters) or count by (job) (up{job=~"registry.*"})) > 1) / 2) + 1
+          or max by (job) (registry_raft_voters) - max by (job) (registry_raft_stalled_members)
+          <= floor((max by (job) (registry_raft_voters) > 1) / 2) + 1
         for: 15m
         labels: { severity: critical }
         annotations:
-          summary: Only {{ $value }} nodes are ready, so the cluster cannot tolerate another failure
-          description: Restore the nodes that are not ready.
+          summary: Only {{ $value }} nodes are healthy, so the cluster cannot tolerate another failure
+          description: Restore the nodes that are not ready or acknowledge no log entries.
 
       - alert: RegistryNodeNotReady
         expr: registry_node_ready == 0

@@ -31,10 +31,12 @@ function tiles(members) {
   const leader = hasMajority ? members.find(each => each.status?.header.role === 'NODE_ROLE_LEADER') : undefined;
   const newest = newestOf(statuses);
   const down = members.filter(each => !each.status).map(each => each.node_id);
+  const stalled = stalledMembers(members);
+  const unhealthy = down.length + stalled.length;
   return el.dl({class: 'tiles'},
       tile('Leader', leader?.node_id ?? 'none', leader ? `term ${leader.status.term}` : 'writes are unavailable', leader ? '' : 'bad'),
-      tile('Members', `${statuses.length} of ${members.length}`, down.length === 0 ? 'all reachable' : unreachableDetail(members, down),
-          down.length === 0 ? '' : hasMajority ? 'warn' : 'bad'),
+      tile('Members', `${members.length - unhealthy} of ${members.length}`, unhealthy === 0 ? 'all reachable' : unhealthyDetail(members, down, stalled),
+          unhealthy === 0 ? '' : hasMajority ? 'warn' : 'bad'),
       tile('Replicas', ...consistency(members)),
       tile('Instances', number(newest.instances), `in ${plural(newest.services, 'service')}`),
       tile('Access control', ...accessControl(statuses)));
@@ -50,10 +52,22 @@ function accessControl(statuses) {
   return open.length === statuses.length ? ['not enforced', transport] : ['partly enforced', `not on ${open.join(', ')}`, 'warn'];
 }
 
-function unreachableDetail(members, down) {
+/** Returns the ids of the members that respond, but acknowledge no log entries of the latest leader. */
+function stalledMembers(members) {
+  const reachable = members.filter(each => each.status);
+  const term = Math.max(...reachable.map(each => Number(each.status.term)));
+  const stalled = reachable.flatMap(({status}) => (Number(status.term) === term ? status.stalled_members ?? [] : []));
+  return reachable.map(each => each.node_id).filter(id => stalled.includes(id));
+}
+
+function unhealthyDetail(members, down, stalled) {
   const voters = members.filter(each => each.voter);
-  const spare = voters.filter(each => each.status).length - Math.floor(voters.length / 2) - 1;
-  return `${down.join(', ')} unreachable${spare === 0 ? '; another failure stops writes' : ''}`;
+  const spare = voters.filter(each => each.status).length - stalled.length - Math.floor(voters.length / 2) - 1;
+  return [
+    down.length > 0 && `${down.join(', ')} unreachable`,
+    stalled.length > 0 && `${stalled.join(', ')} stalled`,
+    spare === 0 && 'another failure stops writes',
+  ].filter(Boolean).join('; ');
 }
 
 function tile(label, value, detail, tone = '') {
@@ -87,10 +101,12 @@ function consistency(members) {
 export function nodeProblems() {
   const members = state.members?.members ?? [];
   const [replicas, where] = consistency(members);
+  const stalled = stalledMembers(members);
   return [
     ...members.map(({node_id: id, status}) => (!status ? `node ${id} is unreachable`
         : !status.ready ? `node ${id} is not ready (${status.not_ready_reason})`
         : status.repairing ? `node ${id} is repairing its log`
+        : stalled.includes(id) ? `node ${id} acknowledges no log entries`
         : Number(status.disk_slow_millis) > 0 && `node ${id} has a slow disk`)),
     replicas === 'diverged' && `the replicas have diverged ${where}`,
   ].filter(Boolean);
@@ -111,11 +127,13 @@ const NODE_COLUMNS = [
 
 function nodes(members) {
   const commitIndex = Number(newestOf(members.map(each => each.status).filter(Boolean)).commit_index);
-  const rows = sorted('Members', NODE_COLUMNS, members).map(member => nodeRow(member, commitIndex, votersMissing(members) === 0));
+  const stalled = stalledMembers(members);
+  const rows = sorted('Members', NODE_COLUMNS, members)
+      .map(member => nodeRow(member, commitIndex, votersMissing(members) === 0, stalled.includes(member.node_id)));
   return el.section(null, el.h2(null, 'Nodes'), table(NODE_COLUMNS, rows, {label: 'Members'}));
 }
 
-function nodeRow(member, commitIndex, hasMajority) {
+function nodeRow(member, commitIndex, hasMajority, isStalled) {
   const {status} = member;
   const origin = member.http_address === '' ? null : originOf(member);
   const node = el.th({scope: 'row'},
@@ -132,9 +150,9 @@ function nodeRow(member, commitIndex, hasMajority) {
   const lag = Math.max(0, commitIndex - applied);
   return el.tr({key: member.node_id}, node, address,
       el.td(null, hasMajority ? role(status.header.role) : dash()),
-      el.td({class: status.ready ? undefined : 'wrap'}, status.ready && hasMajority
+      el.td({class: status.ready ? undefined : 'wrap'}, status.ready && hasMajority && !isStalled
           ? el.span({class: 'good-text'}, '● ready')
-          : el.span({class: 'bad-text'}, `✕ ${status.not_ready_reason || 'no majority'}`)),
+          : el.span({class: 'bad-text'}, `✕ ${status.not_ready_reason || (hasMajority ? 'acknowledges no entries' : 'no majority')}`)),
       el.td({class: 'number right minor'}, number(applied)),
       el.td({class: `number right ${lag > MAX_NORMAL_LAG ? 'warn-text' : 'dim minor'}`}, number(lag)),
       el.td({title: `State digest ${status.state_digest} at log index ${number(applied)}`}, replicaStatus(member.node_id, status)),

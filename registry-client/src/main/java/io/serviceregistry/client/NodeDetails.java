@@ -1,6 +1,7 @@
 package io.serviceregistry.client;
 
 import io.serviceregistry.proto.v1.StatusResponse;
+import java.util.List;
 
 /**
  * The status or the membership of a node, with the reported values that {@link NodeStatus} lacks. Immutable. This is not a record, so that a
@@ -46,5 +47,10 @@ public final class NodeDetails<T> {
     /** Returns why the node has suspended lease expiry, or an empty string if it has not or is not the leader. */
     public String expirySuspendedReason() {
         return status.getExpirySuspendedReason();
+    }
+
+    /** Returns the ids of the voters that acknowledge no log entries, even if they are ready. Empty if the node is not the leader. */
+    public List<String> stalledMembers() {
+        return List.copyOf(status.getStalledMembersList());
     }
 }

@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.cluster;
 
 import io.serviceregistry.cli.cluster.ClusterStatusReport.DigestComparison;
+import io.serviceregistry.cli.cluster.NodeStatusSource.Response;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.client.AccessRefusedException;
@@ -54,11 +55,11 @@ public final class ClusterStatusCollector {
         PollingDeadline patience = PollingDeadline.of(clock, timeout, COMPARE_INTERVAL);
         List<MemberDescriptor> queried = descriptors;
         Map<String, AccessRefusedException> denials = new LinkedHashMap<>();
-        Map<String, NodeStatus> statuses;
+        Map<String, Response> statuses;
         Map<String, DigestAtIndex> common;
         do {
             statuses = queryAll(queried, denials);
-            statuses.forEach((id, status) -> seen.add(id, DigestAtIndex.of(status)));
+            statuses.forEach((id, response) -> seen.add(id, DigestAtIndex.of(response.status())));
             Set<String> responding = statuses.keySet();
             queried = descriptors.stream()
                     .filter(member -> responding.contains(member.id()))
@@ -77,29 +78,40 @@ public final class ClusterStatusCollector {
 
     private static ClusterStatusReport report(
             List<MemberDescriptor> descriptors,
-            Map<String, NodeStatus> statuses,
+            Map<String, Response> statuses,
             Map<String, AccessRefusedException> denials,
             Map<String, DigestAtIndex> common) {
+        // Only the latest term counts: a deposed leader gets no acknowledgements from anyone.
+        long term = statuses.values().stream()
+                .mapToLong(response -> response.status().term())
+                .max()
+                .orElse(0);
+        Set<String> stalled = statuses.values().stream()
+                .filter(response -> response.status().term() == term)
+                .flatMap(response -> response.stalledMembers().stream())
+                .collect(Collectors.toSet());
         List<MemberStatusReport> members = descriptors.stream()
                 .map(member -> {
-                    NodeStatus status = statuses.get(member.id());
+                    Response response = statuses.get(member.id());
+                    NodeStatus status = response == null ? null : response.status();
                     DigestAtIndex position =
                             status == null ? null : common.getOrDefault(member.id(), DigestAtIndex.of(status));
-                    return new MemberStatusReport(member, status, position, denials.containsKey(member.id()));
+                    return new MemberStatusReport(
+                            member, status, position, denials.containsKey(member.id()), stalled.contains(member.id()));
                 })
                 .toList();
         return new ClusterStatusReport(members, common.isEmpty() ? DigestComparison.NOT_COMPARED : agreement(common));
     }
 
-    private Map<String, NodeStatus> queryAll(
+    private Map<String, Response> queryAll(
             List<MemberDescriptor> descriptors, Map<String, AccessRefusedException> denials) {
-        Map<String, CompletableFuture<Optional<NodeStatus>>> queried = new LinkedHashMap<>();
+        Map<String, CompletableFuture<Optional<Response>>> queried = new LinkedHashMap<>();
         for (MemberDescriptor member : descriptors) {
             if (member.mayRespond()) {
                 queried.put(member.id(), CompletableFuture.supplyAsync(() -> source.fetch(member.grpc()), executor));
             }
         }
-        Map<String, NodeStatus> statuses = new LinkedHashMap<>();
+        Map<String, Response> statuses = new LinkedHashMap<>();
         queried.forEach((id, call) -> {
             try {
                 call.join().ifPresent(status -> statuses.put(id, status));

@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param status the status that the member returned, or null if it returned none
  * @param position the member's log index and state digest, or null if it returned no status
  * @param accessDenied whether the member is running but denied access to the caller
+ * @param stalled whether the leader reports that the member acknowledges no log entries
  */
 public record MemberStatusReport(
         MemberDescriptor descriptor,
         @Nullable NodeStatus status,
         @Nullable DigestAtIndex position,
-        boolean accessDenied) {
+        boolean accessDenied,
+        boolean stalled) {
 
     public String id() {
         return descriptor.id();
@@ -35,10 +37,11 @@ public record MemberStatusReport(
                 : descriptor.process().name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns true if the member is a ready leader or follower. */
+    /** Returns true if the member is a ready leader, or a ready follower that acknowledges entries. */
     public boolean healthy() {
         return status != null
                 && status.ready()
+                && !stalled
                 && (isLeader() || status.header().role() == NodeRole.FOLLOWER);
     }
 
@@ -46,6 +49,9 @@ public record MemberStatusReport(
     public String problem() {
         if (healthy()) {
             return "";
+        }
+        if (status != null && status.ready() && stalled) {
+            return "acknowledges no log entries";
         }
         return status == null ? role() : status.notReadyReason().isEmpty() ? role() : status.notReadyReason();
     }

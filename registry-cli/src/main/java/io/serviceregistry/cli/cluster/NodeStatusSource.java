@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.cluster;
 
 import io.serviceregistry.client.NodeStatus;
+import java.util.List;
 import java.util.Optional;
 
 /** Fetches the status of one specific node, without failing over to another. Implementations must be thread-safe. */
@@ -10,5 +11,8 @@ public interface NodeStatusSource {
      *
      * @throws io.serviceregistry.client.AccessRefusedException if the node denies access
      */
-    Optional<NodeStatus> fetch(String grpcAddress);
+    Optional<Response> fetch(String grpcAddress);
+
+    /** @param stalledMembers the members that acknowledge no log entries, which only a leader reports */
+    record Response(NodeStatus status, List<String> stalledMembers) {}
 }

@@ -30,6 +30,7 @@ class ClusterStatusCollectorTest {
     private static final List<MemberDescriptor> THREE = List.of(descriptor("n1"), descriptor("n2"), descriptor("n3"));
 
     private final Map<String, Deque<NodeStatus>> script = new HashMap<>();
+    private final Map<String, List<String>> stalled = new HashMap<>();
     private final Set<String> denying = new HashSet<>();
     private final List<String> queried = new ArrayList<>();
     private final ManualClock clock = new ManualClock();
@@ -46,6 +47,19 @@ class ClusterStatusCollectorTest {
         assertThat(report.isHealthy()).isTrue();
         assertThat(report.leader()).contains("n1");
         assertThat(report.problem()).isEmpty();
+    }
+
+    @Test
+    void aReadyMemberThatAcknowledgesNoEntriesIsNotHealthy() {
+        scriptStatuses("n1", leader(41, "aa"));
+        scriptStatuses("n2", follower("n2", 41, "aa"));
+        scriptStatuses("n3", follower("n3", 41, "aa"));
+        stalled.put("n1", List.of("n3"));
+
+        ClusterStatusReport report = check.compare(THREE);
+
+        assertThat(report.isServing()).isFalse();
+        assertThat(report.problem()).isEqualTo("not healthy: n3 (acknowledges no log entries)");
     }
 
     @Test
@@ -172,7 +186,7 @@ class ClusterStatusCollectorTest {
     }
 
     /** Returns the node's next scripted status. The last status repeats forever. */
-    private Optional<NodeStatus> fetch(String address) {
+    private Optional<NodeStatusSource.Response> fetch(String address) {
         queried.add(address);
         if (denying.contains(address)) {
             throw new UnauthenticatedException(
@@ -182,7 +196,8 @@ class ClusterStatusCollectorTest {
         }
         clock.sleep(responseDelay);
         Deque<NodeStatus> lines = script.getOrDefault(address, new ArrayDeque<>());
-        return lines.size() > 1 ? Optional.of(lines.removeFirst()) : Optional.ofNullable(lines.peekFirst());
+        return Optional.ofNullable(lines.size() > 1 ? lines.removeFirst() : lines.peekFirst())
+                .map(status -> new NodeStatusSource.Response(status, stalled.getOrDefault(address, List.of())));
     }
 
     private static NodeStatus leader(long logIndex, String digest) {

@@ -100,6 +100,23 @@ class DiskFaultClusterTest {
                 .containsOnly(RenewalStatus.RENEWED);
     }
 
+    @Test
+    void leaderReportsAFollowerWhileItAcknowledgesNoEntries() {
+        String faulty = follower();
+        Strace stuck = Strace.attach(
+                nodes.process(faulty).pid(), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=60000000");
+        try (stuck) {
+            await().atMost(WAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(stalledMembers()).containsExactly(faulty));
+        }
+        await().atMost(WAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(stalledMembers()).isEmpty());
+    }
+
+    private List<String> stalledMembers() {
+        return client.statusDetails(nodes.address(leader())).stalledMembers();
+    }
+
     /** A disk is reported as healthy ten seconds after its last slow fsync. */
     @Test
     @LongForm

@@ -6,6 +6,7 @@ import io.serviceregistry.node.consistency.DigestMismatch;
 import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -45,5 +46,10 @@ record NodeConditions(RatisNode raft, DiskMonitor diskMonitor, Replica replica)
     @Override
     public OptionalLong slowMillis() {
         return diskMonitor.slowMillis();
+    }
+
+    @Override
+    public List<String> stalledMembers() {
+        return raft.stalledMembers();
     }
 }

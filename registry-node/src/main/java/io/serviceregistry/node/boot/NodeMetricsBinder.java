@@ -172,6 +172,10 @@ final class NodeMetricsBinder {
     private void bindRaft(RatisNode raft, ViewPublisher views) {
         ConsensusView consensus = raft.consensus();
         metrics.gauge(MetricDefinition.RAFT_VOTERS, () -> raft.voters().size());
+        metrics.gauge(
+                MetricDefinition.RAFT_STALLED_MEMBERS,
+                () -> raft.stalledMembers().size());
+        metrics.counter(MetricDefinition.RAFT_STREAM_REPLACEMENTS, raft::replacedStreams);
         metrics.gauge(MetricDefinition.RAFT_COMMIT_INDEX, consensus::commitIndex);
         metrics.gauge(MetricDefinition.RAFT_APPLIED_INDEX, consensus::appliedIndex);
         // Reads the applied index first, so that entries applied between the two reads cannot make the lag negative.

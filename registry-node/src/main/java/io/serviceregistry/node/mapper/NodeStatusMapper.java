@@ -41,6 +41,7 @@ public final class NodeStatusMapper {
                 .setConsulAddress(status.consulAddress())
                 .setLocksSuspendedReason(status.locksSuspendedReason())
                 .setExpirySuspendedReason(status.expirySuspendedReason())
+                .addAllStalledMembers(status.stalledMembers())
                 .setDiskSlowMillis(status.diskSlowMillis())
                 .setFeatureLevel(status.featureLevel())
                 .setSupportedFeatureLevel(status.supportedFeatureLevel())
@@ -92,7 +93,8 @@ public final class NodeStatusMapper {
                 status.getRepairing(),
                 status.getConsulAddress(),
                 status.getLocksSuspendedReason(),
-                status.getExpirySuspendedReason());
+                status.getExpirySuspendedReason(),
+                status.getStalledMembersList());
     }
 
     public static AccessMode accessMode(boolean closed) {

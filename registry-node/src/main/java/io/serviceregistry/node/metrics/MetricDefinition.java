@@ -19,6 +19,12 @@ public enum MetricDefinition {
     RAFT_TERM("registry_raft_term", "Current Raft term"),
     RAFT_LEADER_KNOWN("registry_raft_leader_known", "1 if the node has a leader, 0 otherwise"),
     RAFT_VOTERS("registry_raft_voters", "Voting members of the cluster, including those that are down"),
+    RAFT_STALLED_MEMBERS(
+            "registry_raft_stalled_members",
+            "On the leader, the voters that have acknowledged no log entry for 5 s, including those that are down"),
+    RAFT_STREAM_REPLACEMENTS(
+            "registry_raft_stream_replacements_total",
+            "Append streams that were replaced because the follower responded only to heartbeats"),
     RAFT_COMMIT_INDEX("registry_raft_commit_index", "Highest log index known to be committed"),
     RAFT_APPLIED_INDEX("registry_raft_applied_index", "Highest log index applied"),
     RAFT_APPLY_LAG("registry_raft_apply_lag", "Log entries committed but not yet applied"),

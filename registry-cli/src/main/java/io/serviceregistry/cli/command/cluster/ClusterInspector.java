@@ -10,6 +10,7 @@ import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.Member;
+import io.serviceregistry.client.NodeDetails;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
@@ -125,7 +126,8 @@ final class ClusterInspector implements AutoCloseable {
                 return Optional.empty(); // fail fast; the client would keep retrying
             }
             try {
-                return Optional.of(client.status(address));
+                NodeDetails<NodeStatus> details = client.statusDetails(address);
+                return Optional.of(new NodeStatusSource.Response(details.value(), details.stalledMembers()));
             } catch (AccessRefusedException e) {
                 throw e;
             } catch (RegistryException e) {
@@ -133,7 +135,7 @@ final class ClusterInspector implements AutoCloseable {
                         .anyMatch(SSLException.class::isInstance)) {
                     handshakeFailures.put(address, CliErrorReport.of(e).line());
                 }
-                return Optional.<NodeStatus>empty();
+                return Optional.empty();
             }
         };
     }

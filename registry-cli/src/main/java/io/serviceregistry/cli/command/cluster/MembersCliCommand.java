@@ -7,9 +7,13 @@ import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.cli.output.text.NodeStatusFormatter;
 import io.serviceregistry.client.Member;
-import io.serviceregistry.client.Members;
 import io.serviceregistry.client.NewMember;
+import io.serviceregistry.client.NodeDetails;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,14 +27,20 @@ public final class MembersCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            Members members = session.client().listMembers();
-            session.print(json(members), table(members));
-            RejectedMembers.printReasons(session, members.members());
+            List<NodeDetails<Member>> details = session.client().listMemberDetails();
+            List<Member> members = details.stream().map(NodeDetails::value).toList();
+            Set<String> stalled = new TreeSet<>();
+            details.forEach(member -> stalled.addAll(member.stalledMembers()));
+            ObjectNode json = json(members);
+            stalled.forEach(node -> json.withArrayProperty("stalled_members").add(node));
+            session.print(json, table(members));
+            NodeStatusFormatter.describeStalled(stalled).ifPresent(session.terminal()::notice);
+            RejectedMembers.printReasons(session, members);
         }
 
-        private static TextTable table(Members members) {
+        private static TextTable table(List<Member> members) {
             TextTable table = new TextTable("NODE", "VOTES", "CLIENTS", "HTTP", "NODES", "RAFT", "LOG INDEX");
-            for (Member member : members.members()) {
+            for (Member member : members) {
                 table.row(
                         member.nodeId(),
                         member.voter() ? "yes" : "no",
@@ -43,10 +53,10 @@ public final class MembersCliCommand extends CommandGroup {
             return table;
         }
 
-        private static ObjectNode json(Members members) {
+        private static ObjectNode json(List<Member> members) {
             ObjectNode json = WriteResultJson.empty();
             ArrayNode list = json.putArray("members");
-            for (Member member : members.members()) {
+            for (Member member : members) {
                 list.addObject()
                         .put("id", member.nodeId())
                         .put("voter", member.voter())

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
@@ -55,6 +56,7 @@ public final class NodeStatusCommand extends CliCommand {
         Set<String> repairing = new HashSet<>();
         List<String> suspensions = new ArrayList<>();
         List<String> expirySuspensions = new ArrayList<>();
+        Set<String> stalled = new TreeSet<>();
         List<String> holders = new ArrayList<>();
         Map<String, List<RemoteLinkStatus>> links = new LinkedHashMap<>();
         CliCredentials credentials = nodes.isEmpty()
@@ -73,6 +75,7 @@ public final class NodeStatusCommand extends CliCommand {
                     if (!details.expirySuspendedReason().isEmpty()) {
                         expirySuspensions.add(details.expirySuspendedReason());
                     }
+                    stalled.addAll(details.stalledMembers());
                     NodeStatus status = details.value();
                     if (details.holdsFeatureLevel() && status.featureLevel() < status.supportedFeatureLevel()) {
                         holders.add(status.header().nodeId());
@@ -97,12 +100,14 @@ public final class NodeStatusCommand extends CliCommand {
         Optional<String> suspension = suspensions.stream().max(Comparator.comparingInt(String::length));
         suspension.ifPresent(reason -> json.put("locks_suspended_reason", reason));
         expirySuspensions.forEach(reason -> json.put("expiry_suspended_reason", reason));
+        stalled.forEach(node -> json.withArrayProperty("stalled_members").add(node));
         holders.forEach(node -> json.withArrayProperty("feature_level_held_by").add(node));
         session.print(json, () -> {
             session.terminal().print(NodeStatusFormatter.table(addresses, statuses, denied));
             FederationFormatter.summary(links.values()).ifPresent(session.terminal()::print);
             suspension.ifPresent(reason -> session.terminal().print("Locks are suspended: " + reason));
             expirySuspensions.forEach(reason -> session.terminal().print("Lease expiry is suspended: " + reason));
+            NodeStatusFormatter.describeStalled(stalled).ifPresent(session.terminal()::print);
             if (!holders.isEmpty()) {
                 session.terminal()
                         .print("The feature level is held by " + String.join(", ", holders)

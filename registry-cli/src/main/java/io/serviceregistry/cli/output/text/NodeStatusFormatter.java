@@ -6,9 +6,11 @@ import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.TextTable.Cell;
 import io.serviceregistry.client.NodeStatus;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Formats the status that nodes report about themselves as human-readable text. */
@@ -62,6 +64,14 @@ public final class NodeStatusFormatter {
                     level(status));
         }
         return table;
+    }
+
+    /** Returns a warning about the members that the leader reports as stalled, or empty if there are none. */
+    public static Optional<String> describeStalled(Collection<String> members) {
+        return members.isEmpty()
+                ? Optional.empty()
+                : Optional.of("Redundancy is reduced: no log entries are acknowledged by " + String.join(", ", members)
+                        + '.');
     }
 
     /** Returns a cell with the active feature level, followed by the node's highest supported level if that is higher. */

@@ -11,6 +11,8 @@ import io.serviceregistry.cli.local.LocalClusterSpec;
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.client.testkit.ScriptedNode;
+import io.serviceregistry.proto.v1.ListMembersResponse;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterStatusCommandIntegrationTest {
 
@@ -66,6 +70,33 @@ class ClusterStatusCommandIntegrationTest {
             });
             run("cluster", "status", "--wait=5s", "--address", node.address(), "--timeout", "60s", "-o", "json");
             assertThat(terminal.out()).contains("\"role\":\"leader\"").contains("\"healthy\":true");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            status                 | no log entries are acknowledged by n2.
+            status -o json         | "stalled_members":["n2"]
+            members list -o json   | "stalled_members":["n2"]
+            """)
+    void namesTheMembersThatTheLeaderReportsAsStalled(String command, String expected) {
+        try (ScriptedNode node = new ScriptedNode("n1")) {
+            node.members(node);
+            node.script(request -> {
+                Object response = node.defaultResponse(request);
+                if (response instanceof ListMembersResponse members) {
+                    ListMembersResponse.Builder changed = members.toBuilder();
+                    changed.getMembersBuilder(0).getStatusBuilder().addStalledMembers("n2");
+                    return changed.build();
+                }
+                return response instanceof StatusResponse status
+                        ? status.toBuilder().addStalledMembers("n2").build()
+                        : response;
+            });
+
+            run((command + " --timeout 60s --address " + node.address()).split(" "));
+
+            assertThat(terminal.out()).contains(expected);
         }
     }
 

@@ -167,6 +167,7 @@ class JsonOutputTest {
                                         new SupervisorState(2, "137", false)),
                                 ResponseFixtures.status("n1", NodeRole.LEADER, "n1", 41, "8f0c1d2e3a4b5c6d"),
                                 new DigestAtIndex(41, 9, "8f0c1d2e3a4b5c6d"),
+                                false,
                                 false),
                         new MemberStatusReport(
                                 new MemberDescriptor(
@@ -178,7 +179,8 @@ class JsonOutputTest {
                                         null),
                                 null,
                                 null,
-                                false)),
+                                false,
+                                true)),
                 DigestComparison.NOT_COMPARED);
         assertThat(NodeStatusJson.of(report)).hasToString("""
                         {"leader":"n1","members":[\

@@ -106,6 +106,7 @@ class TextOutputTest {
                 new MemberDescriptor("n1", "127.0.0.1:7401", null, "127.0.0.1:7701", null, null),
                 status,
                 new DigestAtIndex(3_005, 9, "8f0c"),
+                false,
                 false);
         List<String> lines = ClusterStatusFormatter.table(
                         new ClusterStatusReport(List.of(member), DigestComparison.NOT_COMPARED))

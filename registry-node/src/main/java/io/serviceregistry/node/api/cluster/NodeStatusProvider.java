@@ -15,6 +15,7 @@ import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.write.ExpirySuspension;
 import io.serviceregistry.node.time.Clock;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -39,7 +40,7 @@ public final class NodeStatusProvider implements ViewFreshness {
     private final Clock clock;
     private final long startedAtNanos;
 
-    /** The status of the Raft log storage. Thread-safe and non-blocking. */
+    /** The status of the Raft log and its copies. Thread-safe and non-blocking. */
     public interface StorageStatus {
         /** Returns true while the log may lack entries that this node has acknowledged. */
         boolean isRepairing();
@@ -49,6 +50,9 @@ public final class NodeStatusProvider implements ViewFreshness {
 
         /** Returns how long the disk has been slow, or empty if it is not slow. */
         OptionalLong slowMillis();
+
+        /** Returns the voters that acknowledge none of this node's entries, sorted. Empty if it is not the leader. */
+        List<String> stalledMembers();
     }
 
     /** Creates the status provider. The node's uptime is measured from this call. */
@@ -127,7 +131,8 @@ public final class NodeStatusProvider implements ViewFreshness {
                         image.locks().fence(),
                         image.timeMillis(),
                         leader.equals(consensus.nodeId()) ? remoteFailures.get() : Map.of()),
-                suspension.reason());
+                suspension.reason(),
+                storage.stalledMembers());
     }
 
     private ConsistencyCheckStatus consistencyStatus(DigestComparison compared) {

@@ -26,6 +26,7 @@ import java.util.function.Predicate;
  * @param consulAddress {@code host:port} of the Consul API; empty if the node does not serve it
  * @param locksSuspendedReason why a restored cluster does not grant locks yet; empty if it does
  * @param expirySuspendedReason why this node, as the leader, has suspended lease expiry; empty if it has not
+ * @param stalledMembers the voters that acknowledge no entries; empty if this node is not the leader
  */
 public record NodeStatusReport(
         String nodeId,
@@ -54,7 +55,8 @@ public record NodeStatusReport(
         boolean repairing,
         String consulAddress,
         String locksSuspendedReason,
-        String expirySuspendedReason) {
+        String expirySuspendedReason,
+        List<String> stalledMembers) {
     /** Maximum number of services in self-preservation that a status lists. More would not help, as so many share one cause. */
     public static final int MAX_HELD = 100;
 
@@ -98,11 +100,13 @@ public record NodeStatusReport(
                 false,
                 "",
                 "",
-                "");
+                "",
+                List.of());
     }
 
     public NodeStatusReport {
         heldServices = List.copyOf(heldServices);
+        stalledMembers = List.copyOf(stalledMembers);
     }
 
     /** Returns a copy that lists only those services in self-preservation that match the predicate. */
@@ -134,6 +138,7 @@ public record NodeStatusReport(
                 repairing,
                 consulAddress,
                 locksSuspendedReason,
-                expirySuspendedReason);
+                expirySuspendedReason,
+                stalledMembers);
     }
 }

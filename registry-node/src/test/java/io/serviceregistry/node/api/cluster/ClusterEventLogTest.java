@@ -202,6 +202,7 @@ class ClusterEventLogTest {
                 false,
                 "",
                 "",
-                "");
+                "",
+                List.of());
     }
 }

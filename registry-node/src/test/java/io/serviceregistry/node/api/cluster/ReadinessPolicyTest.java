@@ -122,7 +122,8 @@ class ReadinessPolicyTest {
                 false,
                 "",
                 "",
-                "");
+                "",
+                List.of());
 
         assertThat(status.ready()).isEqualTo(ready);
         assertThat(status.acceptsTraffic()).isEqualTo(acceptsTraffic);

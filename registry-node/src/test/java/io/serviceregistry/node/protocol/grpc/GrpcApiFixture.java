@@ -431,7 +431,8 @@ public final class GrpcApiFixture implements AutoCloseable {
                 false,
                 "",
                 "",
-                "");
+                "",
+                List.of());
     }
 
     /** A fake read barrier that returns the current view, once the {@code barrier} future of the test has completed. */

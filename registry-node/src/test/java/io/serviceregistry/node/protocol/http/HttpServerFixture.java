@@ -135,7 +135,8 @@ public final class HttpServerFixture implements AutoCloseable {
                 false,
                 "",
                 "",
-                "");
+                "",
+                List.of());
     }
 
     public int port() {

@@ -254,6 +254,7 @@ class HttpServerIntegrationTest {
                 false,
                 "",
                 "",
-                "");
+                "",
+                List.of());
     }
 }
