@@ -64,6 +64,18 @@ class LeaderReachabilityMonitorTest {
     }
 
     @Test
+    void transfersNeitherToItselfNorToANodeInAnotherTerm() {
+        for (int i = 0; i < 20; i++) {
+            monitor.tick();
+            peers.terms()
+                    .forEach(request ->
+                            request.response().complete(request.nodeId().equals("n1") ? 3L : 2L));
+        }
+
+        assertThat(transfers).isEmpty();
+    }
+
+    @Test
     void keepsLeadershipIfTheFollowersAreSlowInBothDirections() {
         for (int round = 0; round < 20; round++) {
             tick(LeaderReachabilityMonitor.BLOCKED_TICKS - 1, Set.of(), Set.of("n2", "n3"));

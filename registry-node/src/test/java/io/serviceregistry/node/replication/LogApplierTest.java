@@ -57,6 +57,10 @@ class LogApplierTest {
         applier.apply(1, 3, entry(Fixtures.register("payments/p3")), null, false);
 
         assertThat(events).last().isEqualTo("changed to [1, 2, 3], seen 3");
+
+        applier.apply(1, 4, entry(Fixtures.register("payments/p4")), null, false);
+
+        assertThat(events).last().as("each change is reported once").isEqualTo("changed to [4], seen 4");
     }
 
     @Test

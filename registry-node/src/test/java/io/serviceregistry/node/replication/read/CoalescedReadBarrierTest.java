@@ -288,6 +288,8 @@ class CoalescedReadBarrierTest {
 
             assertThat(writes.barriers).hasSize(1);
             writes.complete(0, 1);
+            clock.runReady();
+            assertThat(read).as("this node has not applied the barrier").isNotDone();
             log.apply(1, new Barrier());
             clock.runReady();
 

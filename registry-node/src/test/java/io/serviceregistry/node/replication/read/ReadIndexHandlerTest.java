@@ -224,6 +224,7 @@ class ReadIndexHandlerTest {
         void queriesAllVotersAfterAFailure() {
             CompletableFuture<ReadIndexResult> own = leader.readIndex("n1", TERM);
             peers.terms().get(0).response().completeExceptionally(new TimeoutException());
+            assertThat(peers.terms()).as("without a delay").hasSize(2);
             clock.advance(ReadIndexHandler.BROADCAST_DELAY);
             answer(1, TERM);
 

@@ -56,6 +56,17 @@ class ExpirySuspensionTest {
     }
 
     @Test
+    void reportsAStallOnlyWhileItSuspendsExpiry() {
+        suspension.onStall();
+        suspension.elapse(4 * SECOND);
+        assertThat(suspension.reason()).contains("stalled");
+
+        suspension.elapse(SECOND);
+
+        assertThat(suspension.reason()).isEmpty();
+    }
+
+    @Test
     void aLongGracePeriodDoesNotLengthenASuspension() {
         ExpirySuspension configured = new ExpirySuspension(Duration.ofMinutes(1));
         configured.onStall();

@@ -3,6 +3,7 @@ package io.serviceregistry.node.replication.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
@@ -19,6 +20,7 @@ import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.lease.LeaseExpirer;
+import io.serviceregistry.node.lease.OverrideAndGrantExpirer;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
@@ -515,6 +517,24 @@ class ProposerTest {
             clock.advance(TICK);
             assertThat(runRound()).isTrue();
             assertThat(log.lastCommands()).containsExactly(TASK_COMMAND);
+        }
+
+        @Test
+        void expiresNoOverride() {
+            proposer = proposer(ClusterSettings.DEFAULT, new OverrideAndGrantExpirer());
+            lead();
+            assertThat(runRound()).as("the task has no backlog").isFalse();
+            log.apply(0, Fixtures.override("pay/i-1", DeclaredInstanceStatus.DOWN, 500));
+            log.apply(1_000);
+            clock.advance(TICK);
+
+            consensus.isTrusted(false);
+            assertThat(runRound()).isFalse();
+
+            consensus.isTrusted(true);
+            clock.advance(TICK);
+            runRound();
+            assertThat(log.lastCommands()).containsExactly(new EndDue(1));
         }
 
         @Test

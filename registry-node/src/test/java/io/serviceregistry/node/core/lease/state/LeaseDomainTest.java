@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
@@ -30,10 +31,11 @@ import org.pcollections.TreePMap;
 /** Tests the expiry policies with owners that are not instances, on a kernel that has no catalog. */
 class LeaseDomainTest {
     private static final long TTL_MILLIS = 500;
+    private static final long POLICY_REVISION = 7;
 
     private final ApplyContext context = new ApplyContext(1, 0, 0, 0, 0, ClusterSettings.DEFAULT, FeatureLevel.NEWEST);
     private final LeaseTable table = new LeaseTable(1, 0, PersistentIdMap.empty(), TreePMap.empty());
-    private final LeaseDomain leases = new LeaseDomain(context, table, () -> 0, 0, 1);
+    private final LeaseDomain leases = new LeaseDomain(context, table, () -> POLICY_REVISION, 0, 1);
     private final StateMachineKernel kernel = new StateMachineKernel(
             context, new IdempotencyTable(TreePMap.empty(), TreePMap.empty()), command -> null, leases);
     private final Sessions sessions = new Sessions();
@@ -64,6 +66,27 @@ class LeaseDomainTest {
         expireAt(TTL_MILLIS, id);
 
         assertThat(sessions.removed).isEmpty();
+    }
+
+    @Test
+    void aLateRenewalIsNoRecoveryForAnOwnerThatCanOnlyBeRemoved() {
+        leases.registerOwner(Session.class, lease -> {});
+        long id = grant(ExpiryPolicy.FINAL);
+        kernel.beginEntry(new LogEntryHeader(1, 1, 1, TTL_MILLIS));
+
+        assertThat(renew(id).recovered()).isEmpty();
+    }
+
+    @Test
+    void aRenewalThatWasAuthorizedBeforeThePermissionsChangedRenewsNothing() {
+        long[] ids = {grant(ExpiryPolicy.FINAL)};
+
+        assertThat(apply(new RenewLeases(ids, POLICY_REVISION)))
+                .isEqualTo(CommandOutcome.rejected(RejectionReason.PERMISSION_CHANGED));
+        assertThat(table.leases().values()).extracting(Lease::renewals).containsExactly(0L);
+
+        apply(new RenewLeases(ids, POLICY_REVISION + 1));
+        assertThat(table.leases().values()).extracting(Lease::renewals).containsExactly(1L);
     }
 
     @ParameterizedTest
