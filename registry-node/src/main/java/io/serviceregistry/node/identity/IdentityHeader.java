@@ -36,7 +36,7 @@ public record IdentityHeader(
     /** Returns the header, or empty if the text is invalid or is empty, as it is in the calls of earlier releases. */
     public static Optional<IdentityHeader> parse(String text) {
         String[] parts = text.length() > MAX_LENGTH ? new String[0] : text.split(" ", -1);
-        if (parts.length < 6) {
+        if (parts.length < 10) {
             return Optional.empty();
         }
         try {
@@ -47,10 +47,10 @@ public record IdentityHeader(
                     DirectoryVersion.parse(parts[3]),
                     parts[4].equals(UNKNOWN) ? null : DirectoryVersion.parse(parts[4]),
                     Long.parseLong(parts[5]),
-                    parts.length > 6 && Boolean.parseBoolean(parts[6]),
-                    parts.length > 7 && !parts[7].equals(UNKNOWN) ? CommittedRange.parse(parts[7]) : null,
-                    parts.length > 8 && Boolean.parseBoolean(parts[8]),
-                    parts.length > 9 && Boolean.parseBoolean(parts[9])));
+                    Boolean.parseBoolean(parts[6]),
+                    parts[7].equals(UNKNOWN) ? null : CommittedRange.parse(parts[7]),
+                    Boolean.parseBoolean(parts[8]),
+                    Boolean.parseBoolean(parts[9])));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
