@@ -269,4 +269,93 @@ class CopiedDirectoryTest {
         n1.clock.advance(FormerAddresses.LIFETIME);
         assertThat(former.poll(network.addresses())).isEmpty();
     }
+
+    @Test
+    void aFormerAddressCountsWhileADirectoryFromBeforeARecoveryRespondsThere() throws IOException {
+        SimNode n1 = network.founder("n1", "recovery-1").ready(THREE);
+        SimNode old = network.founder("n2", "real");
+        FormerAddresses former = new FormerAddresses(n1.identity, n1, n1.clock);
+        assertThat(former.poll(Set.of(old.address))).containsExactly(old.address);
+
+        old.stop();
+        assertThat(former.poll(Set.of(old.address))).isEmpty();
+
+        n1.clock.advance(FormerAddresses.LIFETIME);
+        former.poll(Set.of(old.address));
+        assertThat(n1.connections).isEmpty();
+    }
+
+    @Test
+    void bothSidesOfARejectionNameTheOutdatedCopy() throws IOException {
+        SimNode n1 = network.founder("n1", "real").ready(THREE);
+        SimNode snapshot = network.founder("n2", "real").ready(THREE).stop();
+        assertThat(n1.accepts(snapshot.startCopy().ready(THREE).stop())).isTrue();
+        SimNode copy = snapshot.startCopy();
+
+        assertThat(n1.identity
+                        .findRaftRejection("n2", copy.identity.headerFor("n1"))
+                        .orElseThrow())
+                .contains("n2 is an outdated copy");
+        assertThat(copy.identity
+                        .findRaftRejection("n1", n1.identity.headerFor("n2"))
+                        .orElseThrow())
+                .contains("n2 is an outdated copy");
+    }
+
+    @Test
+    void bothSidesOfARejectionNameThePausedNode() throws IOException {
+        SimNode n1 = network.founder("n1", "real").ready(THREE);
+        SimNode n2 = network.founder("n2", "real").ready(THREE);
+        n2.monitor.poll(network.addresses());
+
+        n2.clock.advance(Duration.ofSeconds(3));
+
+        assertThat(n1.identity
+                        .findRaftRejection("n2", n2.identity.headerFor("n1"))
+                        .orElseThrow())
+                .startsWith("n2 ");
+        assertThat(n2.identity
+                        .findRaftRejection("n1", n1.identity.headerFor("n2"))
+                        .orElseThrow())
+                .startsWith("n2 ");
+    }
+
+    @Test
+    void aCopyFromBeforeTheClusterGrewStopsAtTheFirstCallAndQueriesTheCallerAtEachStart() throws IOException {
+        Set<String> alone = Set.of("n1");
+        SimNode n1 = network.founder("n1", "real").ready(alone);
+        SimNode copy = n1.startCopy().ready(alone);
+        SimNode n2 = network.founder("n2", "real").ready(THREE);
+        assertThat(n2.accepts(n1.ready(THREE).stop())).isTrue();
+
+        assertThat(copy.accepts(n2)).isFalse();
+        copy.monitor.poll(Set.of());
+        assertThat(copy.monitor.findRefusal(alone).map(Refusal::conflict)).contains(IdentityConflict.OUTDATED_COPY);
+        copy.monitor.rememberReporters(Set.of());
+
+        n2.stop();
+        copy.refused = Optional.empty(); // a mistake of the operator
+        SimNode undetected = copy.stop().startCopy().ready(alone);
+        n2.reconnect();
+        SimNode restarted = undetected.stop().startCopy();
+        restarted.monitor.poll(Set.of());
+
+        assertThat(restarted.monitor.findRefusal(alone).map(Refusal::conflict))
+                .contains(IdentityConflict.OUTDATED_COPY);
+    }
+
+    @Test
+    void aNodeStartsBesideAQuorumOfCopiesIfAMemberWithAQuorumKnowsItsVersion() throws IOException {
+        SimNode snapshot = network.founder("n2", "real").ready(THREE).stop();
+        SimNode n1 = network.founder("n1", "real").ready(THREE).stop();
+        assertThat(n1.accepts(snapshot.startCopy().ready(THREE).stop())).isTrue();
+        assertThat(network.founder("n3", "real").ready(THREE).accepts(n1.ready(THREE)))
+                .isTrue();
+        snapshot.startCopy().ready(THREE);
+
+        SimNode restarted = n1.startCopy();
+
+        assertThat(restarted.refusal(THREE)).isEmpty();
+        assertThat(restarted.monitor.rejectedNodes()).isEqualTo(1);
+    }
 }

@@ -184,4 +184,110 @@ class IdentityMonitorTest {
         SimNode n1 = network.founder("n1", "real").ready(Set.of("n1"), false).ready(Set.of("n1"));
         assertThat(n1.disk.directories().get("n1").generation()).isEqualTo(1);
     }
+
+    @Test
+    void aRaftRequestFromAnotherBootstrapIsRejected() throws IOException {
+        SimNode n1 = network.founder("n1", "real").ready(THREE);
+        SimNode n2 = network.founder("n2", "real").ready(THREE);
+        SimNode stray = network.founder("n3", "other").ready(THREE);
+
+        assertThat(n1.identity.findRaftRejection("n2", n2.identity.headerFor("n1")))
+                .isEmpty();
+        assertThat(n1.identity
+                        .findRaftRejection("n3", stray.identity.headerFor("n1"))
+                        .orElseThrow())
+                .contains("n3 belongs to another bootstrap");
+    }
+
+    @Test
+    void aNodeOfAnEarlierReleaseIsJudgedByItsBootstrap() throws IOException {
+        network.founder("n2", "real").ready(THREE, false).sendsIdentity = false;
+        network.founder("n3", "other").ready(THREE, false).sendsIdentity = false;
+        SimNode n1 = network.founder("n1", "real");
+
+        assertThat(n1.refusal(THREE)).isEmpty();
+        assertThat(n1.monitor.findRejectionOf("n2")).isEmpty();
+        assertThat(n1.monitor.findRejectionOf("n3").orElseThrow()).contains("another bootstrap", "members replace n3");
+    }
+
+    @Test
+    void oneForeignNodeDoesNotStopTheOtherOfTwoMembers() throws IOException {
+        Set<String> two = Set.of("n1", "n2");
+        SimNode n1 = network.founder("n1", "real").ready(two);
+        network.founder("n2", "other").ready(two);
+
+        assertThat(n1.refusal(two)).isEmpty();
+    }
+
+    @Test
+    void oneForeignNodeDoesNotStopASoleVoter() throws IOException {
+        SimNode stray = network.founder("n2", "other").ready(THREE);
+        assertThat(stray.accepts(network.founder("n1", "other").ready(THREE).stop()))
+                .isTrue();
+        SimNode n1 = network.founder("n1", "real").ready(Set.of("n1"));
+
+        assertThat(n1.refusal(Set.of("n1"))).isEmpty();
+        assertThat(n1.monitor.rejectedNodes()).isEqualTo(1);
+    }
+
+    @Test
+    void anInvitationSupersedesNoDirectoryAtAMemberWithoutAQuorum() throws IOException {
+        SimNode n1 = network.founder("n1", "real").ready(THREE).ready(Set.of());
+        SimNode current = network.founder("n2", "real").ready(THREE);
+
+        assertThat(n1.accepts(network.start(VoterId.parse("n2@40-abc"), "real")))
+                .isTrue();
+        assertThat(n1.accepts(current)).isTrue();
+    }
+
+    @Test
+    void theConfigurationOfTheBootstrapSupersedesNoDirectory() {
+        SimNode n1 = network.founder("n1", "real");
+        SimNode n2 = network.founder("n2", "real");
+
+        n1.identity.onConfiguration(THREE.stream().map(VoterId::parse).toList());
+
+        assertThat(n1.accepts(n2)).isTrue();
+        assertThat(n2.accepts(n1)).isTrue();
+    }
+
+    @Test
+    void aDirectoryThatWasReplacedBeforeTheUpgradeIsSuperseded() throws IOException {
+        SimNode n1 = network.founder("n1", "real").ready(THREE);
+        SimNode old = network.founder("n2", "real").ready(THREE, false).stop();
+        SimNode successor = network.start(new VoterId("n2", 0, "new-disk"), "real");
+        assertThat(n1.accepts(successor.ready(THREE))).isTrue();
+
+        SimNode returned = old.startCopy();
+
+        assertThat(n1.accepts(returned)).isFalse();
+        assertThat(returned.refusal(THREE)).contains("superseded");
+    }
+
+    @Test
+    void aReplacementIsRememberedAfterARestartWithoutAQuorum() throws IOException {
+        SimNode n1 = network.founder("n1", "real").ready(THREE);
+        SimNode old = network.founder("n2", "real").ready(THREE);
+        n1.identity.onConfiguration(List.of(VoterId.parse("n2@40-abc")));
+
+        SimNode restarted = n1.ready(Set.of()).stop().startCopy();
+
+        assertThat(restarted.accepts(old)).isFalse();
+        assertThat(restarted.identity.lastMembers()).isEqualTo(THREE);
+    }
+
+    @Test
+    void aNodeRemembersABoundedNumberOfOthersAndStillTracksThose() throws IOException {
+        SimNode n1 = network.founder("n1", "real").ready(THREE);
+        SimNode snapshot = network.founder("n2", "real").ready(THREE);
+        assertThat(snapshot.accepts(n1) && n1.accepts(snapshot.ready(THREE))).isTrue();
+        for (int i = 0; i < 1_100; i++) {
+            n1.accepts(network.founder("former-" + i, "real").ready(THREE));
+        }
+
+        assertThat(n1.accepts(snapshot.startCopy().ready(THREE))).isTrue();
+
+        assertThat(n1.accepts(snapshot)).isFalse();
+        assertThat(n1.ready(THREE).disk.directories()).hasSize(1 + 1_024);
+    }
 }

@@ -5,14 +5,20 @@ import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualScheduler;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Nodes that query each other's identities in memory. */
+/**
+ * Nodes that query each other's identities in memory. A bootstrap whose name contains "recovery" has replaced the nodes that run at its
+ * start, and has a cluster id of its own if the name starts with that word.
+ */
 final class SimIdentityNetwork {
     static final Set<String> THREE = Set.of("n1", "n2", "n3");
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
@@ -38,7 +44,7 @@ final class SimIdentityNetwork {
 
     /** One process, at an address of its own. */
     final class SimNode implements IdentityProbeClient, RefusalStore {
-        private final HostPort address = new HostPort("host", ++processes);
+        final HostPort address = new HostPort("host", ++processes);
         final ManualClock clock = new ManualClock();
         private final VoterId voter;
         private final String bootstrap;
@@ -46,6 +52,12 @@ final class SimIdentityNetwork {
         final IdentityMonitor monitor;
         KnownVoters disk;
         boolean hung;
+
+        /** False for a node that runs an earlier release, or has not joined yet. */
+        boolean sendsIdentity = true;
+
+        final List<HostPort> queried = new ArrayList<>();
+        final Set<HostPort> connections = new HashSet<>();
         private boolean waiting = true;
         Optional<Refusal> refused = Optional.empty();
 
@@ -81,6 +93,11 @@ final class SimIdentityNetwork {
             return this;
         }
 
+        /** Makes a stopped node respond again at its address, as after a partition. */
+        void reconnect() {
+            nodes.put(address, this);
+        }
+
         SimNode startCopy() {
             SimNode copy = new SimNode(voter, bootstrap, disk);
             copy.refused = refused;
@@ -109,6 +126,8 @@ final class SimIdentityNetwork {
 
         @Override
         public CompletableFuture<IdentityProbeClient.Response> probe(HostPort target, Duration timeout) {
+            queried.add(target);
+            connections.add(target);
             SimNode other = nodes.get(target);
             if (other == null) {
                 return CompletableFuture.failedFuture(new IOException("connection refused"));
@@ -128,17 +147,29 @@ final class SimIdentityNetwork {
             return CompletableFuture.completedFuture(new IdentityProbeClient.Response(
                     other.voter.nodeId(),
                     other.bootstrap,
-                    header,
+                    other.sendsIdentity ? header : null,
                     other.waiting,
-                    bootstrap.startsWith("recovery") && !bootstrap.equals(other.bootstrap)
-                            ? Lineage.BOTH_RECOVERED
-                            : Lineage.SAME));
+                    lineageOf(other)));
+        }
+
+        private Lineage lineageOf(SimNode other) {
+            if (bootstrap.equals(other.bootstrap)) {
+                return Lineage.SAME;
+            }
+            if (bootstrap.startsWith("recovery")) {
+                return other.bootstrap.startsWith("recovery") ? Lineage.BOTH_RECOVERED : Lineage.ONLY_THIS_RECOVERED;
+            }
+            return other.bootstrap.startsWith("recovery") ? Lineage.ONLY_OTHER_RECOVERED : Lineage.SAME;
         }
 
         @Override
-        public void retainConnections(Set<HostPort> addresses) {}
+        public void retainConnections(Set<HostPort> addresses) {
+            connections.retainAll(addresses);
+        }
 
         @Override
-        public void close() {}
+        public void close() {
+            connections.clear();
+        }
     }
 }
