@@ -1,15 +1,19 @@
 package io.serviceregistry.node.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.net.tls.ClientCertificateIdentity;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
@@ -17,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests callers that present a client certificate. */
+/** Tests which name a caller gets for its tokens and its client certificate. */
 class CallerAuthenticatorTest {
     private static final String NAME = "spiffe://prod/orders";
 
@@ -71,6 +75,44 @@ class CallerAuthenticatorTest {
         operators.reload();
 
         assertThat(stream.stillValid().getAsBoolean()).isFalse();
+    }
+
+    @Test
+    void aThirdPartyMaySendItsTokenAsAPasswordOrAParameter() {
+        String pair = "user:" + AuthFixtures.token("password");
+        List<String> basic =
+                List.of("Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
+
+        assertThat(nameOf(RequestCredentials.ofThirdParty(" ", basic, null))).isEqualTo("token:password");
+        assertThat(nameOf(RequestCredentials.ofThirdParty(AuthFixtures.token("parameter"), basic, null)))
+                .isEqualTo("token:parameter");
+    }
+
+    @Test
+    void aTokenInTheBodyCountsOnlyWithoutAHeader() {
+        RequestCredentials header = RequestCredentials.of(List.of("Bearer " + AuthFixtures.token("header")), null);
+        String body = AuthFixtures.token("body");
+
+        assertThat(nameOf(header.withFallbackToken(body))).isEqualTo("token:header");
+        assertThat(nameOf(RequestCredentials.NONE.withFallbackToken(body))).isEqualTo("token:body");
+        assertThat(nameOf(RequestCredentials.NONE.withFallbackToken(" "))).isEqualTo("anonymous");
+    }
+
+    @Test
+    void anOperatorsFileMustExistAndBeReadableAtTheStart() throws Exception {
+        assertThat(operators.isConfigured()).isTrue();
+        assertThat(new OperatorTokens(Optional.empty()).isConfigured()).isFalse();
+        assertThatThrownBy(() -> new OperatorTokens(Optional.of(file.resolveSibling("absent"))))
+                .hasMessageContaining("no such file");
+        assertThatThrownBy(() -> new OperatorTokens(Optional.of(file.resolveSibling("."))))
+                .isInstanceOf(StartException.class);
+    }
+
+    private String nameOf(RequestCredentials credentials) {
+        AuthenticationResult result = new CallerAuthenticator(operators, Optional.empty(), clock)
+                .authenticate(credentials, AuthFixtures.ADDRESS);
+        assertThat(result.credentialError()).isEmpty();
+        return result.identity().toString();
     }
 
     private AuthenticationResult authenticate(String... authorization) {

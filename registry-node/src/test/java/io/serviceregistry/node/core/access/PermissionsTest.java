@@ -8,10 +8,13 @@ import static io.serviceregistry.node.core.permission.AccessVerb.REGISTER;
 import static io.serviceregistry.node.testkit.AuthFixtures.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessScope;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.testkit.AuthFixtures;
@@ -92,6 +95,51 @@ class PermissionsTest {
                                 new CallerIdentity(List.of("spiffe://a/b"), "token:pay", "", ""))
                         .map(CallerIdentity::toString))
                 .containsExactly("anonymous", "token:pay", "jwt:ana", "jwt:ana, jwt:ops", "token:pay, spiffe://a/b");
+    }
+
+    @Test
+    void listsShowOnlyPermittedServices() {
+        Permissions permissions = with(rule(OPERATE, "orders"), rule(DISCOVER, "cart"));
+
+        assertThat(permissions.canSeeIncidents(ORDERS)).isTrue();
+        assertThat(permissions.canSeeIncidents(Fixtures.service("payments"))).isFalse();
+        assertThat(permissions.canDiscover(Fixtures.service("cart"))).isTrue();
+        assertThat(permissions.canDiscover(ORDERS)).isFalse();
+    }
+
+    @Test
+    void theLockVerbAllowsRenewalsButNoRegistration() {
+        assertThat(with(rule(LOCK, "*")).allows(RequiredPermission.RENEW_ANY)).isTrue();
+        assertThat(with(rule(LOCK, "*")).allows(RequiredPermission.of(REGISTER, ORDERS)))
+                .isFalse();
+        assertThat(with(rule(DISCOVER, "*")).allows(RequiredPermission.RENEW_ANY))
+                .isFalse();
+    }
+
+    @Test
+    void aCommandNeedsTheFeatureLevelOfItsNewestVerb() {
+        assertThat(Stream.of(
+                                new SetClosed(true),
+                                new RevokeGrant("token:pay"),
+                                AuthFixtures.grant("pay", rule(DISCOVER, "*")),
+                                AuthFixtures.grant("pay", rule(DISCOVER, "*"), rule(LOCK, "*")),
+                                AuthFixtures.grant("pay", rule(KV_READ, "*")))
+                        .map(Command::requiredLevel))
+                .containsExactly(
+                        FeatureLevel.ACCESS_CONTROL,
+                        FeatureLevel.ACCESS_CONTROL,
+                        FeatureLevel.ACCESS_CONTROL,
+                        FeatureLevel.LOCKS,
+                        FeatureLevel.KEY_VALUE);
+    }
+
+    @Test
+    void aVerbIsIdentifiedByItsNumberAndShownByItsName() {
+        for (AccessVerb verb : AccessVerb.values()) {
+            assertThat(AccessVerb.find(verb.number())).contains(verb);
+            assertThat(rule(verb, "orders")).hasToString(verb + ":default/orders");
+        }
+        assertThat(AccessVerb.find(0)).isEmpty();
     }
 
     @ParameterizedTest
