@@ -175,6 +175,10 @@ node_flags() {
   # A node that is out of memory exits, and its supervisor restarts it. A crash report goes to the log: no directory may be writable.
   default -XX:+ExitOnOutOfMemoryError
   user_sets '-XX:\+?ErrorFile' || default -XX:+ErrorFileToStderr
+  # The JVM reports a lack of memory before it exits. Standard output, which carries the log, is the stream more likely to be full.
+  user_sets '-XX:[+-]DisplayVMOutput' || flags+=(-XX:+DisplayVMOutputToStderr)
+  # The JVM writes its own log with all threads stopped, so a stalled reader or disk would stop the node.
+  user_sets '-Xlog:async' || flags+=(-Xlog:async)
   # Otherwise the Netty shaded into Ratis caches direct memory for each of its threads.
   default -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false
   # Both Nettys take direct memory in chunks of 1 MiB instead of 4: the first chunk of each arena is always resident.

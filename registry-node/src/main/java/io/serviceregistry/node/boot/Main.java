@@ -1,6 +1,7 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.boot.logging.LoggingConfigurator;
+import io.serviceregistry.node.boot.logging.StandardStreams;
 import io.serviceregistry.node.boot.threads.FatalExceptionHandler;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
@@ -79,8 +80,9 @@ public final class Main {
 
     private static void run(NodeArguments arguments) throws StartException, InterruptedException {
         NodeConfig config = load(arguments);
+        StandardStreams.makeAsynchronous();
         LoggingConfigurator.apply(config.log());
-        FaultHandler faults = new HaltingFaultHandler();
+        FaultHandler faults = new HaltingFaultHandler(System.err, StandardStreams::flush);
         FatalExceptionHandler uncaught = new FatalExceptionHandler(faults);
         Thread.setDefaultUncaughtExceptionHandler(uncaught);
         CompletableFuture<Node> started = new CompletableFuture<>();
@@ -108,15 +110,17 @@ public final class Main {
                 FaultKind.STOP_TIMEOUT,
                 "graceful shutdown failed: " + step + " (acknowledged writes are on disk)",
                 null));
+        StandardStreams.flush();
         // The JVM would otherwise exit with 128 plus the signal number, as if it had been killed.
         Runtime.getRuntime().halt(ExitCode.OK.number());
     }
 
     private static void exit(ExitCode code, String message) {
+        StandardStreams.flush(); // so that the error is the last line if both streams go to one file
         // Writes UTF-8 in any locale: System.err may replace non-ASCII characters with question marks.
         PrintStream error = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         error.println("registry-node: " + message);
-        error.flush();
+        StandardStreams.flush();
         Runtime.getRuntime().halt(code.number()); // library threads must not keep the process alive
     }
 }

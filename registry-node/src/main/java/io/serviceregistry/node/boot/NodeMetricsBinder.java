@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.boot.logging.StandardStreams;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.state.StateImage;
@@ -69,6 +70,7 @@ final class NodeMetricsBinder {
         bindReads(node.reads, node.replica.barrier());
         bindAccess(node.auth, node.admission, views);
         bindResponses(node.responses);
+        metrics.counter(MetricDefinition.LOG_DROPPED, StandardStreams::droppedLines);
         metrics.beforeEachScrape(new MirrorMetrics(metrics, node.mirrors)::refresh);
         metrics.gauge(
                 MetricDefinition.FEDERATION_LIMIT_USAGE,

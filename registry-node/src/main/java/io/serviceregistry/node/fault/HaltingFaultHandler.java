@@ -1,7 +1,5 @@
 package io.serviceregistry.node.fault;
 
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Reports a fatal error to standard error and to the log, then halts the JVM. Runs no cleanup, which could cause more damage.
  *
  * <p>The process must exit even if reporting blocks or fails, for example because logging or memory is the cause. A fallback thread,
- * started in advance, therefore halts the JVM after a timeout. Standard error is written first, bypassing the locks of {@link System#err}.
+ * started in advance, therefore halts the JVM after a timeout. Standard error is written first, because it depends on less than the log.
  */
 public final class HaltingFaultHandler implements FaultHandler {
     /** Time allowed for reporting a fatal error before the JVM halts. Enough to write a line on a busy machine. */
@@ -27,18 +25,25 @@ public final class HaltingFaultHandler implements FaultHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HaltingFaultHandler.class);
 
     private final OutputStream standardError;
+    private final Runnable flush;
     private final Duration reportTimeout;
     private final IntConsumer halt;
     private final AtomicReference<@Nullable Integer> pendingExitCode = new AtomicReference<>();
     private final CountDownLatch faulted = new CountDownLatch(1);
 
+    /** Creates a handler for a process whose output is synchronous. */
     public HaltingFaultHandler() {
-        this(new FileOutputStream(FileDescriptor.err), REPORT_TIMEOUT, Runtime.getRuntime()::halt);
+        this(System.err, () -> {});
     }
 
-    HaltingFaultHandler(OutputStream standardError, Duration reportTimeout, IntConsumer halt) {
+    /** @param flush waits until asynchronous output is written */
+    public HaltingFaultHandler(OutputStream standardError, Runnable flush) {
+        this(standardError, flush, REPORT_TIMEOUT, Runtime.getRuntime()::halt);
+    }
 
+    HaltingFaultHandler(OutputStream standardError, Runnable flush, Duration reportTimeout, IntConsumer halt) {
         this.standardError = standardError;
+        this.flush = flush;
         this.reportTimeout = reportTimeout;
         this.halt = halt;
         // Started now, because no thread can be created once memory has run out.
@@ -60,6 +65,7 @@ public final class HaltingFaultHandler implements FaultHandler {
             // Only a bug needs a stack trace. For the other kinds, the line has all the details.
             LOG.error("Fatal error: {}", line, kind == FaultKind.BROKEN_INVARIANT ? cause : null);
         } finally {
+            flush.run();
             halt.accept(code);
         }
     }

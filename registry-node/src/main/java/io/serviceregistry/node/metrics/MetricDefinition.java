@@ -87,6 +87,8 @@ public enum MetricDefinition {
     PORT_OVERLOADED("registry_port_overloaded", "1 if this node is behind with its client connections, 0 otherwise"),
     ACCESS_CLOSED("registry_access_closed", "1 if access control is enforced, 0 otherwise"),
     ANONYMOUS_CALLS("registry_anonymous_calls_total", "Requests without a token or client certificate"),
+    LOG_DROPPED(
+            "registry_log_dropped_lines_total", "Log lines dropped because the node's output was not read fast enough"),
     AUDIT_LOST("registry_audit_lost_lines_total", "Audit log lines that could not be written"),
 
     /** See docs/operations/runbooks.md#a-node-runs-on-the-wrong-data-directory. */

@@ -30,10 +30,8 @@ final class FatalErrorInjector {
         /** A thread dies while standard output is blocked on a full pipe. */
         THE_LOG_IS_STUCK(() -> whenThreadRuns(FatalErrorInjector::isProposer, ignored -> {
             byte[] largeOutput = "x".repeat(1 << 20).getBytes(StandardCharsets.US_ASCII);
-            daemon("talk", () -> System.out.write(largeOutput, 0, largeOutput.length));
-            whenThreadRuns(thread -> thread.getName().equals("talk") && isIn(thread, "writeBytes"), talking -> {
-                throw new IllegalStateException("boom");
-            });
+            System.out.writeBytes(largeOutput);
+            throw new IllegalStateException("boom");
         })),
         /** The thread that writes the Raft log hangs at its start and ignores interrupts. */
         THE_LOG_WRITER_HANGS(() ->
@@ -64,11 +62,6 @@ final class FatalErrorInjector {
 
     private static boolean isProposer(Thread thread) {
         return thread.getName().startsWith("n1-propose");
-    }
-
-    private static boolean isIn(Thread thread, String method) {
-        return Arrays.stream(thread.getStackTrace())
-                .anyMatch(frame -> frame.getMethodName().equals(method));
     }
 
     /** Starts a thread that waits until a matching thread exists and passes it to {@code then}. An exception there is left uncaught. */

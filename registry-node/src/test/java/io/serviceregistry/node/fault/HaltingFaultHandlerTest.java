@@ -89,6 +89,6 @@ class HaltingFaultHandlerTest {
     }
 
     private HaltingFaultHandler handler(Duration reportTimeout, OutputStream standardError) {
-        return new HaltingFaultHandler(standardError, reportTimeout, halts::add);
+        return new HaltingFaultHandler(standardError, () -> {}, reportTimeout, halts::add);
     }
 }

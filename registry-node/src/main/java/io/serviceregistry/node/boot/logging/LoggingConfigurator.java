@@ -19,6 +19,9 @@ public final class LoggingConfigurator {
     private static final Map<String, Level> LEVELS = Map.of(
             Logger.ROOT_LOGGER_NAME,
             Level.WARN,
+            // A gap in the log is reported at every level.
+            StandardStreams.class.getName(),
+            Level.WARN,
             // Ratis warns many times a second about a peer that is down. The node logs such outages itself.
             "org.apache.ratis",
             Level.ERROR,

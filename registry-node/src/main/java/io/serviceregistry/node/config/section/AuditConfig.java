@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * Settings of the audit log, which records each change and its caller.
  *
- * @param file the audit log file. It is separate from the node's log because callers control its volume, and a full pipe would block every
- *     thread that logs
+ * @param file the audit log file. It is separate from the node's log because callers control its volume, and could displace other
+ *     lines
  * @param always false if the log is written only while access control is enforced
  */
 public record AuditConfig(Path file, boolean always, long maxBytes) {
