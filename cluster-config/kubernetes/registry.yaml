@@ -171,7 +171,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 60
-          # Checks only that the process responds. A node that is waiting for a majority must not be restarted.
+          # Fails only if the node hangs. A node that is waiting for a majority must not be restarted.
           livenessProbe:
             httpGet: { path: /livez, port: http }
             periodSeconds: 10

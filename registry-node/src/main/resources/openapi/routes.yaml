@@ -5,9 +5,10 @@ paths:
     get:
       operationId: Livez
       tags: [Probes]
-      description: Reports whether the process is running. Use it as a liveness probe.
+      description: Reports whether the node can work without a restart. Use it as a liveness probe.
       responses:
         "200": {description: The process is running., content: {text/plain: {schema: {type: string}}}}
+        "503": {description: A thread has been stalled for a minute., content: {text/plain: {schema: {type: string}}}}
   /readyz:
     get:
       operationId: Readyz

@@ -35,9 +35,11 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Builds a node's servers for clients: gRPC, HTTP and each enabled {@link OptionalProtocol}. All call the same API operations. */
 record ClientProtocolServers(NodeComponents node, ApiOperations operations, NodeMetrics metrics) {
@@ -88,7 +90,8 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                 new MetricsRoutes(diagnostics, scraper, node.threads.scrapes()),
                 metricHistory(),
                 node.tls.mode(),
-                node.threads.searches()));
+                node.threads.searches(),
+                node.stalls::failure));
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class)) {
             http.add(protocol.api(), protocol.routes().apply(context(calls), servers::add));
         }
@@ -129,10 +132,11 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
             MetricsRoutes metricsRoutes,
             MetricHistory history,
             NodeTlsMode tls,
-            Executor searches) {
+            Executor searches,
+            Supplier<Optional<String>> failure) {
         ApiOperations operations = node.operations();
         return List.of(
-                new NodeHealthRoutes(operations.administration()::self),
+                new NodeHealthRoutes(operations.administration()::self, failure),
                 metricsRoutes,
                 new ScrapeTargetRoutes(operations.discovery(), node.background()),
                 new RestRoutes(

@@ -84,7 +84,13 @@ final class NodeBackgroundTasks {
 
     private void startWatchdog() {
         RaftMemberMonitor watch = new RaftMemberMonitor(
-                node.raft, node.peers, node::peerIds, node.removal::checkRemoved, node.faults, () -> stopping);
+                node.raft,
+                node.stalls,
+                node.peers,
+                node::peerIds,
+                node.removal::checkRemoved,
+                node.faults,
+                () -> stopping);
         // Uses a fixed delay, because a fixed rate would run the missed checks in a burst after a pause of the process.
         threads.watchdog()
                 .scheduleWithFixedDelay(

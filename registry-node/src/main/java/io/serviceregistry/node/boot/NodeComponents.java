@@ -75,6 +75,7 @@ import io.serviceregistry.node.peer.PeerServer;
 import io.serviceregistry.node.raft.LogRepairMonitor;
 import io.serviceregistry.node.raft.RaftDependencies;
 import io.serviceregistry.node.raft.RatisNode;
+import io.serviceregistry.node.raft.ThreadWatchdog;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replica.ReplicaSettings;
@@ -94,6 +95,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadPoolExecutor;
 
 /** Creates the components of a node and connects them. Starts none of them, and creates no server for clients. */
 final class NodeComponents {
@@ -106,6 +108,7 @@ final class NodeComponents {
     final RatisNode raft;
     final LogRepairMonitor repair;
     final DiskMonitor diskMonitor;
+    final ThreadWatchdog stalls;
     final AddressBook addressBook;
     final ClusterTopology roster;
     final AddressGossip addresses;
@@ -213,7 +216,15 @@ final class NodeComponents {
                 clock,
                 threads.checks());
         state.feed().subscribe(checks, threads.checks());
-        NodeConditions conditions = new NodeConditions(raft, diskMonitor, replica);
+        ThreadPoolExecutor completions = threads.completions();
+        this.stalls = new ThreadWatchdog(() -> diskMonitor.slowMillis().isPresent())
+                .watch("propose", replica.writes()::rounds, () -> true)
+                .watch("apply", raft.consensus()::appliedIndex, raft::hasEntriesToApply)
+                .watch(
+                        "completion",
+                        completions::getCompletedTaskCount,
+                        () -> !completions.getQueue().isEmpty());
+        NodeConditions conditions = new NodeConditions(raft, diskMonitor, stalls, replica);
         Duration electionTimeout = config.raft().electionTimeoutMax();
         StaleReadPolicy staleReads = new StaleReadPolicy(
                 raft.storedEntries(), raft.consensus(), views, electionTimeout, clock, threads.disk());

@@ -4,6 +4,7 @@ import io.serviceregistry.node.api.cluster.NodeStatusProvider;
 import io.serviceregistry.node.api.cluster.ReadinessPolicy;
 import io.serviceregistry.node.consistency.DigestMismatch;
 import io.serviceregistry.node.raft.RatisNode;
+import io.serviceregistry.node.raft.ThreadWatchdog;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Provides the facts that a node's readiness and status are derived from. */
-record NodeConditions(RatisNode raft, DiskMonitor diskMonitor, Replica replica)
+record NodeConditions(RatisNode raft, DiskMonitor diskMonitor, ThreadWatchdog stalls, Replica replica)
         implements ReadinessPolicy.Conditions, NodeStatusProvider.StorageStatus {
     @Override
     public boolean isAlive() {
@@ -31,6 +32,11 @@ record NodeConditions(RatisNode raft, DiskMonitor diskMonitor, Replica replica)
     @Override
     public Optional<DigestMismatch> divergence() {
         return replica.state().verifier().divergence();
+    }
+
+    @Override
+    public Optional<String> stall() {
+        return stalls.stall();
     }
 
     @Override

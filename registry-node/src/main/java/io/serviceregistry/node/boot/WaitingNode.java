@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +138,7 @@ final class WaitingNode {
     /** Returns a server for every client port, with HTTP last, so that all ports respond once a health probe succeeds. */
     private List<ProtocolServer> clientServers(PortQuotas quotas) {
         HttpServersBuilder http = new HttpServersBuilder(config, tls, quotas);
-        http.add(() -> List.of(new NodeHealthRoutes(this::status)));
+        http.add(() -> List.of(new NodeHealthRoutes(this::status, Optional::empty)));
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class)) {
             http.add(protocol.api(), server -> {});
         }

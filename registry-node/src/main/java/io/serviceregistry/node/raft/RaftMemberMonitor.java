@@ -11,13 +11,14 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Acts on the {@link RaftWatchdog}'s verdict about this node's Raft member. Must run once a second, on one dedicated thread. */
+/** Acts on the verdicts of the {@link RaftWatchdog} and the {@link ThreadWatchdog}. Must run once a second, on one dedicated thread. */
 public final class RaftMemberMonitor implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMemberMonitor.class);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(500);
     private static final Duration STEP_DOWN_TIMEOUT = Duration.ofSeconds(3);
 
     private final RatisNode raft;
+    private final ThreadWatchdog threads;
     private final PeerTransport peers;
     private final Supplier<List<String>> others;
     private final BooleanSupplier removed;
@@ -36,12 +37,14 @@ public final class RaftMemberMonitor implements Runnable {
      */
     public RaftMemberMonitor(
             RatisNode raft,
+            ThreadWatchdog threads,
             PeerTransport peers,
             Supplier<List<String>> others,
             BooleanSupplier removed,
             FaultHandler faults,
             BooleanSupplier stopping) {
         this.raft = raft;
+        this.threads = threads;
         this.peers = peers;
         this.others = others;
         this.removed = removed;
@@ -62,6 +65,16 @@ public final class RaftMemberMonitor implements Runnable {
         }
         if (!stopping.getAsBoolean()) {
             act(verdict, member);
+            checkThreads(member);
+        }
+    }
+
+    /** Steps down instead of transferring leadership, which Ratis rejects if the leader has not applied an entry of its term. */
+    private void checkThreads(RaftMemberStatus member) {
+        boolean stalled = threads.check();
+        raft.setStalled(stalled);
+        if (stalled && member.isLeader() && raft.voters().size() > 1) {
+            stepDown(member, "has a stalled thread");
         }
     }
 
@@ -76,7 +89,7 @@ public final class RaftMemberMonitor implements Runnable {
         }
         switch (verdict) {
             case FINE -> {}
-            case STEP_DOWN -> stepDown(member);
+            case STEP_DOWN -> stepDown(member, "does not become ready");
             case CLOSED ->
                 faults.onFault(
                         FaultKind.RAFT_CLOSED,
@@ -99,8 +112,8 @@ public final class RaftMemberMonitor implements Runnable {
         }
     }
 
-    private void stepDown(RaftMemberStatus member) {
-        LOG.warn("Stepping down: this node is the leader of term {} but does not become ready", member.term());
+    private void stepDown(RaftMemberStatus member, String reason) {
+        LOG.warn("Stepping down: this node is the leader of term {} but {}", member.term(), reason);
         var unused = raft.stepDown(STEP_DOWN_TIMEOUT).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn("Failed to step down: {}", failure.toString());

@@ -92,6 +92,7 @@ public final class RatisNode implements ConsensusControl {
     private final RatisAdminRequests requests;
     private final RatisMemberInspector inspector;
     private volatile boolean started;
+    private volatile boolean stalled;
 
     /** Creates the member, which is inactive until {@link #start} is called. Throws if the storage cannot be used. */
     public RatisNode(RaftSettings settings, RaftDependencies deps) throws IOException {
@@ -134,7 +135,7 @@ public final class RatisNode implements ConsensusControl {
         this.names = new MemberResolverProvider(deps.movedTo());
         RaftIdentityGuard identity = new RaftIdentityGuard(settings.nodeId(), deps.identity());
         Parameters parameters =
-                PatchedRatisRpcType.parameters(names, deps.tls(), deps.clock(), fence::isActive, identity);
+                PatchedRatisRpcType.parameters(names, deps.tls(), deps.clock(), this::requestsNoVotes, identity);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             builder.intercept(new ConflictingAppendGuard(this::division));
             builder.intercept(new DuplicateAppendGuard(this::division));
@@ -183,7 +184,7 @@ public final class RatisNode implements ConsensusControl {
                 order,
                 deps.clock(),
                 new SplittableRandom(),
-                () -> eligibility.isEligible() && !fence.isActive());
+                () -> eligibility.isEligible() && !requestsNoVotes());
     }
 
     /** Returns the interceptors that every production node installs in front of Ratis' handlers. */
@@ -255,6 +256,24 @@ public final class RatisNode implements ConsensusControl {
     @Override
     public void setElectable(boolean electable) {
         eligibility.setEligible(electable);
+    }
+
+    /**
+     * Sets whether a thread is stalled, in which case this node votes but requests no votes. {@link #setElectable} is not suitable: if the
+     * cluster needs this node as its leader, its elections would not resume.
+     */
+    void setStalled(boolean stalled) {
+        this.stalled = stalled;
+    }
+
+    private boolean requestsNoVotes() {
+        return stalled || fence.isActive();
+    }
+
+    /** Returns whether committed entries wait for the apply thread. False while that thread loads a snapshot, which may take long. */
+    public boolean hasEntriesToApply() {
+        return division.getStateMachine().getLifeCycleState().isRunning()
+                && consensus.commitIndex() > consensus.appliedIndex();
     }
 
     /** Returns whether the log may lack entries that this node has acknowledged. */

@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.config.cluster.PortType;
@@ -363,6 +364,10 @@ final class InProcessCluster implements AutoCloseable {
                         .findFirst()
                         .orElseThrow()
                         .routes();
+    }
+
+    NodeThreads threads(String id) throws ReflectiveOperationException {
+        return (NodeThreads) read(node(id), "threads");
     }
 
     /** Corrupts a node's in-memory state, as a bit flip would, by adding {@code by} to its next lease id. */

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,7 +64,8 @@ class RoutePermissionsTest {
                         Runnable::run),
                 new MetricHistory(metrics, () -> true, () -> 0, node.clock),
                 NodeTlsMode.OFF,
-                Runnable::run));
+                Runnable::run,
+                Optional::empty));
         NodeConfig config = NodeConfigs.with("eureka: {enabled: true}\nconsul: {enabled: true}");
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class)) {
             routes.add(protocol.routes().apply(node.protocolContext(), SERVERS::add));

@@ -108,6 +108,11 @@ public final class ManualReplicator implements Replicator {
         pending.remove().results().completeExceptionally(new IndeterminateOutcomeException("lost"));
     }
 
+    /** Discards all pending entries without completing their futures. */
+    public void forgetAll() {
+        pending.clear();
+    }
+
     /** Fails the oldest pending entry as not proposed. */
     public void reject() {
         pending.remove()

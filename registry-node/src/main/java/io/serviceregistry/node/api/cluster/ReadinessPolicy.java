@@ -35,6 +35,9 @@ public final class ReadinessPolicy implements NodeReadiness {
         /** Returns how this node's state differs from that of the majority, or empty if no difference is known. */
         Optional<DigestMismatch> divergence();
 
+        /** Returns a description of a stalled thread that writes need, or empty if there is none. */
+        Optional<String> stall();
+
         /** Returns the monotonic time at which the last read barrier succeeded, or empty if none has since this node started. */
         OptionalLong lastBarrierNanos();
     }
@@ -100,9 +103,9 @@ public final class ReadinessPolicy implements NodeReadiness {
 
     /** Decides whether clients should use this node. Unless {@link #notReadyReason} has a reason, it accepts their requests anyway. */
     Verdict evaluate(Optional<String> leader) {
-        Optional<String> rejection = divergence().or(this::notReadyReason);
-        if (rejection.isPresent()) {
-            return notReady(rejection.get());
+        Optional<String> problem = divergence().or(this::notReadyReason).or(node::stall);
+        if (problem.isPresent()) {
+            return notReady(problem.get());
         }
         if (!listening) {
             return notReady("the node is still opening its ports");

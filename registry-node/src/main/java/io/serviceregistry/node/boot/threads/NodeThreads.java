@@ -47,7 +47,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public record NodeThreads(
         ScheduledThreadPoolExecutor timer,
         ScheduledThreadPoolExecutor renewal,
-        ExecutorService completions,
+        ThreadPoolExecutor completions,
         ExecutorService rpc,
         ExecutorService rpcRenewals,
         ExecutorService watchMarks,
@@ -111,7 +111,7 @@ public record NodeThreads(
         return new FailFastScheduler(name, named(name), faults);
     }
 
-    private static ExecutorService pool(ThreadFactory factory) {
+    private static ThreadPoolExecutor pool(ThreadFactory factory) {
         // The number of calls in flight bounds the queue.
         return new ThreadPoolExecutor(THREADS, THREADS, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
     }

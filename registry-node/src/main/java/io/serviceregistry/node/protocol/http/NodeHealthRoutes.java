@@ -8,20 +8,28 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The liveness and readiness endpoints of this node, for load balancers and orchestrators. {@code status} must not block.
+ * The liveness and readiness endpoints of this node, for load balancers and orchestrators. The suppliers must not block.
  *
- * <p>{@code /livez} returns 200 while the process runs, so that a node that is only waiting for its peers is not restarted. {@code /readyz}
- * returns 200 if the node has recently completed a read barrier, and otherwise 503 with the reason.
+ * <p>{@code /livez} returns 200 unless {@code failure} has a reason for a restart, so a node that is only waiting for its peers is not
+ * restarted. {@code /readyz} returns 200 if the node has recently completed a read barrier, and otherwise 503 with the reason.
  */
-public record NodeHealthRoutes(Supplier<NodeStatusReport> status) implements HttpRoutes {
-
+public record NodeHealthRoutes(Supplier<NodeStatusReport> status, Supplier<Optional<String>> failure)
+        implements HttpRoutes {
     @Override
     public void addTo(ServerBuilder server) {
-        server.route().get("/livez").build((ctx, request) -> HttpResponse.of("alive\n"));
+        server.route().get("/livez").build((ctx, request) -> live());
         server.route().get("/readyz").build((ctx, request) -> ready());
+    }
+
+    private HttpResponse live() {
+        return failure.get()
+                .map(reason ->
+                        HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE, MediaType.PLAIN_TEXT_UTF_8, reason + "\n"))
+                .orElseGet(() -> HttpResponse.of("alive\n"));
     }
 
     private HttpResponse ready() {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
@@ -69,6 +70,9 @@ final class Proposer {
     private long proposedAtNanos;
     private long resendAtNanos;
     private boolean lastEntryWasEmpty;
+
+    /** Set once an entry of {@link #triggerResend} is applied. Replaced with each ordinary entry, so it concerns only later entries. */
+    private AtomicBoolean overtaken = new AtomicBoolean();
 
     /** True if a leader task may be waiting for an entry in flight. Set before {@link #inFlight} is read, so that no signal is missed. */
     private volatile boolean tasksWaiting;
@@ -212,8 +216,15 @@ final class Proposer {
         if (nowNanos - proposedAtNanos >= IDLE_ENTRY_NANOS && nowNanos - resendAtNanos >= IDLE_ENTRY_NANOS) {
             resendAtNanos = nowNanos;
             entries.increment();
-            var unused = replicator.propose(new LogEntry(term, NO_TIME, List.of()));
+            AtomicBoolean applied = overtaken;
+            var unused =
+                    replicator.propose(new LogEntry(term, NO_TIME, List.of())).thenRun(() -> applied.set(true));
         }
+    }
+
+    /** Returns true if this leader waits for entries in flight although a later entry has been applied, so that the wait will not end. */
+    boolean isBlocked() {
+        return isLeader && overtaken.get() && inFlight.get() >= config.maxInFlight();
     }
 
     /** Stops the leader tasks if this node was the leader until now. */
@@ -299,6 +310,7 @@ final class Proposer {
         commandCount.add(entry.commands().size());
         lastEntryWasEmpty = entry.commands().isEmpty();
         CompletionBatch<Integer> callers = CompletionBatch.ofWrites(writes, completions);
+        overtaken = new AtomicBoolean();
         AtomicInteger termInFlight = inFlight;
         termInFlight.incrementAndGet();
         CompletableFuture<List<CommandResult>> applied = replicator.propose(entry);

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,7 @@ public final class WritePath implements CommandSubmitter {
     private final DeadlineTracker deadlines;
     private final EventLoopLookup loops;
     private final WriteBatchConfig config;
+    private final LongAdder rounds = new LongAdder();
     private volatile boolean stopping;
 
     public WritePath(
@@ -133,6 +135,14 @@ public final class WritePath implements CommandSubmitter {
         if (!runOnce()) {
             queues.awaitSignal(nextSleepNanos());
         }
+        if (!proposer.isBlocked()) {
+            rounds.increment();
+        }
+    }
+
+    /** Returns a counter that grows about once a second or faster while the proposer thread works, even without writes or a quorum. */
+    public long rounds() {
+        return rounds.sum();
     }
 
     private long nextSleepNanos() {

@@ -58,6 +58,19 @@ class ReadinessPolicyTest {
     }
 
     @Test
+    void aNodeWithAStalledThreadIsNotReadyButStillAcceptsRequests() {
+        readiness.onListening();
+        completeBarrier();
+
+        node.stall = Optional.of("the propose thread has made no progress");
+        assertNotReady(LEADER, "no progress");
+        assertThat(readiness.notReadyReason()).isEmpty();
+
+        node.stall = Optional.empty();
+        assertThat(readiness.evaluate(LEADER).availability()).isEqualTo(Availability.READY);
+    }
+
+    @Test
     void aNodeIsNotReadyUntilAllOfItsPortsListen() {
         completeBarrier();
         assertNotReady(LEADER, "opening its ports");
@@ -202,6 +215,7 @@ class ReadinessPolicyTest {
         private boolean alive = true;
         private boolean repairing;
         private boolean restoring;
+        private Optional<String> stall = Optional.empty();
         private Optional<DigestMismatch> divergence = Optional.empty();
         private OptionalLong lastBarrierNanos = OptionalLong.empty();
 
@@ -223,6 +237,11 @@ class ReadinessPolicyTest {
         @Override
         public Optional<DigestMismatch> divergence() {
             return divergence;
+        }
+
+        @Override
+        public Optional<String> stall() {
+            return stall;
         }
 
         @Override

@@ -221,7 +221,7 @@ class HttpServerIntegrationTest {
                         new InetSocketAddress("127.0.0.1", port),
                         PlaintextFixtures.TLS,
                         PlaintextFixtures.quotas().clients()),
-                List.of(new NodeHealthRoutes(this::status), own),
+                List.of(new NodeHealthRoutes(this::status, Optional::empty), own),
                 LIMITS,
                 CallMetricsRecorder.NONE);
     }

@@ -110,6 +110,28 @@ class ProposerTest {
         }
 
         @Test
+        void isBlockedOnlyIfALaterEntryOvertakesThoseInFlight() {
+            consensus.becomeLeader(4);
+            fillPipeline();
+            clock.advance(Duration.ofSeconds(1));
+            runRound();
+            assertThat(proposer.isBlocked()).as("waits for the quorum").isFalse();
+
+            log.commitAll();
+            fillPipeline();
+            assertThat(proposer.isBlocked()).as("the applied entry is older").isFalse();
+
+            log.forgetAll();
+            clock.advance(Duration.ofSeconds(1));
+            runRound();
+            log.commit();
+            assertThat(proposer.isBlocked()).isTrue();
+
+            proposer.endTerm();
+            assertThat(proposer.isBlocked()).isFalse();
+        }
+
+        @Test
         void startsATermWhileOlderEntriesAreInFlight() {
             consensus.becomeLeader(4);
             fillPipeline();
