@@ -15,6 +15,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.cycle_detection.CycleDetector;
 import com.tngtech.archunit.library.cycle_detection.Edge;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.internal.ExponentialDelay;
 import io.serviceregistry.internal.TrafficRule;
 import java.io.IOException;
@@ -102,6 +103,17 @@ class ArchitectureTest {
                     "java..",
                     "org.jspecify..")
             .because("bindings for other metrics libraries must be possible with the public API");
+
+    @ArchTest
+    static final ArchRule onlyClientLogCallsSlf4j = noClasses()
+            .that()
+            .doNotBelongToAnyOf(ClientLog.class)
+            .and()
+            .doNotHaveSimpleName("DependencyCheck") // runs on the application's thread, before other classes are loaded
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.slf4j..")
+            .because("a blocked appender must not stop the client's threads");
 
     @ArchTest
     static final ArchRule noVagueClassSuffixes = noClasses()

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.grpc;
 
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.internal.LastKnownHostResolver.HostLookup;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -13,8 +14,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A non-blocking cache of the IP addresses of host names.
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AsyncHostCache implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(AsyncHostCache.class);
+    private static final ClientLog log = ClientLog.of(AsyncHostCache.class);
 
     /** The maximum number of concurrent DNS lookups. Each blocks a thread while a name server is unresponsive. */
     static final int MAX_LOOKUPS = 16;

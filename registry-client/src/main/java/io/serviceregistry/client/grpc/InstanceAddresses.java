@@ -4,6 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -13,8 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The gRPC socket addresses of a list of instances, as far as their host names have been resolved.
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 record InstanceAddresses(Map<Instance, EquivalentAddressGroup> groups, boolean lookupPending) {
 
-    private static final Logger log = LoggerFactory.getLogger(InstanceAddresses.class);
+    private static final ClientLog log = ClientLog.of(InstanceAddresses.class);
 
     /** Returns the addresses of the instances' endpoints with the given name, using cached DNS results. Never blocks. */
     static InstanceAddresses of(List<Instance> instances, String endpointName, AsyncHostCache hosts) {

@@ -19,6 +19,7 @@ import io.serviceregistry.client.internal.call.BackgroundLoop;
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.call.RpcCounters;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseCounters;
@@ -253,6 +254,7 @@ public final class ClientRuntime implements AutoCloseable {
         environment.stopSchedulers().run();
         connections.close();
         environment.stopNotifier().run();
+        ClientLog.flush();
     }
 
     private static void awaitAll(Stream<CompletableFuture<Void>> futures, Duration timeout) {

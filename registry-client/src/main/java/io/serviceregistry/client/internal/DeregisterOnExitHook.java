@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal;
 
 import io.serviceregistry.client.ReportedStatus;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import java.time.Duration;
 import java.util.Collection;
@@ -9,8 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * JVM shutdown hook that deregisters a client's remaining instances on SIGTERM, {@code System.exit} or the exit of the last thread. A JVM
@@ -28,7 +27,7 @@ final class DeregisterOnExitHook {
     /** Time for the application's shutdown hooks to close or drain an instance on a busy machine. Can delay each JVM exit by as much. */
     static final Duration GRACE_PERIOD = Duration.ofMillis(500);
 
-    private static final Logger log = LoggerFactory.getLogger(DeregisterOnExitHook.class);
+    private static final ClientLog log = ClientLog.of(DeregisterOnExitHook.class);
 
     private final String clientName;
     private final Collection<AutoRenewedRegistration> registrations;
@@ -91,6 +90,7 @@ final class DeregisterOnExitHook {
         if (!await.test(all(left, each -> each.close(closeTimeout)), closeTimeout.plusSeconds(1))) {
             log.info("Timed out deregistering instances at JVM shutdown; their leases will expire");
         }
+        ClientLog.flush();
     }
 
     private static boolean isDraining(AutoRenewedRegistration registration) {

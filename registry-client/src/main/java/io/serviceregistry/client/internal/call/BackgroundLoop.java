@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.call;
 
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -9,15 +10,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Repeats a blocking step, such as a long poll, on its own thread until it is stopped, and backs off after failures. The step may call the
  * application's listener: a slow listener then delays only its own loop. Thread-safe.
  */
 public final class BackgroundLoop {
-    private static final Logger log = LoggerFactory.getLogger(BackgroundLoop.class);
+    private static final ClientLog log = ClientLog.of(BackgroundLoop.class);
     private static final Duration EXIT_CHECK_INTERVAL = Duration.ofMillis(100);
 
     /** Creates the loops of one client, and stops them when the client is closed. */

@@ -5,6 +5,7 @@ import io.serviceregistry.client.ErrorDetails;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.time.Duration;
@@ -19,8 +20,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Executes unary calls, retrying each on a different node until it succeeds, fails permanently or reaches its deadline.
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CallExecutor implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(CallExecutor.class);
+    private static final ClientLog log = ClientLog.of(CallExecutor.class);
 
     /** Minimum delay of a check for timeouts, which visits every call in flight. */
     private static final long MIN_CHECK_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.call;
 
 import io.grpc.ConnectivityState;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.internal.ExponentialDelay;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.ArrayList;
@@ -16,8 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the node for each attempt. A client sticks to one node of the ring (the list of node addresses), so that it needs one connection.
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeSelector {
 
-    private static final Logger log = LoggerFactory.getLogger(NodeSelector.class);
+    private static final ClientLog log = ClientLog.of(NodeSelector.class);
 
     private static final long INITIAL_PENALTY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long MAX_PENALTY_NANOS = TimeUnit.SECONDS.toNanos(10);

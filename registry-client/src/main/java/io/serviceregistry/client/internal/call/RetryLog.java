@@ -1,8 +1,8 @@
 package io.serviceregistry.client.internal.call;
 
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /** Warns if work that is retried indefinitely keeps failing, and reports its recovery. Not thread-safe. */
 public final class RetryLog {
@@ -12,14 +12,14 @@ public final class RetryLog {
 
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    private final Logger log;
+    private final ClientLog log;
     private final String action;
     private @Nullable Long sinceNanos;
     private long warnAtNanos;
     private boolean warned;
 
     /** Creates a log whose action completes the sentence "Unable to". */
-    public RetryLog(Logger log, String action) {
+    public RetryLog(ClientLog log, String action) {
         this.log = log;
         this.action = action;
     }

@@ -16,6 +16,7 @@ import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.internal.lease.RenewalStreams;
@@ -35,8 +36,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Maintains one {@code KeepAlive} stream for each node in use. The current stream of a node is tracked on the scheduler's thread only,
@@ -48,7 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GrpcRenewalStreams implements RenewalStreams {
 
-    private static final Logger log = LoggerFactory.getLogger(GrpcRenewalStreams.class);
+    private static final ClientLog log = ClientLog.of(GrpcRenewalStreams.class);
 
     /** A stream keeps the token with which it was opened, and an idle one would not learn that the token has expired. */
     private static final long MAX_IDLE_STREAM_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -1,13 +1,12 @@
 package io.serviceregistry.client.internal.channel;
 
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.tls.CredentialFile;
 import io.serviceregistry.internal.TokenExtractor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Supplies the token in a file. The file is read for each call, so the old token can be revoked as soon as the file is rewritten.
@@ -15,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. One thread reads at a time while the others use the last token, so a hung disk blocks only one attempt.
  */
 final class TokenFile implements Supplier<String> {
-    private static final Logger log = LoggerFactory.getLogger(TokenFile.class);
+    private static final ClientLog log = ClientLog.of(TokenFile.class);
 
     private final Path file;
     private final boolean mayChange; // false for a pipe, which is read only once

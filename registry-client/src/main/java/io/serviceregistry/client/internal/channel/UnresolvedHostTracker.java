@@ -3,14 +3,13 @@ package io.serviceregistry.client.internal.channel;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks nodes whose host name cannot be resolved. Logs once when resolution starts to fail and once when it recovers.
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class UnresolvedHostTracker {
 
-    private static final Logger log = LoggerFactory.getLogger(UnresolvedHostTracker.class);
+    private static final ClientLog log = ClientLog.of(UnresolvedHostTracker.class);
 
     /** A placeholder without an IP address, so that no connection is ever attempted. */
     private static final List<EquivalentAddressGroup> UNRESOLVED_ADDRESS =

@@ -7,8 +7,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks on a limited number of another executor's threads, so that a burst of responses does not start a thread for each of them.
@@ -17,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * executor too, so a strict limit could deadlock. The calls in flight bound the queue. Thread-safe.
  */
 public final class CappedExecutor implements Executor {
-    private static final Logger log = LoggerFactory.getLogger(CappedExecutor.class);
+    private static final ClientLog log = ClientLog.of(CappedExecutor.class);
 
     /** Interval of the search for blocked tasks, which runs only while tasks are queued. */
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);

@@ -3,13 +3,11 @@ package io.serviceregistry.client.internal.concurrent;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A {@link SerialScheduler} that uses one daemon thread and {@code System.nanoTime}. */
 public final class DaemonScheduler implements SerialScheduler, AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(DaemonScheduler.class);
+    private static final ClientLog log = ClientLog.of(DaemonScheduler.class);
 
     private final ScheduledThreadPoolExecutor executor;
 

@@ -2,8 +2,6 @@ package io.serviceregistry.client.internal.concurrent;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs application callbacks off the client's own threads, so that the application cannot delay lease renewals or view updates.
@@ -13,7 +11,7 @@ import org.slf4j.LoggerFactory;
  */
 public record ListenerNotifier(Executor listeners, Executor completions) {
 
-    private static final Logger log = LoggerFactory.getLogger(ListenerNotifier.class);
+    private static final ClientLog log = ClientLog.of(ListenerNotifier.class);
 
     /** Runs a listener callback on the listener executor. If the executor rejects it, it is dropped without affecting other listeners. */
     public void dispatch(Runnable callback) {

@@ -1,8 +1,6 @@
 package io.serviceregistry.client.internal.concurrent;
 
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A scheduler for background loops that must run until the client is closed. If a task throws, a recovery callback runs to restart the loop
@@ -14,7 +12,7 @@ public final class RecoveringScheduler implements SerialScheduler {
 
     public static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final Logger log = LoggerFactory.getLogger(RecoveringScheduler.class);
+    private static final ClientLog log = ClientLog.of(RecoveringScheduler.class);
 
     private final SerialScheduler scheduler;
     private final Runnable recover;

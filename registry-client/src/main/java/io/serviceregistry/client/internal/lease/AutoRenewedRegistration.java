@@ -17,6 +17,7 @@ import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.HomeRoute;
 import io.serviceregistry.client.internal.call.RetryLog;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.proto.v1.Instance;
@@ -28,8 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Registers one instance and keeps it registered, retrying indefinitely. Its states are those of {@link RegistrationState}.
@@ -41,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AutoRenewedRegistration implements RenewalListener {
 
-    private static final Logger log = LoggerFactory.getLogger(AutoRenewedRegistration.class);
+    private static final ClientLog log = ClientLog.of(AutoRenewedRegistration.class);
 
     private final HomeRoute<RegistrationDependencies> route;
     private volatile RegistrationDependencies env; // of the cluster that serves the namespace

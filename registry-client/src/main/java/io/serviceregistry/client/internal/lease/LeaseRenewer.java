@@ -6,6 +6,7 @@ import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.RetryLog;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.time.Instant;
@@ -19,8 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Renews the leases of all of a client's registrations. Renewals that are due in the same tick are batched into one request.
@@ -43,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaseRenewer {
 
-    private static final Logger log = LoggerFactory.getLogger(LeaseRenewer.class);
+    private static final ClientLog log = ClientLog.of(LeaseRenewer.class);
 
     /** Maximum number of lease ids in one request, as allowed by the schema. */
     static final int MAX_LEASES_PER_REQUEST = 10_000;

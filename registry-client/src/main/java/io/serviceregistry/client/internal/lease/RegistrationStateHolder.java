@@ -6,18 +6,17 @@ import io.serviceregistry.client.RegistrationCounters;
 import io.serviceregistry.client.RegistrationListener;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.internal.concurrent.AwaitableState;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the state of a registration to its listener, its counters and waiting threads. The scheduler's thread changes the state, and
  * any thread may call the public methods.
  */
 public final class RegistrationStateHolder extends AwaitableState<RegistrationState> {
-    private static final Logger log = LoggerFactory.getLogger(AutoRenewedRegistration.class);
+    private static final ClientLog log = ClientLog.of(AutoRenewedRegistration.class);
 
     private final InstanceKey key;
     private final RegistrationListener listener;

@@ -1,17 +1,16 @@
 package io.serviceregistry.client.internal.lease;
 
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which renewal streams stay open: those to the current node, to the {@link StandbyNode}, and to the nodes whose response a lease
  * still needs. Confined to the scheduler's thread.
  */
 final class RenewalStreamPool {
-    private static final Logger log = LoggerFactory.getLogger(LeaseRenewer.class);
+    private static final ClientLog log = ClientLog.of(LeaseRenewer.class);
 
     private final RenewalStreams streams;
     private final RenewalNodeSelector nodes;

@@ -1,17 +1,16 @@
 package io.serviceregistry.client.internal.lease;
 
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The renewal state of one lease. Confined to the scheduler's thread. */
 final class TrackedLease {
-    private static final Logger log = LoggerFactory.getLogger(LeaseRenewer.class);
+    private static final ClientLog log = ClientLog.of(LeaseRenewer.class);
 
     /** Maximum attempt timeout, so that a lease with a long TTL does not wait minutes for a hung node. */
     static final long MAX_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);

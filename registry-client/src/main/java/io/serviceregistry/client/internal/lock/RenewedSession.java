@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.lock;
 
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
@@ -13,8 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A session that the lease renewer keeps alive, and whose loss is decided by the local clock. Thread-safe.
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * with the deadline under the lock, so neither a late timer nor a late response can extend it.
  */
 final class RenewedSession implements RegistrySession, RenewalListener {
-    private static final Logger log = LoggerFactory.getLogger(RenewedSession.class);
+    private static final ClientLog log = ClientLog.of(RenewedSession.class);
 
     /** The session is lost a fifth of its TTL early, which gives the application time to stop and covers clock drift. */
     private static final int SAFETY_MARGIN_DIVISOR = 5;

@@ -2,6 +2,7 @@ package io.serviceregistry.client.internal.member;
 
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.NodeSelector;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.proto.v1.ListMembersResponse;
@@ -17,8 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Polls the cluster's member list periodically and soon after a node failure, and updates the addresses of the node selector. Polling
@@ -44,7 +43,7 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     private static final long ACCEPT_OLDER_AFTER_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final int MAX_MEMBERS = 64; // bounds the members taken from a response
 
-    private static final Logger log = LoggerFactory.getLogger(MemberDiscovery.class);
+    private static final ClientLog log = ClientLog.of(MemberDiscovery.class);
 
     private final KnownNodeAddresses known;
     private final NodeSelector selector;

@@ -9,6 +9,7 @@ import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.HomeRoute;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.watch.WatchDependencies;
 import io.serviceregistry.proto.v1.ListServicesRequest;
@@ -22,8 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the calls of each namespace to its home cluster, which it learns from WRONG_CLUSTER errors.
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HomeRouter {
 
-    private static final Logger log = LoggerFactory.getLogger(HomeRouter.class);
+    private static final ClientLog log = ClientLog.of(HomeRouter.class);
 
     /** Interval between the checks of a home that is in use. It bounds the time until a move is noticed. */
     static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);

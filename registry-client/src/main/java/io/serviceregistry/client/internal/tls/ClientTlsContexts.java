@@ -4,6 +4,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,6 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The TLS context of one client. It is rebuilt entirely when its files change: if only the trust manager were replaced, a resumed session
@@ -34,7 +33,7 @@ public final class ClientTlsContexts {
      */
     public static final Duration RELOAD_INTERVAL = Duration.ofSeconds(2);
 
-    private static final Logger log = LoggerFactory.getLogger(ClientTlsContexts.class);
+    private static final ClientLog log = ClientLog.of(ClientTlsContexts.class);
 
     private final ClientTlsFiles tls;
     private final boolean rootsMayChange;

@@ -11,6 +11,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
@@ -19,8 +20,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sets a readable {@link TlsFailure} as the cause of calls that fail on a TLS mismatch between client and node. A definite TLS failure is
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 public final class TlsErrorInterceptor implements ClientInterceptor {
-    private static final Logger log = LoggerFactory.getLogger(TlsErrorInterceptor.class);
+    private static final ClientLog log = ClientLog.of(TlsErrorInterceptor.class);
 
     private static final int MAX_LOGGED = 256; // bounds the addresses taken from responses
 

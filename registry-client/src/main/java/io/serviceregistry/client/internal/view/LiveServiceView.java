@@ -20,6 +20,7 @@ import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.HomeRoute;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
@@ -38,8 +39,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An in-memory view of one service, kept up to date by a watch on all its instances.
@@ -52,7 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LiveServiceView implements WatchObserver {
 
-    private static final Logger log = LoggerFactory.getLogger(LiveServiceView.class);
+    private static final ClientLog log = ClientLog.of(LiveServiceView.class);
 
     private final ViewQuery query;
     private final ClusterChoice choice;

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.client.internal.model.InstanceProtoEncoder;
 import io.serviceregistry.internal.file.FileMode;
@@ -22,8 +23,6 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The cache file of a view. It contains a magic number, a CRC-32C of the rest, the save time in epoch milliseconds, and a {@code Discover}
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ViewCacheFile {
 
-    private static final Logger log = LoggerFactory.getLogger(ViewCacheFile.class);
+    private static final ClientLog log = ClientLog.of(ViewCacheFile.class);
 
     private static final long MAGIC = 0x5256_4945_5700_0001L; // "RVIEW", version 1
     private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;

@@ -1,13 +1,12 @@
 package io.serviceregistry.client.internal.view;
 
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes a view to its cache file: the first change immediately, and then the latest state at most once per second. A slow or full disk
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ViewCacheWriter {
 
-    private static final Logger log = LoggerFactory.getLogger(ViewCacheWriter.class);
+    private static final ClientLog log = ClientLog.of(ViewCacheWriter.class);
 
     static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -18,6 +18,7 @@ import io.serviceregistry.client.internal.call.FederationErrors;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.HomeRoute;
 import io.serviceregistry.client.internal.call.RetryLog;
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
@@ -35,8 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A watch that survives stream failures. If a stream closes or stays idle for too long, the watch reconnects to another node and resumes
@@ -67,7 +66,7 @@ public final class ReconnectingWatch {
     /** Metadata key in NOT_READY errors from a restarted node that has no quorum but serves LOCAL reads. */
     private static final String STALE_READS = "stale_reads";
 
-    private static final Logger log = LoggerFactory.getLogger(ReconnectingWatch.class);
+    private static final ClientLog log = ClientLog.of(ReconnectingWatch.class);
 
     private final WatchQuery query;
     private final ClusterChoice cluster;

@@ -2,14 +2,15 @@ package io.serviceregistry.client.internal.call;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.node.testkit.LogCapture;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 class RetryLogTest {
 
-    private final RetryLog retries = new RetryLog(LoggerFactory.getLogger(RetryLogTest.class), "renew");
+    private final RetryLog retries = new RetryLog(ClientLog.of(RetryLogTest.class), "renew");
 
     @Test
     void warnsOnlyAboutFailuresThatLastAndRepeatsTheWarningRarely() {
@@ -18,11 +19,11 @@ class RetryLogTest {
             retries.onSuccess();
             fail(20, 400);
 
-            assertThat(log.lines)
+            await().untilAsserted(() -> assertThat(log.lines)
                     .filteredOn(line -> line.contains(" for "))
                     .containsExactly(
                             "Unable to renew for 10 s; retrying: no leader",
-                            "Unable to renew for 310 s; retrying: no leader");
+                            "Unable to renew for 310 s; retrying: no leader"));
         }
     }
 
