@@ -1,11 +1,14 @@
 package io.serviceregistry.cli.output;
 
+import io.serviceregistry.internal.output.LogQueue;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Prints results to standard output, and progress and errors to standard error, so that a pipe receives only results. This is the only
@@ -15,8 +18,12 @@ public final class Terminal {
     /** ANSI sequence that moves the cursor to the start of the line and erases the line. */
     private static final String CLEAR_LINE = "\r\u001b[K";
 
-    private final PrintStream out;
-    private final PrintStream err;
+    /** The longest wait for the reader of each stream in {@link #flush}. */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
+
+    private final List<LogQueue> queues = new CopyOnWriteArrayList<>();
+    private volatile PrintStream out;
+    private volatile PrintStream err;
     private final ColorMode style;
     private final boolean interactive;
     private boolean progressShown;
@@ -49,6 +56,30 @@ public final class Terminal {
                 new PrintStream(System.err, true, StandardCharsets.UTF_8),
                 colour ? ColorMode.COLOURED : ColorMode.PLAIN,
                 isErrorTty && capable);
+    }
+
+    /**
+     * Makes all further output asynchronous, and drops lines if their reader stalls. For a command whose output is only a log of its work,
+     * such as renewing leases, which must not wait for that reader. Must be called at most once.
+     */
+    public void neverBlock() {
+        out = asynchronous(out, "standard output");
+        err = asynchronous(err, "standard error");
+    }
+
+    /** Waits a limited time until asynchronous output is written. */
+    public void flush() {
+        queues.forEach(queue -> queue.flush(FLUSH_TIMEOUT));
+    }
+
+    private PrintStream asynchronous(PrintStream target, String name) {
+        LogQueue queue = new LogQueue(
+                "output",
+                Duration.ofSeconds(1),
+                count -> err.println(
+                        "registryctl: dropped " + count + " lines because " + name + " was not read fast enough"));
+        queues.add(queue);
+        return new PrintStream(queue.streamTo(target), false, StandardCharsets.UTF_8);
     }
 
     /** Returns whether standard output uses colors. */

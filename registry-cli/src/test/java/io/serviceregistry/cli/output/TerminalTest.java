@@ -1,8 +1,14 @@
 package io.serviceregistry.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TerminalTest {
@@ -11,6 +17,27 @@ class TerminalTest {
     void usesColorsOnlyOnATty() {
         assertThat(Terminal.ofProcess(true, false, Map.of()).style()).isEqualTo(ColorMode.COLOURED);
         assertThat(Terminal.ofProcess(false, false, Map.of()).style()).isEqualTo(ColorMode.PLAIN);
+    }
+
+    @Test
+    void dropsAndCountsLinesInsteadOfWaitingForAStalledReader() {
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        PrintStream pipe = new PrintStream(written, true, StandardCharsets.UTF_8) {
+            @Override
+            public void flush() {
+                resumed.join();
+            }
+        };
+        Terminal terminal = new Terminal(pipe, pipe, ColorMode.PLAIN, false);
+        terminal.neverBlock();
+
+        terminal.print("a result");
+        IntStream.range(0, 5_000).forEach(each -> terminal.notice("x".repeat(1_000)));
+        resumed.complete(true);
+
+        await().until(() ->
+                written.toString(StandardCharsets.UTF_8).contains(" lines because standard error was not read"));
     }
 
     @Test

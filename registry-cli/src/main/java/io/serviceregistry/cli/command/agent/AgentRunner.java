@@ -69,6 +69,7 @@ final class AgentRunner {
             }
             return files == null ? CliExitCode.OK.number() : validate(files.definitions(), files.warnings());
         }
+        session.terminal().neverBlock();
         SignalHandlers.handleHangUp(
                 consul == null
                         ? () -> log("Ignoring SIGHUP: definition files are reloaded automatically")
@@ -105,6 +106,7 @@ final class AgentRunner {
             if (!keepRegistered) {
                 client.close(); // deregisters all instances
             }
+            session.terminal().flush(); // the JVM may halt as soon as the shutdown hook returns
             stopped.complete(true);
         }
         return CliExitCode.OK.number();

@@ -128,6 +128,7 @@ public final class TemplateCliCommand extends CliCommand {
             notice("the --check command does not use \"$1\", so it does not validate the new file");
         }
         if (!once) {
+            session.terminal().neverBlock();
             SignalHandlers.handleHangUp(() -> notice("ignoring SIGHUP: templates are only read at startup"));
             SignalHandlers.handle("USR2", () -> notice("ignoring SIGUSR2"));
         }

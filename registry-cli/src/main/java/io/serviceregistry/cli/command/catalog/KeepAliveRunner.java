@@ -65,6 +65,7 @@ final class KeepAliveRunner {
 
     /** Registers the instance, runs the child command if there is one, waits until the run ends, and returns the exit code. */
     int run(List<String> program) throws IOException {
+        session.terminal().neverBlock();
         // Closing the registration deregisters, so the client's shutdown hook is not needed.
         RegistrationOptions options = new RegistrationOptions(ifAbsent, true, new LoggingListener()).keptOnExit();
         try (RegistryClient client = session.connectLongLived()) {
@@ -201,6 +202,7 @@ final class KeepAliveRunner {
                 WriteResultJson.registered(spec, registered.leaseId(), registered.revision()),
                 "Registered " + spec.key() + ": lease " + registered.leaseId() + ", revision " + registered.revision()
                         + "; " + InstanceFormatter.ttl(spec.lease()) + "; kept alive");
+        session.terminal().flush(); // before the output of the child
     }
 
     private void log(String message) {

@@ -32,6 +32,7 @@ public abstract class CliCommand implements Callable<Integer> {
             return exitCode;
         } finally {
             session.closeClient();
+            session.terminal().flush();
         }
     }
 }

@@ -99,6 +99,7 @@ public final class CliInvocationContext {
             terminal().printStackTrace(thrown);
         }
         terminal().notice(json ? TerminalEscaper.json(report.json()) : report.line());
+        terminal().flush();
         return report.exitCode().number();
     }
 

@@ -203,7 +203,6 @@ public final class GuardedProcessTree implements AutoCloseable {
         return stat.isEmpty() ? "" : stat.substring(stat.lastIndexOf(')')).split(" ", 5)[3];
     }
 
-    /** Must be called after the signal was sent, because standard error may block. */
     private void report(JobSignal signal, String reason) {
         terminal.notice("registryctl: sent SIG" + signal + " to the command's processes: " + reason);
     }

@@ -74,6 +74,7 @@ final class KubeBridgeRunner {
                 duration("--retry-delay", options.retryDelay, Duration.ofMillis(10)));
         Duration ttl = duration("--ttl", options.ttl, Duration.ofSeconds(1));
         KubeApiClient api = apiClient();
+        session.terminal().neverBlock();
         KubeBridgeMonitor monitor = new KubeBridgeMonitor(settings, this::log);
         Optional<KubeBridgeHealthServer> health =
                 Optional.ofNullable(options.healthPort).map(port -> serveHealth(port, monitor));

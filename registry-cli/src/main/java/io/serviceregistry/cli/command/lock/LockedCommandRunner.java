@@ -34,6 +34,7 @@ final class LockedCommandRunner {
 
     /** Acquires the lock, runs the command, and returns the exit code. */
     int run(Supplier<DistributedLock> acquire, List<String> command) throws IOException {
+        session.terminal().neverBlock();
         WrappedJob job = WrappedJob.prepare(session, LockedCommandRunner::forward);
         try (DistributedLock lock = acquire.get();
                 GuardedProcessTree processes = new GuardedProcessTree(session.terminal())) {
