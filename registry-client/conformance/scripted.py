@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
+import os
 import time
 from collections.abc import Callable
 
 from harness import PATIENCE, WORK, Json, equal, eventually, free_port, throughout
 from scripted_nodes import HEADER, LEASE, Request, ScriptedNodes, instance
-from sessions import URI, Session
+from sessions import URI, Driver, Session
 
 Scenario = Callable[[Session, ScriptedNodes], object]
 FAST: list[Scenario] = []
@@ -102,7 +104,26 @@ def renewals_continue_after_a_denial(client: Session, nodes: ScriptedNodes) -> N
     for status in "DENIED", "OF_A_LATER_RELEASE", "DENIED":
         nodes.expect("POST").renew(status)
     equal(nodes.renew_until_another_request("UNKNOWN").body.get("previous_lease_id"), LEASE)
-    assert client.driver.process.printed(client.name, "PERMISSION_DENIED")
+    eventually(lambda: client.driver.process.printed(client.name, "PERMISSION_DENIED"))
+
+
+@fast
+def renewals_continue_while_the_log_is_blocked(client: Session, nodes: ScriptedNodes) -> None:
+    reader, writer = os.pipe()
+    os.set_blocking(writer, False)
+    with contextlib.suppress(BlockingIOError):
+        while True:
+            os.write(writer, b"\n")
+    os.set_blocking(writer, True)
+    driver = Driver(client.driver.language, client.driver.command, stderr=writer)
+    os.close(writer)
+    register(Session(driver, urls=nodes.urls), nodes, ttl=1)
+    nodes.expect("POST").reject(403, "PERMISSION_DENIED")  # is logged at once
+    for _ in range(3):
+        nodes.expect("POST").renew("RENEWED")
+    with open(reader) as log:
+        assert any("PERMISSION_DENIED" in line for line in log)
+        driver.process.kill()
 
 
 @fast
@@ -117,7 +138,7 @@ def a_replaced_registration_reclaims_only_a_vacant_id(client: Session, nodes: Sc
     equal(request.body.get("if_absent"), True)
     client("close")
     assert all(each.method != "DELETE" for each in list(nodes.requests.queue))
-    assert client.driver.process.printed(client.name, "replaced")
+    eventually(lambda: client.driver.process.printed(client.name, "replaced"))
 
 
 @fast

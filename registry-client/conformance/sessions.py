@@ -41,12 +41,15 @@ class CommandError(Exception):
 
 
 class Driver:
-    def __init__(self, language: str) -> None:
+    def __init__(self, language: str, command: list[object] | None = None, **options: Any) -> None:
         self.language = language
         self._replies: dict[int, Future[Any]] = {}
         self._lock = threading.Lock()
         variables = {"PYTHONPATH": str(LIBRARIES / "python")}
-        self.process = Process(language, self._build(), variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.command = command or self._build()
+        self.process = Process(
+            language, self.command, variables, stdin=subprocess.PIPE, stdout=subprocess.PIPE, **options
+        )
         threading.Thread(target=self._read, daemon=True).start()
 
     def send(self, session: str, name: str, args: Json) -> Future[Any]:

@@ -35,7 +35,7 @@ type Config struct {
 	CAFile    string       // REGISTRY_CA, then the system's CAs
 	CertFile  string       // the client certificate for mTLS; REGISTRY_CERT
 	KeyFile   string       // REGISTRY_KEY, then CertFile
-	Logger    *slog.Logger // default: slog.Default()
+	Logger    *slog.Logger // called in the background; default: slog.Default()
 }
 
 // Query selects the instances of a service.
@@ -52,7 +52,7 @@ type Client struct {
 	preferred atomic.Int32
 	token     func() string
 	transport *http.Transport
-	logger    *slog.Logger
+	logs      *logQueue
 	ctx       context.Context // ends after Close
 	cancel    context.CancelFunc
 
@@ -68,14 +68,15 @@ func New(config Config) (*Client, error) {
 	}
 	config.CAFile, config.CertFile = cmp.Or(config.CAFile, env("CA")), cmp.Or(config.CertFile, env("CERT"))
 	config.KeyFile = cmp.Or(config.KeyFile, env("KEY"), config.CertFile)
-	namespace, logger := cmp.Or(config.Namespace, env("NAMESPACE"), "default"), cmp.Or(config.Logger, slog.Default())
+	logs := &logQueue{target: cmp.Or(config.Logger, slog.Default())}
+	namespace, logger := cmp.Or(config.Namespace, env("NAMESPACE"), "default"), logs.logger()
 	nodes, nodesErr := config.parseNodes(cmp.Or(strings.Join(config.URLs, ","), env("URLS"), localCluster))
 	token, tokenErr := reloading(logger, config.loadToken, config.TokenFile)
 	tlsConfig, tlsErr := reloading(logger, config.loadTLS, config.CAFile, config.CertFile, config.KeyFile)
 	if err := errors.Join(checkName("Namespace", namespace, 1, 255), nodesErr, tokenErr, tlsErr); err != nil {
 		return nil, err
 	}
-	c := &Client{namespace: namespace, nodes: nodes, token: token, logger: logger, registrations: map[*Registration]bool{}}
+	c := &Client{namespace: namespace, nodes: nodes, token: token, logs: logs, registrations: map[*Registration]bool{}}
 	dialer := &net.Dialer{Timeout: maxTimeout}
 	c.transport = &http.Transport{
 		DialContext: dialer.DialContext,
@@ -135,6 +136,7 @@ func (c *Client) Close() (err error) {
 	}
 	c.cancel()
 	c.transport.CloseIdleConnections()
+	c.logs.flush()
 	return err
 }
 

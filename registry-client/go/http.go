@@ -51,6 +51,7 @@ func (c *Client) Serve(ctx context.Context, server *http.Server, spec Spec) erro
 	if closeErr := registration.Close(ctx); closeErr != nil {
 		registration.retry.logger.Warn("the deregistration failed", "error", closeErr)
 	}
+	registration.retry.client.logs.flush()
 	return err
 }
 

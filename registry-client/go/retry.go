@@ -45,7 +45,7 @@ type response struct {
 
 func (c *Client) newRetry(task, name string) *retry {
 	return &retry{
-		client: c, logger: c.logger.With(task, name),
+		client: c, logger: c.logs.logger().With(task, name),
 		timeout: minTimeout, minTimeout: minTimeout, maxTimeout: maxTimeout, maxBackoff: maxBackoff,
 	}
 }

@@ -8,7 +8,8 @@ import ssl
 from collections.abc import Callable
 from typing import Generic, TypeVar
 
-from ._model import is_word, log
+from ._log import log
+from ._model import is_word
 
 T = TypeVar("T")
 

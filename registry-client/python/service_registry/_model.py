@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 import re
 import time
 from collections.abc import Mapping, Sequence
@@ -12,8 +11,6 @@ from urllib.parse import SplitResult, urlsplit
 
 Json = dict[str, Any]
 Status = Literal["STARTING", "UP", "DOWN", "OUT_OF_SERVICE", "DRAINING"]
-
-log = logging.getLogger("service_registry")
 
 
 class RegistryError(Exception):

@@ -11,7 +11,8 @@ from collections.abc import Callable, Mapping
 from typing import Literal
 
 from . import _fork
-from ._model import InstanceSpec, Json, RegistryError, Status, encode_spec, log
+from ._log import flush_log, log
+from ._model import InstanceSpec, Json, RegistryError, Status, encode_spec
 from ._resource import Resource, notify
 from ._transport import MAX_BACKOFF, MAX_TIMEOUT, MIN_TIMEOUT, Retry, Transport, jitter, segment
 
@@ -95,6 +96,7 @@ class Registration(Resource):
             self._thread.join(self._close_by - time.monotonic())
             if self.state == "registered":
                 log.warning("%s was not removed, and will expire: %s", self._name, self.error or "no response")
+                flush_log()  # a server's worker may exit without running atexit
         self._transition("closed")
 
     def _change(self, changes: Json) -> None:

@@ -7,7 +7,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from typing import TypeVar
 
-from ._model import log
+from ._log import log
 
 R = TypeVar("R", bound="Resource")
 

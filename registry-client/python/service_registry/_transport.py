@@ -16,7 +16,8 @@ from http.client import BadStatusLine, HTTPConnection, HTTPException, HTTPRespon
 from urllib.parse import SplitResult, quote
 
 from . import _fork
-from ._model import Json, RegistryError, log
+from ._log import log
+from ._model import Json, RegistryError
 
 MIN_TIMEOUT = 2.0  # short enough to try several nodes within a TTL
 MAX_TIMEOUT = 30.0

@@ -16,7 +16,8 @@ from urllib.parse import SplitResult
 
 from . import _fork
 from ._balancer import Balancer, Choice, traffic_rule
-from ._model import Instance, NoInstanceError, RegistryError, log
+from ._log import log
+from ._model import Instance, NoInstanceError, RegistryError
 from ._outcomes import causes, is_connect_failure, is_failure
 from ._resource import Resource, notify
 from ._transport import MIN_TIMEOUT, Retry, Transport, decode_error, jitter
