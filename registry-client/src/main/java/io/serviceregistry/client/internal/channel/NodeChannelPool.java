@@ -9,7 +9,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import io.netty.channel.EventLoopGroup;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.NodeTransport;
@@ -31,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -315,43 +313,5 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
                 discard(address, shared);
             }
         });
-    }
-
-    private static final class UnaryObserver<R> implements StreamObserver<R> {
-        final CompletableFuture<R> future = new CompletableFuture<>();
-        private final StreamProgressTracer trace;
-        private final UnaryOperator<Status> explainer;
-        private @Nullable R value;
-
-        UnaryObserver(ClientCall<?, R> call, StreamProgressTracer trace, UnaryOperator<Status> explainer) {
-            this.trace = trace;
-            this.explainer = explainer;
-            CompletableFuture<?> unused = future.whenComplete((response, error) -> {
-                if (future.isCancelled()) {
-                    call.cancel("cancelled by the client", null);
-                }
-            });
-        }
-
-        @Override
-        public void onNext(R response) {
-            value = response;
-        }
-
-        @Override
-        public void onError(Throwable error) {
-            future.completeExceptionally(new AttemptFailure(
-                    explainer.apply(Status.fromThrowable(error)), Status.trailersFromThrowable(error), trace.isSent()));
-        }
-
-        @Override
-        public void onCompleted() {
-            R response = value;
-            if (response == null) {
-                onError(Status.INTERNAL.withDescription("no response").asRuntimeException());
-            } else {
-                future.complete(response);
-            }
-        }
     }
 }
