@@ -26,7 +26,8 @@ public final class FakeRenewalStreams implements RenewalStreams {
         /** The connection fails immediately. */
         CONNECTION_REFUSED,
         /** The node responds with a node-specific error, such as no leader. */
-        RETURNS_ERROR
+        RETURNS_ERROR,
+        NO_LEADER
     }
 
     /** A recorded renewal request. */
@@ -119,6 +120,7 @@ public final class FakeRenewalStreams implements RenewalStreams {
                         () -> renewer()
                                 .onResponse(node, correlationId, ClusterIdentity.UNKNOWN, exceptionsFor(leaseIds)));
             case RETURNS_ERROR -> later(to, stream, to.delay, () -> renewer().onRejected(node, correlationId));
+            case NO_LEADER -> later(to, stream, to.delay, () -> renewer().onUnavailable(node, correlationId));
             case CONNECTION_REFUSED ->
                 later(to, stream, Duration.ZERO, () -> {
                     to.streamNumber++;

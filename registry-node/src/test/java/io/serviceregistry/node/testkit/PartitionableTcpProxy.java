@@ -58,6 +58,11 @@ public final class PartitionableTcpProxy implements AutoCloseable {
         return !sockets.isEmpty();
     }
 
+    /** Forwards new connections to a different address, and keeps the existing ones, as a TCP load balancer does. */
+    public void route(InetSocketAddress next) {
+        target = next;
+    }
+
     /** Forwards new connections to a different address, and closes the existing ones. */
     public void retarget(InetSocketAddress next) {
         target = next;

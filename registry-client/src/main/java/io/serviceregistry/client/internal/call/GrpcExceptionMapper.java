@@ -119,6 +119,7 @@ public final class GrpcExceptionMapper {
             ErrorReason.NOT_READY,
             ErrorReason.STATE_DIVERGED,
             ErrorReason.STOPPING,
+            ErrorReason.NO_LEADER,
             ErrorReason.NO_QUORUM);
 
     /** Errors that describe only the responding node, so that another node may be tried immediately. */
@@ -348,7 +349,7 @@ public final class GrpcExceptionMapper {
     }
 
     /** Returns true if the attempt timed out without a response. */
-    static boolean isTimeout(AttemptFailure failure) {
+    public static boolean isTimeout(AttemptFailure failure) {
         return failure.status().getCode() == Status.Code.DEADLINE_EXCEEDED
                 && errorInfo(failure).isEmpty();
     }

@@ -55,6 +55,7 @@ public final class NodeSelector {
     private final LeaderTracker leaderTracker = new LeaderTracker();
     private volatile List<String> ring; // never empty; immutable
     private volatile HealthListener listener = new HealthListener() {};
+    private volatile Runnable onFailure = () -> {};
     private String sticky; // the preferred node; always in the ring
     private @Nullable Preference preference; // null until the preferred node has served a request
     private long decisions;
@@ -147,6 +148,11 @@ public final class NodeSelector {
     public synchronized void reset(List<String> addresses) {
         setRing(shuffled(addresses, random));
         leaderTracker.reset();
+    }
+
+    /** Sets the action that runs whenever a node is {@link #markFailed marked as failed}. It must not block. */
+    public void setFailureAction(Runnable action) {
+        onFailure = action;
     }
 
     /** Sets the only listener for node responses and failures. */
@@ -248,6 +254,7 @@ public final class NodeSelector {
     public void markFailed(String address, long nowNanos) {
         penalize(address, nowNanos);
         listener.onNodeFailure();
+        onFailure.run();
     }
 
     /** Marks an address at which a server other than a registry node responded. */

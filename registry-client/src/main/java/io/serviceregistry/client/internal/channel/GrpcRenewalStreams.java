@@ -52,12 +52,18 @@ public final class GrpcRenewalStreams implements RenewalStreams {
     /** A stream keeps the token with which it was opened, and an idle one would not learn that the token has expired. */
     private static final long MAX_IDLE_STREAM_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private static final Set<ErrorReason> NODE_UNAVAILABLE = Set.of(
+            ErrorReason.ERROR_REASON_NO_LEADER,
+            ErrorReason.ERROR_REASON_NOT_READY,
+            ErrorReason.ERROR_REASON_STATE_DIVERGED);
+
     private final NodeChannelPool channels;
     private final SerialScheduler scheduler;
     private final BiConsumer<String, ResponseHeader> headers;
     private final Map<String, NodeStream> streams = new HashMap<>();
     private final Set<ManagedChannel> monitored = new HashSet<>();
     private @Nullable LeaseRenewer renewer;
+    private Runnable onUnavailable = () -> {};
     private @Nullable String lastError; // since the last renewal
 
     /** Creates streams over {@code channels}. {@code headers} receives the node address and the header of every response. */
@@ -68,9 +74,15 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         this.headers = headers;
     }
 
-    /** Sets the receiver of renewal results. Must be called once, before anything is sent. */
-    public void deliverTo(LeaseRenewer renewer) {
+    /** Sets the receivers of renewal results and of {@link #onNodeUnavailable}. Must be called once, before anything is sent. */
+    public void deliverTo(LeaseRenewer renewer, Runnable onUnavailable) {
         this.renewer = renewer;
+        this.onUnavailable = onUnavailable;
+    }
+
+    @Override
+    public void onNodeUnavailable() {
+        onUnavailable.run();
     }
 
     @Override
@@ -271,7 +283,11 @@ public final class GrpcRenewalStreams implements RenewalStreams {
             } else {
                 log.debug("{} did not renew: {}", node, response.getError());
                 lastError = address + " responded with " + response.getError();
-                to.onRejected(node, id);
+                if (NODE_UNAVAILABLE.contains(response.getError())) {
+                    to.onUnavailable(node, id);
+                } else {
+                    to.onRejected(node, id);
+                }
             }
         }
     }

@@ -16,6 +16,9 @@ import io.serviceregistry.client.internal.tls.ClientTlsContexts;
 import io.serviceregistry.client.internal.tls.TlsErrorInterceptor;
 import io.serviceregistry.internal.HostNameResolver;
 import io.serviceregistry.internal.LastKnownHostResolver;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -30,6 +33,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -115,10 +120,52 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     @Override
     public <Q, R> CompletableFuture<R> send(
             String address, MethodDescriptor<Q, R> method, Q request, long timeoutNanos) {
+        return send(() -> channelTo(address), address, method, request, timeoutNanos);
+    }
+
+    /**
+     * Opens another connection to an address, and requests the status of the node that it reaches. If {@code isBetter} accepts that
+     * status, the connection replaces the shared one, whose calls and streams then fail. Otherwise it is closed.
+     */
+    public synchronized void replaceIf(
+            String address, long timeoutNanos, Predicate<StatusResponse> isBetter, Runnable onReplaced) {
+        if (closed) {
+            return;
+        }
+        SharedChannel next = newShared(address);
+        dedicated.add(next.channel());
+        var method = AdminServiceGrpc.getStatusMethod();
+        var unused = send(next::channel, address, method, StatusRequest.getDefaultInstance(), timeoutNanos)
+                .whenComplete((status, failure) -> {
+                    if (failure == null && isBetter.test(status)) {
+                        replace(address, next);
+                        onReplaced.run();
+                    } else {
+                        release(next.channel());
+                    }
+                });
+    }
+
+    private synchronized void replace(String address, SharedChannel next) {
+        if (dedicated.remove(next.channel())) { // false if the client is closed
+            SharedChannel former = channels.put(address, next);
+            onStateChanged(address, next);
+            if (former != null) {
+                former.channel().shutdownNow();
+            }
+        }
+    }
+
+    private <Q, R> CompletableFuture<R> send(
+            Supplier<@Nullable Channel> source,
+            String address,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            long timeoutNanos) {
         StreamProgressTracer trace = new StreamProgressTracer();
         Channel channel;
         try {
-            channel = channelTo(address);
+            channel = source.get();
         } catch (RuntimeException e) {
             Status status = Status.UNAVAILABLE.withDescription("no connection: " + e.getMessage());
             return CompletableFuture.failedFuture(new AttemptFailure(status.withCause(e), null, false));
@@ -239,10 +286,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
             }
             discard(address, existing);
         }
-        NodeSocketFactory sockets = new NodeSocketFactory();
-        ChannelUsage usage = new ChannelUsage();
-        SharedChannel shared =
-                new SharedChannel(builderFor(address, sockets).intercept(usage).build(), sockets, usage);
+        SharedChannel shared = newShared(address);
         channels.put(address, shared);
         listener.accept(address, ConnectivityState.CONNECTING);
         shared.channel().notifyWhenStateChanged(ConnectivityState.IDLE, () -> onStateChanged(address, shared));
@@ -250,6 +294,12 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
             closeAllExcept(Set.of(address));
         }
         return shared.channel();
+    }
+
+    private SharedChannel newShared(String address) {
+        NodeSocketFactory sockets = new NodeSocketFactory();
+        ChannelUsage usage = new ChannelUsage();
+        return new SharedChannel(builderFor(address, sockets).intercept(usage).build(), sockets, usage);
     }
 
     private synchronized void onStateChanged(String address, SharedChannel shared) {

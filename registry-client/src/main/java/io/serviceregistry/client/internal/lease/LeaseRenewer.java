@@ -187,16 +187,39 @@ public final class LeaseRenewer {
         scheduleTick();
     }
 
-    /** Handles a node-specific error, such as no leader, that failed all leases of a renewal request. */
+    /** Handles an error, such as an overload, that failed all leases of a renewal request. */
     public void onRejected(String node, long correlationId) {
+        reject(node, correlationId, false);
+    }
+
+    /** Handles the rejection of a renewal request by a node that cannot renew any lease, for example because it has no leader. */
+    public void onUnavailable(String node, long correlationId) {
+        reject(node, correlationId, true);
+    }
+
+    private void reject(String node, long correlationId, boolean unavailable) {
         RenewalAttempt attempt = outstanding.remove(node, correlationId);
         if (attempt != null) {
             counts.refused(attempt.leases.size());
             loop.runStep(() -> {
-                tryNext(attempt);
+                if (unavailable && nodes.all().size() == 1 && outstanding.oldest(node) == null) {
+                    streams.reset(node); // a proxy would keep it at the same node
+                }
+                tryNext(attempt, unavailable);
                 scheduleTick();
             });
         }
+    }
+
+    /** Renews all leases now, on new streams, because the connection to the only address now reaches a node that is ready. */
+    public void onConnectionReplaced() {
+        loop.runStep(() -> {
+            streams.nodes().forEach(this::abandonStream);
+            for (TrackedLease lease : leases.values()) {
+                dueQueue.schedule(lease, loop.nowNanos());
+            }
+            scheduleTick();
+        });
     }
 
     /** Handles a stream that a node closed with an access error. The error names no request, so it applies to the oldest pending one. */
@@ -240,7 +263,7 @@ public final class LeaseRenewer {
         }
     }
 
-    /** Resets the stream on which access was denied. Its other pending renewals have not failed, and become due immediately. */
+    /** Resets a stream whose token or connection is unusable. Its pending renewals have not failed, and become due immediately. */
     private void abandonStream(String node) {
         streams.resetDenied(node);
         nodes.onFailure(node);
@@ -279,7 +302,7 @@ public final class LeaseRenewer {
         for (RenewalAttempt attempt : outstanding.snapshot()) {
             if (!attempt.timedOut && now - attempt.timeoutNanos >= 0) {
                 outstanding.markTimedOut(attempt);
-                tryNext(attempt);
+                tryNext(attempt, true);
             }
         }
         for (String node : streams.nodes()) {
@@ -334,16 +357,19 @@ public final class LeaseRenewer {
     }
 
     /** Sends the remaining leases of a failed attempt to the next node, or backs off if all nodes were tried. */
-    private void tryNext(RenewalAttempt attempt) {
+    private void tryNext(RenewalAttempt attempt, boolean unavailable) {
         List<TrackedLease> waiting = attempt.currentLeases();
         if (!waiting.isEmpty()) {
-            continueRound(waiting, attempt.node, attempt.turn, attempt.timedOut);
+            continueRound(waiting, attempt.node, attempt.turn, unavailable || attempt.timedOut);
         }
     }
 
-    private void continueRound(List<TrackedLease> waiting, String failedNode, int turn, boolean timedOut) {
+    private void continueRound(List<TrackedLease> waiting, String failedNode, int turn, boolean unavailable) {
         nodes.onFailure(failedNode);
-        if (turn < (timedOut ? nodes.streams() : nodes.all()).size()) {
+        if (unavailable) {
+            streams.onNodeUnavailable();
+        }
+        if (turn < (unavailable ? nodes.streams() : nodes.all()).size()) {
             send(waiting, nodes.after(failedNode), turn + 1);
         } else {
             nodes.clear();
@@ -402,7 +428,7 @@ public final class LeaseRenewer {
 
     /** Fails all pending attempts at a node whose stream broke or timed out. */
     private void failAttempts(String node) {
-        outstanding.removeAll(node).forEach(this::tryNext);
+        outstanding.removeAll(node).forEach(attempt -> tryNext(attempt, false));
     }
 
     /** Delays a lease's next round over all nodes by a random 50% to 100% of its attempt timeout. */

@@ -21,7 +21,7 @@ final class RenewalNodeSelector {
         return nodes.get();
     }
 
-    /** Returns the alternatives after a timeout. A single address may be a proxy, behind which another stream reaches another node. */
+    /** Returns the alternatives to an unavailable node. A single address may be a proxy, behind which another stream reaches another node. */
     List<String> streams() {
         List<String> all = nodes.get();
         return all.size() > 1

@@ -83,6 +83,10 @@ final class RenewalStreamPool {
         }
     }
 
+    void onNodeUnavailable() {
+        streams.onNodeUnavailable();
+    }
+
     String describeFailure() {
         return streams.describeFailure();
     }

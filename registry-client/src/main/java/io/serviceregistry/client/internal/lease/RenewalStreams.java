@@ -28,6 +28,9 @@ public interface RenewalStreams {
     /** Cancels the stream to a node and discards its pending responses. The next request opens a new stream. */
     void reset(String node);
 
+    /** Reports that a node has not responded in time, or cannot renew leases. Never blocks. */
+    default void onNodeUnavailable() {}
+
     /** Describes why the latest renewals have failed. */
     default String describeFailure() {
         return "no node responded in time";

@@ -16,6 +16,7 @@ import io.serviceregistry.client.internal.channel.UnusedChannelCloser;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.internal.lease.RegistrationDependencies;
+import io.serviceregistry.client.internal.member.ConnectionReplacer;
 import io.serviceregistry.client.internal.member.MemberDiscovery;
 import io.serviceregistry.client.internal.member.NodeRebalancer;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
@@ -100,7 +101,15 @@ public final class ClusterConnection implements AutoCloseable {
         InstantSource wallClock = InstantSource.system();
         LeaseRenewer renewer =
                 new LeaseRenewer(scheduler, streams, selector::ringFromPreferred, RANDOM, shared.leases(), wallClock);
-        streams.deliverTo(renewer);
+        Runnable renewNow = () -> scheduler.execute(renewer::onConnectionReplaced);
+        var replacer = new ConnectionReplacer(
+                selector,
+                channels,
+                (address, timeoutNanos, isBetter) -> channels.replaceIf(address, timeoutNanos, isBetter, renewNow),
+                scheduler,
+                RANDOM);
+        selector.setFailureAction(replacer::onFailure);
+        streams.deliverTo(renewer, replacer::onFailure);
         rebalancer = new NodeRebalancer(selector, channels, scheduler, RANDOM, renewer::moveTo);
         Backoff backoff = BACKGROUND_BACKOFF;
 

@@ -306,7 +306,7 @@ public final class ReconnectingWatch {
                 return;
             }
             scheduleConnectingCheck(number, placement, false);
-            if (probe && env.nodes().ring().size() > 1) {
+            if (probe) {
                 env.probeNode().run();
             }
         });
@@ -401,9 +401,8 @@ public final class ReconnectingWatch {
         boolean suspect = env.nodes().isFromMirror(header)
                 ? cluster.isFailover() && header.getLeaderId().isEmpty()
                 : WatchFreshness.ageNanos(header) > STALE_NANOS;
-        boolean mayMove = lastResponseNanos - movedAtNanos >= STALE_NANOS
-                && env.nodes().ring().size() > 1;
-        if (suspect && mayMove) {
+        // Also with a single address, which may be a proxy.
+        if (suspect && lastResponseNanos - movedAtNanos >= STALE_NANOS) {
             log.info("Node {} is stale and may be partitioned; moving the watch to another node", node);
             movedAtNanos = lastResponseNanos;
             env.nodes().markFailed(node, lastResponseNanos);

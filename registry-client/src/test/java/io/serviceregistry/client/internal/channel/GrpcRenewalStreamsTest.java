@@ -44,7 +44,7 @@ class GrpcRenewalStreamsTest {
 
     @BeforeEach
     void connect() {
-        streams.deliverTo(renewer);
+        streams.deliverTo(renewer, () -> {});
     }
 
     @AfterEach

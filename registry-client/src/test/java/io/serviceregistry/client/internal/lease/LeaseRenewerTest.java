@@ -57,6 +57,43 @@ class LeaseRenewerTest {
         assertThat(nodes.sent()).extracting(request -> request.node()).containsExactly("proxy", "proxy#1", "proxy#1");
     }
 
+    @Test
+    void aRenewalThatFindsNoLeaderAtTheOnlyAddressIsRepeatedAtOnceOnNewStreams() {
+        ring = List.of("proxy");
+        nodes.behavior("proxy", FakeRenewalStreams.Behavior.NO_LEADER);
+        addLease(1);
+
+        scheduler.advance(TTL.dividedBy(3).plusMillis(100));
+
+        assertThat(nodes.resets()).containsExactly("proxy", "proxy#1", "proxy#2", "proxy#3", "proxy#4");
+        assertThat(nodes.sent()).hasSize(5);
+    }
+
+    @Test
+    void anOverloadAtTheOnlyAddressIsNotRepeatedAtOnce() {
+        ring = List.of("proxy");
+        nodes.behavior("proxy", FakeRenewalStreams.Behavior.RETURNS_ERROR);
+        addLease(1);
+
+        scheduler.advance(TTL.dividedBy(3).plusMillis(100));
+
+        assertThat(nodes.sent()).hasSize(1);
+        assertThat(nodes.resets()).isEmpty();
+    }
+
+    @Test
+    void aPendingRenewalIsRepeatedAsSoonAsTheConnectionIsReplaced() {
+        ring = List.of("proxy");
+        nodes.delay("proxy", Duration.ofHours(1));
+        addLease(1);
+        scheduler.advance(TTL.dividedBy(3).plusMillis(100));
+
+        renewer.onConnectionReplaced();
+        scheduler.advance(TICK.multipliedBy(2));
+
+        assertThat(listener.renewals).isOne();
+    }
+
     @Nested
     class Schedule {
 

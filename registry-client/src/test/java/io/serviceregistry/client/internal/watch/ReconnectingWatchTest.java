@@ -279,6 +279,19 @@ class ReconnectingWatchTest {
     }
 
     @Test
+    void reopensAStaleStreamAtTheOnlyAddressWhichMayBeAProxy() {
+        FakeWatchStreams.OpenedStream partitioned = streams.last();
+        selector.setRing(List.of(partitioned.node()));
+        sendSnapshot(7, "i-1");
+
+        partitioned.send(bookmark(7, 11_000));
+        scheduler.advance(SPREAD);
+
+        assertThat(partitioned.isCancelled()).isTrue();
+        assertThat(streams.last().request().getResume().getRevision()).isEqualTo(7);
+    }
+
+    @Test
     void movesAwayFromAPartitionedNodeAtALimitedRate() {
         sendSnapshot(7, "i-1");
         FakeWatchStreams.OpenedStream partitioned = streams.last();
