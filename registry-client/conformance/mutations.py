@@ -32,6 +32,11 @@ MUTATIONS = {
         "node": ("cluster !== this.#cluster", "false"),
         "go": ("cluster != r.cluster", "false"),
     },
+    "one_url_is_retried_on_a_new_connection": {
+        "python": ("            self.close_idle()\n            raise", "            raise"),
+        "node": ("nodes.length === 1", "false"),
+        "go": ("nodes == 1", "false"),
+    },
     "timeouts_grow": {
         "python": ("timeout *= 2", "timeout *= 1"),
         "node": ("timeoutMs *= 2", "timeoutMs *= 1"),

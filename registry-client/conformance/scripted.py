@@ -164,6 +164,36 @@ def timeouts_grow(client: Session, nodes: ScriptedNodes) -> None:
 
 
 @fast
+def one_url_is_retried_on_a_new_connection(client: Session, nodes: ScriptedNodes) -> None:
+    def fill_the_pool() -> list[object]:
+        lookups = [client.start("lookup", service="orders") for _ in range(2)]
+        requests = [nodes.keep_alive(nodes.expect("GET")) for _ in lookups]
+        for request in requests:
+            request.respond(instances=[])
+        equal([lookup.result(PATIENCE) for lookup in lookups], [[], []])
+        return [request.connection for request in requests]
+
+    def fail_and_expect_a_retry(pool: list[object], reason: str) -> Request:
+        failed = nodes.keep_alive(nodes.expect())
+        if reason:
+            failed.reject(503, reason)
+        retry = nodes.expect(failed.method)
+        assert retry.connection not in [*pool, failed.connection], f"a connection was reused after {reason!r}"
+        return retry
+
+    client("connect", urls=nodes.urls[:1], addresses=[])
+    for reason in "NO_QUORUM", "":  # the second node hangs
+        pool, lookup = fill_the_pool(), client.start("lookup", service="orders")
+        fail_and_expect_a_retry(pool, reason).respond(instances=[])
+        lookup.result(PATIENCE)
+    pool = fill_the_pool()
+    client("watch", service="orders")
+    fail_and_expect_a_retry(pool, "NO_QUORUM").reject(400, "INVALID_FIELD")
+    register(client, nodes, ttl=1)
+    fail_and_expect_a_retry([], "NO_LEADER").renew("RENEWED")
+
+
+@fast
 def retries_are_delayed_and_spread(client: Session, nodes: ScriptedNodes) -> None:
     fleet = [Session(client.driver, urls=nodes.urls) for _ in range(20)]
     for member in fleet:

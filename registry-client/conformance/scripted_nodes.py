@@ -8,6 +8,7 @@ import queue
 import socket
 import threading
 import time
+from collections.abc import Callable
 from http.client import parse_headers
 from typing import Any
 
@@ -38,6 +39,7 @@ class Request:
     def __init__(self, node: int, connection: socket.socket) -> None:
         self.node, self.connection, self.time = node, connection, time.monotonic()
         self.bytewise = self._streaming = False
+        self.after_response: Callable[[], None] | None = None
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         with connection.makefile("rb") as stream:
             self.method, self.path, _ = stream.readline().decode().split()
@@ -45,9 +47,11 @@ class Request:
             self.body = json.loads(stream.read(int(self.headers.get("content-length", 0))) or "{}")
 
     def send(self, status: int, text: str) -> None:
-        head = f"HTTP/1.1 {status} X\r\nconnection: close\r\ncontent-length: {len(text)}\r\n\r\n"
-        with self.connection, contextlib.suppress(OSError):
+        close = "" if self.after_response else "connection: close\r\n"
+        head = f"HTTP/1.1 {status} X\r\n{close}content-length: {len(text)}\r\n\r\n"
+        with contextlib.suppress(OSError):
             self.connection.sendall((head + text).encode())
+        (self.after_response or self.close)()
 
     def respond(self, **fields: Any) -> None:
         self.send(200, json.dumps({"header": HEADER, **fields}))
@@ -100,6 +104,12 @@ class ScriptedNodes:
         except queue.Empty:
             raise AssertionError(f"expected a {method} request, but got none") from None
         equal(request.method, method or request.method)
+        return request
+
+    def keep_alive(self, request: Request) -> Request:
+        """Keeps the connection of a request open after its response, and accepts another request on it."""
+        reader = threading.Thread(target=self._read, args=(request.node, request.connection), daemon=True)
+        request.after_response = reader.start
         return request
 
     def renew_until_another_request(self, status: str) -> Request:

@@ -117,7 +117,12 @@ func (r *retry) failed(err *Error) time.Duration {
 		r.warnedAt = time.Now()
 	}
 	nodes := len(r.client.nodes)
-	if r.failures%nodes != 0 && err.Transient() && err.Status != http.StatusTooManyRequests {
+	nodeFailed := err.Transient() && err.Status != http.StatusTooManyRequests
+	if nodeFailed && nodes == 1 {
+		// A single URL may be a load balancer, behind which only a new connection reaches another node.
+		r.client.transport.CloseIdleConnections()
+	}
+	if nodeFailed && r.failures%nodes != 0 {
 		return jitter(100*time.Millisecond, 0, 1)
 	}
 	backoff := max(125*time.Millisecond<<min(r.failures/nodes, 10), err.retryAfter)

@@ -73,6 +73,12 @@ class Transport {
     return response;
   }
 
+  closeIdle() {
+    for (const {freeSockets} of [this.#plainAgent, this.#tlsAgent]) {
+      for (const socket of Object.values(freeSockets).flat()) socket?.destroy();
+    }
+  }
+
   close() {
     this.#plainAgent.destroy();
     this.#tlsAgent.destroy();
@@ -157,7 +163,10 @@ class Retry {
       logger.warn(`${this.#task} is failing, and is being retried: ${error.message}`);
       this.#warnedAt = now;
     }
-    if (this.failures % nodes.length && error.transient && error.status !== 429) return between(0, 100);
+    const nodeFailed = error.transient && error.status !== 429;
+    // A single URL may be a load balancer, behind which only a new connection reaches another node.
+    if (nodeFailed && nodes.length === 1) this.#transport.closeIdle();
+    if (nodeFailed && this.failures % nodes.length) return between(0, 100);
     const backoff = Math.max(125 * 2 ** Math.floor(this.failures / nodes.length), error.retryAfterMs);
     return Math.min(backoff, this.maxBackoffMs) * between(1, 1.5);
   }
