@@ -243,6 +243,13 @@ final class NodeComponents {
                 clock);
         quotas.clients().backlog().attach(threads.forClientCalls(), readiness::isStarting);
         this.eventLog = new ClusterEventLog(self::status, this::peerIds, raft::isInContact, peers, clock);
+        quotas.clients()
+                .reconnects()
+                .attach(
+                        config.self().clientAddresses(),
+                        electionTimeout,
+                        conditions::leaderlessSinceNanos,
+                        eventLog::othersMayHaveQuorum);
         this.reads = new ConsistentViewProvider(
                 hooks.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
         this.admission = new AdmissionControl(readiness, auth, views, replica.barrier(), hooks::onAdmission);

@@ -44,6 +44,12 @@ record NodeConditions(RatisNode raft, DiskMonitor diskMonitor, ThreadWatchdog st
         return replica.barrier().succeededAtNanos();
     }
 
+    /** Returns the time of the last read barrier if no leader is known, or else empty. */
+    OptionalLong leaderlessSinceNanos() {
+        OptionalLong barrier = lastBarrierNanos(); // empty until Raft has started
+        return barrier.isPresent() && raft.consensus().leaderId().isEmpty() ? barrier : OptionalLong.empty();
+    }
+
     @Override
     public long snapshotIndex() {
         return raft.snapshotIndex();

@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.cluster;
 
 import io.serviceregistry.node.api.cluster.ClusterEvent.Kind;
 import io.serviceregistry.node.time.Clock;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,6 +40,7 @@ public final class ClusterEventLog {
         private boolean lost;
         private boolean known;
         private boolean stopped;
+        private boolean outsideQuorum; // the last poll found no leader there, or no process
         private long stoppedAtNanos;
         private int failedPolls;
         private int ticksUntilPoll;
@@ -112,6 +114,11 @@ public final class ClusterEventLog {
                 .toList();
     }
 
+    /** Returns false if the latest polls show that the other members have no quorum. A member that is silent may be part of one. */
+    public synchronized boolean othersMayHaveQuorum() {
+        return 2 * peers.values().stream().filter(peer -> !peer.outsideQuorum).count() > peers.size() + 1;
+    }
+
     /** Returns the current time of the wall clock that timestamps the events. */
     public long wallMillis() {
         return clock.wallMillis();
@@ -168,13 +175,24 @@ public final class ClusterEventLog {
             if (failure == null) {
                 onResponse(nodeId, peer, status);
             } else {
-                onFailure(nodeId, peer, polledAtMillis, registryTimeMillis);
+                onFailure(nodeId, peer, isRefused(failure), polledAtMillis, registryTimeMillis);
             }
         });
     }
 
+    /** Checks the message too, because a connection timeout has the same exception class. */
+    private static boolean isRefused(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ConnectException) {
+                return String.valueOf(cause.getMessage()).contains("refused");
+            }
+        }
+        return false;
+    }
+
     private synchronized void onResponse(String nodeId, PeerState peer, NodeStatusReport status) {
         peer.polling = false;
+        peer.outsideQuorum = status.leaderId().isEmpty();
         boolean restarted = peer.stopped
                 ? status.uptimeMillis() < TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - peer.stoppedAtNanos)
                 : peer.known && status.uptimeMillis() < peer.uptimeMillis;
@@ -191,8 +209,10 @@ public final class ClusterEventLog {
         peer.uptimeMillis = status.uptimeMillis();
     }
 
-    private synchronized void onFailure(String nodeId, PeerState peer, long polledAtMillis, long registryTimeMillis) {
+    private synchronized void onFailure(
+            String nodeId, PeerState peer, boolean refused, long polledAtMillis, long registryTimeMillis) {
         peer.polling = false;
+        peer.outsideQuorum = refused;
         peer.failedPolls++;
         if (peer.failedPolls == 1) {
             peer.firstFailureMillis = polledAtMillis;

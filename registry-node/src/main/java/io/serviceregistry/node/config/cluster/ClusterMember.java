@@ -2,11 +2,21 @@ package io.serviceregistry.node.config.cluster;
 
 import io.serviceregistry.node.config.value.HostPort;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A voting member of the cluster, with its addresses. */
 public record ClusterMember(String id, NodeAddresses addresses) {
     public HostPort grpc() {
         return address(PortType.GRPC);
+    }
+
+    /** Returns the {@code host:port} of the gRPC port and, if there is one, of the HTTP port. */
+    public Set<String> clientAddresses() {
+        return Stream.concat(Stream.of(grpc()), http().stream())
+                .map(HostPort::toString)
+                .collect(Collectors.toSet());
     }
 
     public HostPort peer() {

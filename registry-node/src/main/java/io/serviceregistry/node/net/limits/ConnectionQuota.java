@@ -28,6 +28,7 @@ public final class ConnectionQuota {
     private final PortLimits limits;
     private final ConnectionRejectionCounter rejections;
     private final ClientBacklog backlog;
+    private final ReconnectPolicy reconnects;
     private final AtomicLong requestBytes = new AtomicLong();
     private final SlotsByAddress waiting = new SlotsByAddress();
     private final SlotsByAddress served = new SlotsByAddress();
@@ -40,6 +41,7 @@ public final class ConnectionQuota {
         this.limits = limits;
         this.rejections = new ConnectionRejectionCounter(name, clock);
         this.backlog = new ClientBacklog(clock);
+        this.reconnects = new ReconnectPolicy(clock);
     }
 
     public String name() {
@@ -52,6 +54,10 @@ public final class ConnectionQuota {
 
     public ClientBacklog backlog() {
         return backlog;
+    }
+
+    public ReconnectPolicy reconnects() {
+        return reconnects;
     }
 
     public ConnectionRejectionCounter rejections() {

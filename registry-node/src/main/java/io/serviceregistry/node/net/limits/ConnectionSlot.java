@@ -21,6 +21,7 @@ public final class ConnectionSlot {
 
     private final ConnectionQuota quota;
     private final InetAddress address;
+    private final long openedNanos;
     private final CompletableFuture<Boolean> evicted = new CompletableFuture<>();
     private final AtomicLong requestBytes = new AtomicLong();
     private volatile @Nullable String rejection;
@@ -30,6 +31,7 @@ public final class ConnectionSlot {
     ConnectionSlot(ConnectionQuota quota, InetAddress address) {
         this.quota = quota;
         this.address = address;
+        this.openedNanos = quota.reconnects().nowNanos();
     }
 
     public PortLimits limits() {
@@ -111,6 +113,11 @@ public final class ConnectionSlot {
     public void onClosed() {
         cancelHandshakeTimer();
         quota.onClosed(this);
+    }
+
+    /** Returns the monotonic time at which the connection was accepted. May be called on any thread. */
+    public long openedNanos() {
+        return openedNanos;
     }
 
     public InetAddress address() {

@@ -5,6 +5,7 @@ import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.grpc.netty.ProtocolNegotiationEvent;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -26,6 +27,8 @@ final class ClientConnectionNegotiator implements ProtocolNegotiator {
     static final Attributes.Key<StalledReaderWatchdog> READ_WATCHDOG = Attributes.Key.create("untaken");
 
     static final Attributes.Key<ConnectionSlot> SLOT = Attributes.Key.create("seat");
+
+    static final Attributes.Key<Channel> CONNECTION = Attributes.Key.create("connection");
 
     private final ProtocolNegotiator next;
     private final Predicate<CharSequence> isStreamingPath;
@@ -50,7 +53,7 @@ final class ClientConnectionNegotiator implements ProtocolNegotiator {
                     ctx.pipeline().addFirst(new ReadBackpressureHandler()).addFirst(watchdog);
                     Http2RequestLimiter.install(ctx.channel(), http2, isStreamingPath);
                     ctx.pipeline().replace(this, null, next.newHandler(http2));
-                    ctx.fireUserEventTriggered(with(watchdog, ConnectionAcceptor.slotOf(ctx.channel()), negotiation));
+                    ctx.fireUserEventTriggered(with(watchdog, ctx.channel(), negotiation));
                 } else {
                     ctx.fireUserEventTriggered(event);
                 }
@@ -59,13 +62,14 @@ final class ClientConnectionNegotiator implements ProtocolNegotiator {
     }
 
     private static ProtocolNegotiationEvent with(
-            StalledReaderWatchdog watchdog, ConnectionSlot slot, ProtocolNegotiationEvent negotiation) {
+            StalledReaderWatchdog watchdog, Channel connection, ProtocolNegotiationEvent negotiation) {
         Attributes attributes = InternalProtocolNegotiationEvent.getAttributes(negotiation);
         return InternalProtocolNegotiationEvent.withAttributes(
                 negotiation,
                 attributes.toBuilder()
                         .set(READ_WATCHDOG, watchdog)
-                        .set(SLOT, slot)
+                        .set(SLOT, ConnectionAcceptor.slotOf(connection))
+                        .set(CONNECTION, connection)
                         .build());
     }
 

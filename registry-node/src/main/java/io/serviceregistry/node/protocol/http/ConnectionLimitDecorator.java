@@ -11,13 +11,17 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.serviceregistry.node.net.limits.ConnectionSlot;
 import io.serviceregistry.node.net.limits.PortLimitKind;
+import io.serviceregistry.node.net.limits.ReconnectPolicy;
 import io.serviceregistry.node.net.listener.ConnectionAcceptor;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Rejects requests on connections that exceed the connection limit, and limits HTTP/1 pipelining to the HTTP/2 stream limit. */
+/**
+ * Rejects requests on connections that exceed the connection limit, and limits HTTP/1 pipelining to the HTTP/2 stream limit. Also closes an
+ * HTTP/1 connection after a server error, if the {@link ReconnectPolicy} requires it.
+ */
 final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
     /** Paths that are served even under overload, so that an overloaded node stays observable and is not restarted. */
     static final Set<String> EXEMPT_PATHS = Set.of("/livez", "/readyz", "/health", "/metrics");
@@ -25,8 +29,11 @@ final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
     private static final AttributeKey<AtomicInteger> PIPELINED =
             AttributeKey.valueOf(ConnectionLimitDecorator.class, "PIPELINED");
 
-    ConnectionLimitDecorator(HttpService service) {
+    private final ReconnectPolicy reconnects;
+
+    ConnectionLimitDecorator(HttpService service, ReconnectPolicy reconnects) {
         super(service);
+        this.reconnects = reconnects;
     }
 
     @Override
@@ -48,7 +55,14 @@ final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
                 return overloaded(rejection.get());
             }
         }
-        return unwrap().serve(ctx, request);
+        HttpResponse response = unwrap().serve(ctx, request);
+        if (ctx.sessionProtocol().isMultiplex() || !reconnects.isLeaderless()) {
+            return response;
+        }
+        return response.mapHeaders(headers ->
+                headers.status().isServerError() && reconnects.closesConnection(request.authority(), slot.openedNanos())
+                        ? headers.withMutations(closing -> closing.set(HttpHeaderNames.CONNECTION, "close"))
+                        : headers);
     }
 
     private static int countOpen(Channel connection, ServiceRequestContext ctx) {

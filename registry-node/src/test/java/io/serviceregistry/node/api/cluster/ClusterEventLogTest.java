@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.cluster.ClusterEvent.Kind;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.testkit.ManualClock;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,6 +27,7 @@ class ClusterEventLogTest {
     private long term = 4;
     private List<String> held = List.of();
     private boolean ready = true;
+    private Exception cause = new ConnectException("connection timed out");
 
     private final ClusterEventLog eventLog = new ClusterEventLog(
             () -> status("n1", 1_000),
@@ -33,7 +35,7 @@ class ClusterEventLogTest {
             inContact::contains,
             (nodeId, timeout) -> uptimes.containsKey(nodeId)
                     ? CompletableFuture.completedFuture(status(nodeId, uptimes.get(nodeId)))
-                    : CompletableFuture.failedFuture(new IllegalStateException("away")),
+                    : CompletableFuture.failedFuture(new IllegalStateException("away", this.cause)),
             clock);
 
     @BeforeEach
@@ -61,6 +63,25 @@ class ClusterEventLogTest {
         uptimes.remove("n3");
         advanceSeconds(ClusterEventLog.MAX_FAILED_POLLS);
         assertThat(eventTexts()).contains("NODE_LOST n3");
+    }
+
+    @Test
+    void silentMembersMayHaveAQuorumButNotWithOneThatIsStoppedOrHasNoLeader() {
+        uptimes.remove("n3");
+        advanceSeconds(1);
+        assertThat(eventLog.othersMayHaveQuorum()).isTrue();
+
+        leader = "";
+        advanceSeconds(1);
+        assertThat(eventLog.othersMayHaveQuorum()).isFalse();
+
+        uptimes.remove("n2");
+        advanceSeconds(1);
+        assertThat(eventLog.othersMayHaveQuorum()).isTrue();
+
+        cause = new ConnectException("Connection refused");
+        advanceSeconds(1);
+        assertThat(eventLog.othersMayHaveQuorum()).isFalse();
     }
 
     @Test

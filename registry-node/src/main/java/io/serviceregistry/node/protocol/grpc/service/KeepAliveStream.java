@@ -13,21 +13,24 @@ import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.GrpcErrorMapper;
+import io.serviceregistry.node.protocol.grpc.ReconnectInterceptor;
 import io.serviceregistry.node.protocol.grpc.ResponseMemoryInterceptor;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
+import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One bidirectional stream of lease renewals. Each request gets one response, in request order.
  *
  * <p>At most {@link #MAX_OUTSTANDING} requests are pending, and no more are read while the client is not reading responses. A failed
- * renewal is reported in its response, and the stream stays open. An invalid request, a credential failure or a node shutdown closes the
- * stream after the pending responses.
+ * renewal is reported in its response, and the stream stays open. An invalid request, a credential failure, a node shutdown or a lasting
+ * lack of a leader ({@link ReconnectInterceptor}) closes the stream after the pending responses.
  *
  * <p>Each response is sent as soon as it is complete, even if the client is not reading. Once encoded, it counts as response memory
  * ({@link ResponseMemoryInterceptor}); queued here as an object, it would be several times larger and not counted.
@@ -47,6 +50,7 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     private final RegistrationOperations registrations;
     private final ResponseHeaderMapper headers;
     private final OpenKeepAliveStreams all;
+    private final BooleanSupplier closesWithoutLeader = ReconnectInterceptor.closesCurrentStream();
     private final Queue<CompletableFuture<KeepAliveResponse>> pending = new ArrayDeque<>();
     private @Nullable RuntimeException closeCause; // if set, new requests are ignored
     private int responsesSent; // since messages were last requested
@@ -178,10 +182,12 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
         KeepAliveResponse.Builder response = KeepAliveResponse.newBuilder().setCorrelationId(correlationId);
         if (renewed == null) {
             Throwable thrown = failure == null ? new IllegalStateException("neither renewed nor failed") : failure;
-            if (ApiErrors.cause(thrown) instanceof RuntimeException cause && isCredentialFailure(cause)) {
+            ErrorReason reason = UnaryResponder.reason(thrown);
+            boolean leaves = reason == ErrorReason.ERROR_REASON_NO_LEADER && closesWithoutLeader.getAsBoolean();
+            if (ApiErrors.cause(thrown) instanceof RuntimeException cause && (leaves || isCredentialFailure(cause))) {
                 setCloseCause(cause);
             }
-            return response.setError(UnaryResponder.reason(thrown)).build();
+            return response.setError(reason).build();
         }
         return response.setHeader(headers.of(renewed.position()))
                 .addAllExceptions(RenewalMapper.exceptions(leaseIds, renewed))

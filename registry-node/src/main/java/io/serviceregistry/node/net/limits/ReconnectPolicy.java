@@ -1,0 +1,88 @@
+package io.serviceregistry.node.net.limits;
+
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node without a leader makes a client reconnect after a failed request. A client that knows only a load balancer may
+ * retry on the same connection or stream, which never reaches another node.
+ *
+ * <p>The node does nothing if it knows that the other members have no quorum either. If they are silent, it cannot tell a partition from
+ * their loss. So it ends no watch or read, and limits the reconnects: they follow the clients' own failures, spare the clients that use the
+ * node's own address, and stop after a few seconds.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+public final class ReconnectPolicy {
+
+    /** Covers the detection of a failed leader, and an election with one split vote. */
+    private static final int ELECTION_TIMEOUTS = 3;
+
+    /**
+     * The time after an election in which a new connection may still have come here by chance. The node is ready for three more seconds,
+     * and a load balancer needs two to notice the change. A later connection suggests that no node is ready.
+     */
+    private static final long DETECTION_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private record Node(
+            Set<String> addresses,
+            long electionNanos,
+            Supplier<OptionalLong> leaderlessSince,
+            BooleanSupplier othersMayHaveQuorum) {}
+
+    private final Clock clock;
+    private volatile Node node = new Node(Set.of(), 0, OptionalLong::empty, () -> false);
+
+    public ReconnectPolicy(Clock clock) {
+        this.clock = clock;
+    }
+
+    /**
+     * Enables the policy.
+     *
+     * @param addresses the {@code host:port} that this node advertises for each of its client ports
+     * @param leaderlessSince supplies the monotonic time of the last contact with a quorum, or empty while a leader is known
+     */
+    public void attach(
+            Set<String> addresses,
+            Duration electionTimeout,
+            Supplier<OptionalLong> leaderlessSince,
+            BooleanSupplier othersMayHaveQuorum) {
+        node = new Node(
+                Set.copyOf(addresses),
+                ELECTION_TIMEOUTS * electionTimeout.toNanos(),
+                leaderlessSince,
+                othersMayHaveQuorum);
+    }
+
+    public boolean isLeaderless() {
+        return node.leaderlessSince().get().isPresent();
+    }
+
+    /** Returns true if a renewal stream should be closed. The authority is the {@code host:port} that its client has dialed. */
+    public boolean closesStream(@Nullable String authority) {
+        return findOutageStart(authority).isPresent();
+    }
+
+    /** Returns true if a connection should accept no further requests. */
+    public boolean closesConnection(@Nullable String authority, long openedNanos) {
+        OptionalLong start = findOutageStart(authority);
+        return start.isPresent() && openedNanos - start.getAsLong() < node.electionNanos() + DETECTION_NANOS;
+    }
+
+    long nowNanos() {
+        return clock.monotonicNanos();
+    }
+
+    private OptionalLong findOutageStart(@Nullable String authority) {
+        OptionalLong start = node.leaderlessSince().get();
+        boolean lasting = start.isPresent() && nowNanos() - start.getAsLong() >= node.electionNanos();
+        boolean direct = authority != null && node.addresses().contains(authority);
+        return lasting && !direct && node.othersMayHaveQuorum().getAsBoolean() ? start : OptionalLong.empty();
+    }
+}

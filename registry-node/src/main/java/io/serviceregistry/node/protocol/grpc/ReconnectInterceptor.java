@@ -1,0 +1,74 @@
+package io.serviceregistry.node.protocol.grpc;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.netty.channel.Channel;
+import io.serviceregistry.node.net.limits.ReconnectPolicy;
+import io.serviceregistry.node.net.listener.ConnectionAcceptor;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.proto.v1.ErrorReason;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Sends GOAWAY after a call has failed for lack of a leader, if the {@link ReconnectPolicy} requires it. The open calls of the connection
+ * continue, and the client makes its next call on a new one.
+ */
+public final class ReconnectInterceptor implements ServerInterceptor {
+
+    private static final Context.Key<BooleanSupplier> CLOSES_STREAM =
+            Context.keyWithDefault("closes-stream", () -> false);
+
+    private final ReconnectPolicy policy;
+
+    ReconnectInterceptor(ReconnectPolicy policy) {
+        this.policy = policy;
+    }
+
+    /** Returns a test of whether the current bidirectional stream should be closed after a request has failed for lack of a leader. */
+    public static BooleanSupplier closesCurrentStream() {
+        return CLOSES_STREAM.get();
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        ServerCall<Q, A> observed = new SimpleForwardingServerCall<>(call) {
+            @Override
+            public void close(Status status, Metadata trailers) {
+                if (lacksLeader(status)) {
+                    closeConnection(call);
+                }
+                super.close(status, trailers);
+            }
+        };
+        if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+            return next.startCall(observed, headers);
+        }
+        Context context = Context.current().withValue(CLOSES_STREAM, () -> policy.closesStream(call.getAuthority()));
+        return Contexts.interceptCall(context, observed, headers, next);
+    }
+
+    private static boolean lacksLeader(Status status) {
+        Throwable cause = status.getCause();
+        if (status.getCode() != Status.Code.UNAVAILABLE || cause == null) {
+            return false;
+        }
+        ErrorReason reason = ApiErrors.describe(cause).reason();
+        return reason == ErrorReason.ERROR_REASON_NO_LEADER || reason == ErrorReason.ERROR_REASON_NO_QUORUM;
+    }
+
+    private void closeConnection(ServerCall<?, ?> call) {
+        Channel connection = Objects.requireNonNull(call.getAttributes().get(ClientConnectionNegotiator.CONNECTION));
+        if (policy.closesConnection(
+                call.getAuthority(), ConnectionAcceptor.slotOf(connection).openedNanos())) {
+            var unused = connection.close(); // gRPC waits for the open calls, without a time limit
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.serviceregistry.node.net.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.testkit.ManualClock;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ReconnectPolicyTest {
+
+    private static final String BALANCER = "registry:7400";
+
+    private final ManualClock clock = new ManualClock();
+    private final ReconnectPolicy policy = new ReconnectPolicy(clock);
+    private final long startNanos = clock.monotonicNanos();
+    private OptionalLong leaderlessSince = OptionalLong.of(startNanos);
+    private boolean othersMayHaveQuorum = true;
+
+    ReconnectPolicyTest() {
+        policy.attach(Set.of("n1:7401"), Duration.ofSeconds(1), () -> leaderlessSince, () -> othersMayHaveQuorum);
+    }
+
+    @Test
+    void clientsReconnectOnlyBetweenTheTimeOfAnElectionAndTheReturnOfALeader() {
+        clock.advance(Duration.ofMillis(2_999));
+        assertCloses(BALANCER, false);
+
+        clock.advance(Duration.ofMillis(1));
+        assertCloses(BALANCER, true);
+
+        leaderlessSince = OptionalLong.empty();
+        assertCloses(BALANCER, false);
+    }
+
+    @Test
+    void noClientReconnectsIfNoOtherNodeCanHaveALeader() {
+        othersMayHaveQuorum = false;
+        clock.advance(Duration.ofSeconds(5));
+
+        assertCloses(BALANCER, false);
+    }
+
+    @Test
+    void aClientThatDialsTheNodeItselfKeepsItsConnection() {
+        clock.advance(Duration.ofSeconds(5));
+
+        assertCloses("n1:7401", false);
+    }
+
+    @Test
+    void aConnectionThatArrivesAfterLoadBalancersHaveNoticedTheOutageStaysOpen() {
+        clock.advance(Duration.ofMillis(7_999));
+        long earlyNanos = clock.monotonicNanos();
+        clock.advance(Duration.ofMillis(1));
+        long lateNanos = clock.monotonicNanos();
+        clock.advance(Duration.ofHours(1));
+
+        assertThat(policy.closesConnection(BALANCER, earlyNanos)).isTrue();
+        assertThat(policy.closesConnection(BALANCER, lateNanos)).isFalse();
+        assertThat(policy.closesStream(BALANCER)).isTrue();
+    }
+
+    private void assertCloses(String authority, boolean expected) {
+        assertThat(policy.closesStream(authority)).isEqualTo(expected);
+        assertThat(policy.closesConnection(authority, startNanos)).isEqualTo(expected);
+    }
+}
