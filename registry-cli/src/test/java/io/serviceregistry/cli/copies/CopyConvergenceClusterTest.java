@@ -48,7 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks CopiesConverge on three node processes with access control. The seed chooses the order of the faults, the nodes that they hit, the
  * changes of the data, and whether the copies may catch up between two faults. The copies connect through proxies, and the writer directly.
  */
-@LongForm
 class CopyConvergenceClusterTest {
     /** The time that the guarantee states. */
     private static final Duration CONVERGENCE = Duration.ofSeconds(60);
@@ -121,12 +120,22 @@ class CopyConvergenceClusterTest {
     }
 
     @Test
-    void everyCopyEqualsAFreshReadAfterAnySequenceOfFaults() {
-        SeededProperty.checkOnCluster(
-                getClass(), seed -> assertThatCode(() -> run(seed)).doesNotThrowAnyException());
+    void everyCopyEqualsAFreshReadAfterAGrantChangeAndAPartition() {
+        check(Fault.NARROW_GRANT, Fault.PARTITION_COPIES);
     }
 
-    private void run(long seed) throws Exception {
+    @Test
+    @LongForm
+    void everyCopyEqualsAFreshReadAfterAnySequenceOfFaults() {
+        check(Fault.values());
+    }
+
+    private void check(Fault... kinds) {
+        SeededProperty.checkOnCluster(
+                getClass(), seed -> assertThatCode(() -> run(seed, kinds)).doesNotThrowAnyException());
+    }
+
+    private void run(long seed, Fault... kinds) throws Exception {
         random = new Random(seed);
         writer.setGrant(GrantRequest.of(reader, rules(FULL_GRANT)));
         changeData();
@@ -160,7 +169,7 @@ class CopyConvergenceClusterTest {
             lock = copies.client().locks().watch(LOCK, holder -> {});
             awaitConvergence(copies.client(), readers);
 
-            List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+            List<Fault> faults = new ArrayList<>(List.of(kinds));
             Collections.shuffle(faults, random);
             for (Fault fault : faults) {
                 history.add(fault);
