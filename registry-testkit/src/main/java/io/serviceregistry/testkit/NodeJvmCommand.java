@@ -39,7 +39,11 @@ public record NodeJvmCommand(Path javaHome, String classPath, String mainClass, 
 
     /** Returns the node of the checkout that contains the working directory, tuned for fast starts. */
     public static NodeJvmCommand forTests() {
-        return ofCheckout(enclosingCheckout()).withFastStartFlags().withClassArchive();
+        return ofEnclosingCheckout().withClassArchive();
+    }
+
+    static NodeJvmCommand ofEnclosingCheckout() {
+        return ofCheckout(enclosingCheckout()).withFastStartFlags();
     }
 
     /** Returns a copy for short-lived nodes that restart often: C1 only, so that a restart uses little CPU. */

@@ -47,6 +47,12 @@ public class NodeProcesses implements AutoCloseable {
         return new NodeProcesses("test", nodes, directory.toAbsolutePath(), NodeJvmCommand.forTests(), environment);
     }
 
+    /** Returns a planned cluster for the only test of a build, whose few starts take less time than creating the class archive. */
+    public static NodeProcesses plannedWithoutClassArchive(int nodes, Path directory) {
+        return new NodeProcesses(
+                "test", nodes, directory.toAbsolutePath(), NodeJvmCommand.ofEnclosingCheckout(), NodeEnvironment.LOOPBACK);
+    }
+
     /** Starts a cluster for a test on 127.0.0.1 and waits until it listens. */
     public static NodeProcesses started(int nodes, Path directory) {
         return started(nodes, directory, "");

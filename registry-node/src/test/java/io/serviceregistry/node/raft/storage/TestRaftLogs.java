@@ -51,8 +51,7 @@ final class TestRaftLogs {
                 // Saved as a crash would leave them, because closing the log removes the padding.
                 written.add(Files.readAllBytes(file));
             }
-            CacheEvictionStopper.stop(log);
-            log.close();
+            close(log);
             for (Path file : files(root.resolve("current"))) {
                 Files.delete(file);
             }
@@ -90,9 +89,19 @@ final class TestRaftLogs {
                 log.open(-1, null);
                 return log.getNextIndex() - 1;
             } finally {
-                CacheEvictionStopper.stop(log);
-                log.close();
+                close(log);
             }
+        }
+    }
+
+    /** Closes an idle log. The interrupt keeps Ratis from waiting a second for its worker thread, which then ends by itself. */
+    private static void close(SegmentedRaftLog log) throws IOException {
+        CacheEvictionStopper.stop(log);
+        Thread.currentThread().interrupt();
+        try {
+            log.close();
+        } finally {
+            Thread.interrupted();
         }
     }
 
