@@ -18,15 +18,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests clients that reach three real nodes only through the example configuration of HAProxy. */
+/** Tests clients that reach three real nodes only through the example configurations of HAProxy or nginx, or a TCP load balancer. */
 @LongForm
 class HungNodeBehindProxyClusterTest {
 
-    private final List<Integer> ports = FreePorts.find(2);
+    /** The gRPC ports of the three proxies, followed by the HTTP ports of HAProxy and nginx. */
+    private final List<Integer> ports = FreePorts.find(5);
+
     private final List<RegistryClient> clients = new ArrayList<>();
 
     @TempDir
@@ -38,16 +42,18 @@ class HungNodeBehindProxyClusterTest {
                         .withHttp(3)
                         .startAndAwait();
                 ClusterObserver observer = new ClusterObserver(nodes);
-                ServerProcess proxy = startProxy(nodes)) {
+                ServerProcess haproxy = startHaproxy(nodes);
+                ServerProcess nginx = startNginx(nodes)) {
             List<Registration> registrations =
-                    IntStream.range(0, 20).mapToObj(this::register).toList();
+                    IntStream.range(0, 30).mapToObj(this::register).toList();
             awaitRenewals(registrations, 2);
             String follower = observer.leader().orElseThrow().equals("n1") ? "n2" : "n1";
 
             nodes.process(follower).pause();
             awaitRenewals(registrations, 7);
 
-            proxy.requireAlive();
+            haproxy.requireAlive();
+            nginx.requireAlive();
             assertThat(registrations)
                     .extracting(Registration::counters)
                     .allMatch(counters -> counters.recoveries() == 0 && counters.reRegistrations() == 0);
@@ -58,7 +64,7 @@ class HungNodeBehindProxyClusterTest {
 
     private Registration register(int number) {
         RegistryClient client = RegistryClient.builder()
-                .addresses("127.0.0.1:" + ports.get(0))
+                .addresses("127.0.0.1:" + ports.get(number % 3))
                 .learnMembers(false)
                 .build();
         clients.add(client);
@@ -72,21 +78,60 @@ class HungNodeBehindProxyClusterTest {
                         .allMatch(registration -> registration.counters().renewals() >= count));
     }
 
-    private ServerProcess startProxy(NodeProcesses nodes) throws IOException {
-        String text = Files.readString(Path.of("../cluster-config/proxies/haproxy.cfg"))
-                .replace("bind :7400", "bind 127.0.0.1:" + ports.get(0))
-                .replace("bind :7500", "bind 127.0.0.1:" + ports.get(1));
+    /** Adds a TCP load balancer to the example. Like a Kubernetes Service, it checks readiness and keeps open connections. */
+    private ServerProcess startHaproxy(NodeProcesses nodes) throws IOException {
+        String text = example("haproxy.cfg") + """
+                defaults
+                    mode tcp
+                    timeout connect 2s
+                    timeout client 1h
+                    timeout server 1h
+                listen tcp
+                    bind 127.0.0.1:%d
+                    balance roundrobin
+                    option httpchk GET /readyz
+                    default-server check inter 2s fall 2 rise 1
+                    server n1 127.0.0.1:7401 port 7501
+                    server n2 127.0.0.1:7402 port 7502
+                    server n3 127.0.0.1:7403 port 7503
+                """.formatted(ports.get(2));
+        text = text.replace("bind :7400", "bind 127.0.0.1:" + ports.get(0))
+                .replace("bind :7500", "bind 127.0.0.1:" + ports.get(3));
+        return start("haproxy", withNodes(text, nodes), "-db", "-f");
+    }
+
+    private ServerProcess startNginx(NodeProcesses nodes) throws IOException {
+        String text = example("nginx.conf")
+                .replace("listen 7400", "listen 127.0.0.1:" + ports.get(1))
+                .replace("listen 7500", "listen 127.0.0.1:" + ports.get(4));
+        String temporary = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+                .map(kind -> kind + "_temp_path " + directory.resolve(kind) + ";\n")
+                .collect(Collectors.joining());
+        String whole = "daemon off; master_process off; pid %s; events {} http { access_log off;%n%s%s}"
+                .formatted(directory.resolve("nginx.pid"), temporary, withNodes(text, nodes));
+        return start("nginx", whole, "-e", "stderr", "-c");
+    }
+
+    private ServerProcess start(String program, String config, String... options) throws IOException {
+        List<String> command = new ArrayList<>(List.of(program));
+        command.addAll(List.of(options));
+        command.add(
+                Files.writeString(directory.resolve(program + ".conf"), config).toString());
+        return ServerProcess.start(program, command, directory, directory.resolve(program + ".log"));
+    }
+
+    private static String example(String name) throws IOException {
+        return Files.readString(Path.of("../cluster-config/proxies", name));
+    }
+
+    private static String withNodes(String config, NodeProcesses nodes) {
+        String text = config;
         for (int n = 1; n <= 3; n++) {
             String http = nodes.httpAddresses().get(n - 1);
             text = text.replace("127.0.0.1:740" + n, nodes.address("n" + n))
                     .replace("127.0.0.1:750" + n, http)
                     .replace("port 750" + n, "port " + http.replaceAll(".*:", ""));
         }
-        Path file = Files.writeString(directory.resolve("haproxy.cfg"), text);
-        return ServerProcess.start(
-                "haproxy",
-                List.of("haproxy", "-db", "-f", file.toString()),
-                directory,
-                directory.resolve("haproxy.log"));
+        return text;
     }
 }
