@@ -178,6 +178,7 @@ class Proxy:
     def __init__(self, port: int) -> None:
         self.muted = False
         self._sockets: list[socket.socket] = []
+        self._hung: list[socket.socket] = []
         listener = cleanup.enter_context(socket.create_server(("127.0.0.1", 0)))
         self.address = f"127.0.0.1:{listener.getsockname()[1]}"
         threading.Thread(target=self._accept, args=(listener, port), daemon=True).start()
@@ -188,6 +189,10 @@ class Proxy:
         for each in sockets:
             with contextlib.suppress(OSError):
                 each.shutdown(socket.SHUT_RDWR)
+
+    def hang(self) -> None:
+        """Discards all data of the open connections, and forwards new ones, like a load balancer with a hung node."""
+        self._hung = list(self._sockets)
 
     def _accept(self, listener: socket.socket, port: int) -> None:
         with contextlib.suppress(OSError):
@@ -200,6 +205,6 @@ class Proxy:
     def _copy(self, source: socket.socket, target: socket.socket, responses: bool) -> None:
         with contextlib.suppress(OSError):
             while data := source.recv(65536):
-                if not (responses and self.muted):
+                if not (responses and self.muted) and source not in self._hung:
                     target.sendall(data)
             target.shutdown(socket.SHUT_RDWR)

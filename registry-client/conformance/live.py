@@ -53,6 +53,23 @@ def a_lost_response_grants_no_second_lease(space: Namespace) -> None:
 
 
 @scenario
+def a_client_with_one_address_leaves_a_hung_node(space: Namespace) -> None:
+    proxy = space.proxies()[0]
+    client = space.connect([proxy])
+    client.register()
+    client("watch", service="orders")
+    client.await_instances("a")
+    concurrently(lambda _: client("lookup", service="orders"), range(8))  # leaves idle connections
+    space.await_renewals()
+    proxy.hang()
+    space.await_renewals()
+    equal(space.get()["lapses"], 0)
+    space.add("b")
+    equal(client("lookup", service="orders"), ["a", "b"])
+    client.await_instances("a b")
+
+
+@scenario
 def an_idle_view_resumes(space: Namespace) -> None:
     proxy = space.proxies()[0]
     client = space.connect([proxy])
