@@ -67,7 +67,7 @@ public abstract class FaultScenario extends RobustnessScenario {
 
     /**
      * Reports the violations that the workload and the monitoring have found. Unless the run has failed already, first
-     * verifies that the cluster recovers, every node has all acknowledged writes, no renewed lease has expired, and the
+     * verifies that the cluster recovers, it passes the {@link RedundancyCheck}, every node has all acknowledged writes, no renewed lease has expired, and the
      * state digests match.
      */
     protected final void checkFinalState() {
@@ -91,6 +91,12 @@ public abstract class FaultScenario extends RobustnessScenario {
         }
         if (!load().awaitProgress()) {
             report.violated("Availability", "a node does not serve although the cluster is healthy");
+        }
+        progress("pausing each node in turn");
+        report.addAll(RedundancyCheck.run(cluster.cluster(), cluster.calls(), cluster::markFaulty).stream()
+                .toList());
+        if (!report.isClean() || !awaitRecovery("after each node was paused")) {
+            return;
         }
         if (!plan.has(Mode.LIGHT_LOAD)) {
             // A lease whose renewal was lost in the last fault expires within one TTL.

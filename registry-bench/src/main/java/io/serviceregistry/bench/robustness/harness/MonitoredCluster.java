@@ -138,6 +138,17 @@ public class MonitoredCluster implements AutoCloseable {
         }
     }
 
+    /** Runs the {@link RedundancyCheck} unless the run has failed already, and waits until the cluster is healthy again. */
+    public final void checkRedundancy(RobustnessReport report) {
+        if (report.isClean()) {
+            report.addAll(
+                    RedundancyCheck.run(cluster, calls(), node -> {}).stream().toList());
+        }
+        if (report.isClean()) {
+            awaitHealthy("after each node was paused");
+        }
+    }
+
     /** Marks the cluster as closed, and returns true if it was not closed before. */
     final synchronized boolean markClosed() {
         boolean first = !closed;

@@ -2,8 +2,10 @@ package io.serviceregistry.bench.robustness.operator;
 
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
+import io.serviceregistry.bench.robustness.harness.RedundancyCheck;
 import io.serviceregistry.bench.robustness.harness.RobustnessScenario;
 import io.serviceregistry.bench.robustness.inject.SeededShuffle;
+import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -94,7 +96,19 @@ public final class OperatorScenario extends RobustnessScenario {
         if (recording != null) {
             progress("running the final checks");
             recording.awaitProgress();
+            checkRedundancy();
             recording.finish();
+        }
+    }
+
+    private void checkRedundancy() {
+        if (report.isClean()) {
+            List<SingleNodeClient> members = cluster.members().stream()
+                    .map(node -> machines.get(node).client())
+                    .toList();
+            report.addAll(RedundancyCheck.run(machines.processes(), members, node -> {}).stream()
+                    .toList());
+            Objects.requireNonNull(recording).awaitProgress();
         }
     }
 

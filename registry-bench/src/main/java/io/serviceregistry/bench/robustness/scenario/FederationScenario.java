@@ -134,11 +134,13 @@ public final class FederationScenario extends RobustnessScenario {
                     new DatacenterFailoverCheck(any(east.calls()), any(west.calls()), random.split(), report)) {
                 failover.run(this::awaitMirrors);
             }
+            west.checkRedundancy(report);
             ExportedLog remoteLog = wipeRemote();
 
             progress("checking the history");
             load.close();
             history.close();
+            east.checkRedundancy(report);
             Predicate<String> exported =
                     service -> !plan.has(Mode.SECURE) || service.startsWith(MirrorWorkload.EXPORTED_PREFIX);
             var link = new MirrorChecker.Link(TwoDatacenters.WEST, foundingId, exported, STALE_AFTER);

@@ -109,6 +109,7 @@ public final class MassExpiryScenario extends RobustnessScenario {
             report.count("renewals of live leases meanwhile", probe.summary());
             report.count("expiries of " + LIVE_LEASES + " live leases", violations.size());
         }
+        cluster.checkRedundancy(report);
         report.addAll(cluster.digests().violations());
     }
 

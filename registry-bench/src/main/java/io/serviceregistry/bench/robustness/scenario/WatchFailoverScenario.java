@@ -94,6 +94,7 @@ public final class WatchFailoverScenario extends RobustnessScenario {
             report.count("writes", load.writes());
             verify(client, library);
         }
+        cluster.checkRedundancy(report);
     }
 
     /** Returns a random node that has not been killed, so that watches do not wait for a connection that cannot be established. */
