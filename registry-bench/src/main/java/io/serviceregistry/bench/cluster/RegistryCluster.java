@@ -74,8 +74,9 @@ public final class RegistryCluster extends NodeProcesses {
         return this;
     }
 
-    public RegistryCluster withKeyValueStore() {
-        withSettings(id -> "kv:\n  enabled: true\n");
+    /** @param keys further settings of the section {@code kv}, each as "key: value" */
+    public RegistryCluster withKeyValueStore(String... keys) {
+        withSettings(id -> "kv:\n  enabled: true\n  " + String.join("\n  ", keys) + '\n');
         return this;
     }
 

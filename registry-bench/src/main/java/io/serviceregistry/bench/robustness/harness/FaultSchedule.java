@@ -85,6 +85,14 @@ public record FaultSchedule(List<FaultType> kinds, int faults, boolean targetsLe
         };
     }
 
+    /** Returns an empty schedule for {@code SlowFollowerSnapshotScenario}, without faults if disks cannot be slowed down. */
+    public static Factory slowLogs(int faults) {
+        return environment -> {
+            boolean possible = environment.checkAvailable("slow disks", Strace.unavailableReason());
+            return new FaultSchedule(List.of(), possible ? faults : 0, false, false);
+        };
+    }
+
     /** Returns a schedule of {@code faults} faults, drawn from all types that this machine supports. */
     public static Factory storm(FaultTestSettings plan, int faults) {
         return environment -> {

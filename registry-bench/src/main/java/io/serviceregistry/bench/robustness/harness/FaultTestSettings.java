@@ -36,6 +36,8 @@ public record FaultTestSettings(
         SECURE,
         /** Also writes concurrently through the Consul, Eureka and REST APIs. */
         HTTP_WRITERS,
+        /** Raises the limit on the bytes written to keys per second, so that key writes can fill log segments quickly. */
+        BULK_KEY_WRITES,
         /** Runs no auto-renewed or late-renewed leases, and fewer clients and reads. */
         LIGHT_LOAD
     }
@@ -66,7 +68,10 @@ public record FaultTestSettings(
 
     /** Configures the cluster without starting it. */
     public RegistryCluster newCluster(NodeEnvironment site) {
-        return new RegistryCluster(RegistryCluster.ID, nodes, directory, java, settings, site).withKeyValueStore();
+        RegistryCluster cluster = new RegistryCluster(RegistryCluster.ID, nodes, directory, java, settings, site);
+        return has(Mode.BULK_KEY_WRITES)
+                ? cluster.withKeyValueStore("max-write-size-per-second: 100MB")
+                : cluster.withKeyValueStore();
     }
 
     public boolean has(Mode mode) {

@@ -27,7 +27,7 @@ public final class RedundancyCheck {
     /** Covers an election on a busy machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    private static final Duration DEADLINE = Duration.ofSeconds(1);
+    private static final Duration DEADLINE = Duration.ofSeconds(3);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
     private RedundancyCheck() {}

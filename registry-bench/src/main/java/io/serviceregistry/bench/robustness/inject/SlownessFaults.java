@@ -45,6 +45,11 @@ public final class SlownessFaults {
 
     private SlownessFaults() {}
 
+    /** Delays the fsyncs of the nodes' Raft logs, but not those of a received snapshot. Returns the action that ends the delay. */
+    public static Runnable delayLogFsyncs(FaultTargetCluster target, List<String> nodes, Duration delay) {
+        return delayCalls("fdatasync", target, nodes, delay);
+    }
+
     private static InjectedFault untilHealed(Runnable... heals) {
         return InjectedFault.of(Duration.ZERO, () -> List.of(heals).forEach(Runnable::run));
     }
@@ -70,10 +75,14 @@ public final class SlownessFaults {
     }
 
     private static Runnable delayFsyncs(FaultTargetCluster target, List<String> nodes, Duration delay) {
+        return delayCalls("fsync,fdatasync", target, nodes, delay);
+    }
+
+    private static Runnable delayCalls(String calls, FaultTargetCluster target, List<String> nodes, Duration delay) {
         nodes.forEach(target::markFaulty);
-        String inject = "inject=fsync,fdatasync:delay_enter=" + delay.toMillis() * 1_000;
+        String inject = "inject=" + calls + ":delay_enter=" + delay.toMillis() * 1_000;
         List<Strace> traces = nodes.stream()
-                .map(node -> Strace.attach(target.process(node).pid(), "-e", "trace=fsync,fdatasync", "-e", inject))
+                .map(node -> Strace.attach(target.process(node).pid(), "-e", "trace=" + calls, "-e", inject))
                 .toList();
         return () -> traces.forEach(Strace::close);
     }

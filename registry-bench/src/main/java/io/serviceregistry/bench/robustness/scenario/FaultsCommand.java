@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
         })
 public final class FaultsCommand implements Callable<Integer> {
     private static final String SECURE_SCENARIOS =
-            "leader, outage, churn, power, partial-power, damage, storm and federation";
+            "leader, outage, churn, power, partial-power, damage, snapshots, storm and federation";
 
     enum ScenarioName {
         LEADER,
@@ -54,6 +54,7 @@ public final class FaultsCommand implements Callable<Integer> {
         POWER,
         PARTIAL_POWER,
         DAMAGE,
+        SNAPSHOTS,
         WATCH,
         STORM,
         DEGRADED,
@@ -81,6 +82,7 @@ public final class FaultsCommand implements Callable<Integer> {
                 "power: power cuts of all nodes at once, which tear unsynced writes; needs root and loop devices.",
                 "partial-power: power cuts of one node, and of the other nodes just after a vote.",
                 "damage: random damage to a file of one node, while another node is down or partitioned.",
+                "snapshots: followers with slow disks receive snapshots while entries wait for fsync; needs strace.",
                 "watch: 100 watches on 50 busy services while nodes are killed.",
                 "storm: a random mix of process, disk, clock and network faults, one or two at a time.",
                 "degraded: slow disks and links, hung and starved processes and blocked ports; checks progress too.",
@@ -109,7 +111,7 @@ public final class FaultsCommand implements Callable<Integer> {
     @Option(names = "--cuts", description = "Power cuts (power, partial-power).")
     private int cuts = 30;
 
-    @Option(names = "--faults", description = "Faults to inject (storm, degraded, damage, operator).")
+    @Option(names = "--faults", description = "Faults to inject (storm, degraded, damage, snapshots, operator).")
     private int faults = 60;
 
     @Option(
@@ -226,6 +228,7 @@ public final class FaultsCommand implements Callable<Integer> {
             case POWER -> new PowerLossScenario(plan, cuts).run();
             case PARTIAL_POWER -> new FaultScheduleRunner(plan, FaultSchedule.power(cuts)).run();
             case DAMAGE -> new FileCorruptionScenario(plan, faults).run();
+            case SNAPSHOTS -> new SlowFollowerSnapshotScenario(plan, faults).run();
             case WATCH -> new WatchFailoverScenario(plan, duration()).run();
             case STORM -> new FaultScheduleRunner(plan, FaultSchedule.storm(plan, faults)).run();
             case DEGRADED -> new DegradedScenario(plan, faults).run();
@@ -243,7 +246,7 @@ public final class FaultsCommand implements Callable<Integer> {
             case LEADER -> " --kills %d --pauses %d --isolations %d".formatted(kills(), pauses, isolations);
             case OUTAGE -> "";
             case POWER, PARTIAL_POWER -> " --cuts " + cuts;
-            case STORM, DEGRADED, DAMAGE -> " --faults " + faults;
+            case STORM, DEGRADED, DAMAGE, SNAPSHOTS -> " --faults " + faults;
             case OPERATOR ->
                 " --faults " + faults
                         + (mistakes.equals(List.of(OperatorMistake.values()))

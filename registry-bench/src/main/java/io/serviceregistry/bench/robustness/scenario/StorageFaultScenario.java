@@ -20,18 +20,21 @@ import java.util.concurrent.TimeUnit;
  * It has no lease-renewing clients, which need several fault-free seconds before and after the faults.
  */
 abstract class StorageFaultScenario extends FaultScenario {
-    private static final String SETTINGS = """
-        raft:
-          snapshot-entries: 300
-          preserved-log-entries: 500
-          log-segment-size: 2MB
-        """;
-
     /** The interval between copies to the log archive. It is far shorter than the time until the nodes purge a new entry. */
     private static final long ARCHIVE_INTERVAL_MILLIS = 250;
 
     StorageFaultScenario(FaultTestSettings plan, FaultSchedule.Factory schedule) {
-        super(plan.with(Mode.LIGHT_LOAD).plusSettings(SETTINGS), schedule);
+        this(plan, schedule, 300, 500);
+    }
+
+    StorageFaultScenario(
+            FaultTestSettings plan, FaultSchedule.Factory schedule, int snapshotEntries, int preservedEntries) {
+        super(plan.with(Mode.LIGHT_LOAD).plusSettings("""
+                raft:
+                  snapshot-entries: %d
+                  preserved-log-entries: %d
+                  log-segment-size: 2MB
+                """.formatted(snapshotEntries, preservedEntries)), schedule);
     }
 
     /** Injects a fault into a healthy cluster, then restarts and reconnects all nodes. Faults are numbered from 1. */
