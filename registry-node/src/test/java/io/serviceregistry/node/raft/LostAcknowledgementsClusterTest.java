@@ -32,6 +32,7 @@ class LostAcknowledgementsClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int IN_FLIGHT = 4;
 
+    private final AtomicReference<Duration> nextDelay = new AtomicReference<>(Duration.ZERO);
     private final AtomicLong lostUpTo = new AtomicLong(-1);
 
     private final AtomicReference<ServerCall<?, ?>> latestStream = new AtomicReference<>();
@@ -49,6 +50,10 @@ class LostAcknowledgementsClusterTest {
                                 super.sendMessage(message);
                             } else if (reply.getMatchIndex() > lostUpTo.get() && !stuckStreams.contains(call)) {
                                 latestStream.set(call);
+                                Duration delay = nextDelay.getAndSet(Duration.ZERO);
+                                if (!delay.isZero()) {
+                                    await().pollDelay(delay).atMost(LONG).until(() -> true);
+                                }
                                 super.sendMessage(message);
                             }
                         }
@@ -96,6 +101,16 @@ class LostAcknowledgementsClusterTest {
         assertThat(node.stalledMembers()).as("n3 never started").containsExactly("n3");
     }
 
+    /** A leader that is not ready proposes nothing, so it would not learn of an acknowledgement that a replacement has lost. */
+    @Test
+    void aNewLeaderWaitsForTheFirstAcknowledgementOfASlowDisk() {
+        nextDelay.set(Duration.ofSeconds(7));
+
+        start(settings -> new TestRaftMember(settings, List.of()));
+
+        assertThat(leader.member().node().replacedStreams()).isZero();
+    }
+
     @Test
     @LongForm
     void aLeaderStepsDownIfNewStreamsDoNotHelp() {
@@ -106,9 +121,9 @@ class LostAcknowledgementsClusterTest {
 
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(node.stalledMembers()).containsExactly("n2", "n3"));
-        await().atMost(LONG).until(() -> node.consensus().term() > term);
+        await().atMost(LONG.multipliedBy(2)).until(() -> node.consensus().term() > term);
 
-        assertThat(node.replacedStreams()).isGreaterThanOrEqualTo(3);
+        assertThat(node.replacedStreams()).isGreaterThanOrEqualTo(4);
     }
 
     @Test

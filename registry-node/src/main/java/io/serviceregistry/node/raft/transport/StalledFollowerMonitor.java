@@ -39,8 +39,8 @@ public final class StalledFollowerMonitor {
 
     static final int RECOVERY_CHECKS = 60;
 
-    /** Replacements without progress after which a follower is lost to the quorum. They take longer than a working disk may by default. */
-    private static final int MAX_REPLACEMENTS = 3;
+    /** Replacements without progress after which a follower is lost to the quorum. The last stream lasts longer than an fsync may by default. */
+    private static final int MAX_REPLACEMENTS = 4;
 
     /** Maximum number of batches remembered for a follower. A link that carries more between two checks is not slow. */
     private static final int MAX_BATCHES = 1_024;

@@ -111,7 +111,10 @@ public final class MemberIdTransport implements GrpcServices {
                     division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList());
         }
         List<FollowerPosition> followers = FollowerPosition.listOf(division);
-        long lastIndex = followers.isEmpty() ? -1 : division.getRaftLog().getNextIndex() - 1;
+        // A leader that is not ready proposes no further entry, so it could not recover an acknowledgement that a
+        // replacement loses. RaftWatchdog covers that phase.
+        long lastIndex =
+                division.getInfo().isLeaderReady() ? division.getRaftLog().getNextIndex() - 1 : -1;
         stalls.check(division.getInfo().getCurrentTerm(), lastIndex, followers);
     }
 

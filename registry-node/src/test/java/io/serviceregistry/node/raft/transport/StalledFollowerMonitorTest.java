@@ -58,9 +58,9 @@ class StalledFollowerMonitorTest {
     }
 
     @Test
-    void aFollowerIsLostAfterThreeReplacementsUntilItAcknowledgesAnEntry() {
+    void aFollowerIsLostAfterFourReplacementsUntilItAcknowledgesAnEntry() {
         send(100);
-        run(34);
+        run(74);
         assertThat(monitor.isLost(N2)).isFalse();
         run(1);
         assertThat(monitor.isLost(N2)).isTrue();
@@ -162,7 +162,7 @@ class StalledFollowerMonitorTest {
     @Test
     void aNewTermStartsAfresh() {
         send(100);
-        run(40);
+        run(80);
 
         term++;
         matchIndex = -1;
