@@ -56,7 +56,7 @@ class ProbeSchedulerSimulation {
         return given != null
                 ? LongStream.of(given)
                 : LongStream.concat(
-                        LongStream.rangeClosed(1, Integer.getInteger("seeds", 1)),
+                        LongStream.rangeClosed(1, Integer.getInteger("seeds", Boolean.getBoolean("thorough") ? 5 : 1)),
                         LongStream.of(new SplittableRandom().nextLong(1_000_000_000)));
     }
 
