@@ -12,9 +12,12 @@ import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * command and snapshot record would keep its own copies.
  *
  * <p>Recent values are cached in fixed-size tables, where a new value replaces the one in its slot. An eviction costs only an extra copy,
- * so unique values are harmless. Interning does not affect equality, and so is invisible to the state machine.
+ * so unique values are harmless. The references are weak, because the values of removed instances do not count against the limit on
+ * data. Interning does not affect equality, and so is invisible to the state machine.
  *
  * <p>Not thread-safe.
  */
@@ -30,9 +34,9 @@ final class ValueInterner {
     /** Size of each cache table. A power of two, far above the number of common values: a million unique values evict each one 60 times. */
     private static final int SLOTS = 1 << 14;
 
-    private final @Nullable String[] texts = new @Nullable String[SLOTS];
-    private final @Nullable MetadataMap[] metadata = new @Nullable MetadataMap[SLOTS];
-    private final @Nullable ProbeSpec[] probes = new @Nullable ProbeSpec[SLOTS];
+    private final Table<String> texts = new Table<>();
+    private final Table<SortedMap<String, String>> metadata = new Table<>();
+    private final Table<ProbeSpec> probes = new Table<>();
 
     /** Returns an equal log entry in which the values that the state will retain are interned. */
     LogEntry intern(LogEntry entry) {
@@ -126,13 +130,7 @@ final class ValueInterner {
     }
 
     private ProbeSpec probe(ProbeSpec probe) {
-        int slot = slot(probe);
-        ProbeSpec known = probes[slot];
-        if (known == null || !known.equals(probe)) {
-            known = probe;
-            probes[slot] = known;
-        }
-        return known;
+        return probes.intern(probe, UnaryOperator.identity());
     }
 
     /**
@@ -145,27 +143,27 @@ final class ValueInterner {
     }
 
     private SortedMap<String, String> metadata(SortedMap<String, String> map) {
-        int slot = slot(map);
-        MetadataMap known = metadata[slot];
-        if (known == null || !known.equals(map)) {
-            known = MetadataMap.copyOf(map).interned(this::text);
-            metadata[slot] = known;
-        }
-        return known;
+        return metadata.intern(map, first -> MetadataMap.copyOf(first).interned(this::text));
     }
 
     String text(String text) {
-        int slot = slot(text);
-        String known = texts[slot];
-        if (known == null || !known.equals(text)) {
-            known = text;
-            texts[slot] = known;
-        }
-        return known;
+        return texts.intern(text, UnaryOperator.identity());
     }
 
-    private static int slot(Object value) {
-        int hash = value.hashCode();
-        return (hash ^ (hash >>> 16)) & (SLOTS - 1);
+    private static final class Table<T> {
+        private final List<@Nullable WeakReference<T>> slots = new ArrayList<>(Collections.nCopies(SLOTS, null));
+
+        /** Returns the cached value that equals the given one, or else caches and returns the equal value that {@code compact} makes. */
+        T intern(T value, UnaryOperator<T> compact) {
+            int hash = value.hashCode();
+            int slot = (hash ^ (hash >>> 16)) & (SLOTS - 1);
+            WeakReference<T> reference = slots.get(slot);
+            T known = reference == null ? null : reference.get();
+            if (known == null || !known.equals(value)) {
+                known = compact.apply(value);
+                slots.set(slot, new WeakReference<>(known));
+            }
+            return known;
+        }
     }
 }
