@@ -188,6 +188,9 @@ limits:
   max-instances-per-service: 100000  # 1 to 1000000
   # Cluster-wide: the maximum number of instances in total.
   max-instances: 1000000  # 1 to 100000000
+  # The highest limit on the size of all data (docs/operations/sizing.md#data-size) that this node allows. The cluster
+  # uses the lowest value among its voters. `0B` derives it from the heap.
+  max-data-size: 0B  # 0B to 1024GB
   # The maximum number of commands in each of this node's write queues (*lanes*). If a queue is full, it rejects further
   # writes.
   lane-commands: 20000  # 1 to 10000000

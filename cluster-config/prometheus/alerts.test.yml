@@ -958,6 +958,43 @@ tests:
         exp_samples:
           - { labels: '{instance="n1"}', value: 1 }
 
+  - name: the data nears its limit and a namespace its quota until data is removed, and a cluster without a limit stays quiet
+    interval: 1m
+    input_series:
+      - series: 'registry_data_size_bytes{job="registry", instance="n1"}'
+        values: '79+0x9 81+0x9 50+0x9'
+      - series: 'registry_data_max_size_bytes{job="registry", instance="n1"}'
+        values: '100+0x29'
+      - series: 'registry_data_size_bytes{job="registry-upgrading", instance="n1"}'
+        values: '500+0x29'
+      - series: 'registry_data_max_size_bytes{job="registry-upgrading", instance="n1"}'
+        values: '0+0x29'
+      - series: 'registry_namespace_quota_used{job="registry", instance="n1", quota_namespace="a", resource="instances"}'
+        values: '89+0x9 91+0x9 50+0x9'
+      - series: 'registry_namespace_quota_limit{job="registry", instance="n1", quota_namespace="a", resource="instances"}'
+        values: '100+0x29'
+    promql_expr_test:
+      - expr: count by (job, alertstate) (ALERTS{alertname="RegistryDataNearlyFull"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (job, alertstate) (ALERTS{alertname="RegistryDataNearlyFull"})
+        eval_time: 16m
+        exp_samples:
+          - { labels: '{job="registry", alertstate="firing"}', value: 1 }
+      - expr: count by (job, alertstate) (ALERTS{alertname="RegistryDataNearlyFull"})
+        eval_time: 21m
+        exp_samples: []
+      - expr: count by (job, alertstate) (ALERTS{alertname="RegistryNamespaceQuotaNearlyFull"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (job, alertstate) (ALERTS{alertname="RegistryNamespaceQuotaNearlyFull"})
+        eval_time: 16m
+        exp_samples:
+          - { labels: '{job="registry", alertstate="firing"}', value: 1 }
+      - expr: count by (job, alertstate) (ALERTS{alertname="RegistryNamespaceQuotaNearlyFull"})
+        eval_time: 21m
+        exp_samples: []
+
   - name: one key-value store nears its size limit and another its key limit, until keys are deleted
     interval: 1m
     input_series:

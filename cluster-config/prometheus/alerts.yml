@@ -289,6 +289,22 @@ groups:
           summary: The heap of {{ $labels.instance }} is more than 95% full
           description: Raise -Xmx before the node runs out of memory and exits with code 3.
 
+      - alert: RegistryDataNearlyFull
+        expr: max by (job) (registry_data_size_bytes / (registry_data_max_size_bytes > 0)) > 0.8
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The registry's data takes {{ $value | humanizePercentage }} of its limit
+          description: At the limit, new instances are rejected. Find the largest users with `registryctl quota list`, or raise the heap of every node.
+
+      - alert: RegistryNamespaceQuotaNearlyFull
+        expr: max by (job, quota_namespace, resource) (registry_namespace_quota_used / registry_namespace_quota_limit) > 0.9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Namespace {{ $labels.quota_namespace }} uses {{ $value | humanizePercentage }} of its quota of {{ $labels.resource }}
+          description: At the quota, new instances of the namespace are rejected. Remove some, or raise it with `registryctl quota set`.
+
       - alert: RegistryKeyValueStoreNearlyFull
         expr: >-
           max by (job) (registry_kv_size_bytes / (registry_kv_max_size_bytes > 0)) > 0.9

@@ -90,16 +90,17 @@ class ArchitectureTest {
         permission: common
         command:    common permission
         kernel:     common permission command
-        access:     common permission command kernel
+        quota:      common permission command kernel
+        access:     common permission command kernel quota
         lease:      common permission command kernel
-        catalog:    common permission command kernel lease
+        catalog:    common permission command kernel quota lease
         cluster:    common permission command kernel lease
-        lock:       common permission command kernel lease
-        kv:         common permission command kernel lock
+        lock:       common permission command kernel quota lease
+        kv:         common permission command kernel quota lock
         federation: common permission command kernel
         change:     common catalog
-        state:      common permission command kernel access lease catalog cluster lock kv federation change
-        view:       common permission command kernel access lease catalog cluster lock kv federation state
+        state:      common permission command kernel quota access lease catalog cluster lock kv federation change
+        view:       common permission command kernel quota access lease catalog cluster lock kv federation state
         """;
 
     @ArchTest

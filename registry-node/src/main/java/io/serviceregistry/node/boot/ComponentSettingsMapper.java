@@ -14,12 +14,18 @@ import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.watch.WatchLimits;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.Executor;
 
 /** Converts the node's configuration into the settings of its components. */
 final class ComponentSettingsMapper {
     /** Time to wait for another node to confirm a linearizable read before the request is retried. */
     private static final Duration READ_ATTEMPT_TIMEOUT = Duration.ofMillis(500);
+
+    /** The heap of a busy node without data, which is mostly history. */
+    private static final long HEAP_WITHOUT_DATA_BYTES = 128 << 20;
+
+    private static final Set<String> INDEXING_APIS = Set.of("consul", "dns");
 
     private ComponentSettingsMapper() {}
 
@@ -59,6 +65,19 @@ final class ComponentSettingsMapper {
                 READ_ATTEMPT_TIMEOUT,
                 config.auth().enforced(),
                 config.kv().enabled() ? config.kv().limits() : null);
+    }
+
+    /**
+     * Returns the highest limit on the size of all data that this node allows. The heap must hold the data twice while the node installs a
+     * snapshot, and the indexes of the Consul API and of DNS can take as much again as the instances.
+     */
+    static long supportedDataBytes(NodeConfig config, long heapBytes) {
+        if (config.limits().maxDataBytes() > 0) {
+            return config.limits().maxDataBytes();
+        }
+        boolean indexed =
+                config.compatApis().stream().anyMatch(api -> api.enabled() && INDEXING_APIS.contains(api.name()));
+        return indexed ? heapBytes / 4 : Math.max(heapBytes / 4, (heapBytes - HEAP_WITHOUT_DATA_BYTES) / 2);
     }
 
     /** Returns the memory limits: a quarter of the heap for responses, and half for open calls (10,000 HTTP watches with 256 MiB). */

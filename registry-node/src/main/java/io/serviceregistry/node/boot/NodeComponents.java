@@ -77,6 +77,7 @@ import io.serviceregistry.node.raft.RaftDependencies;
 import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.raft.ThreadWatchdog;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
+import io.serviceregistry.node.replica.DataLimitProposer;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replica.ReplicaSettings;
 import io.serviceregistry.node.replica.ReplicaState;
@@ -204,8 +205,20 @@ final class NodeComponents {
         this.peers = PeerGrpcClient.of(roster, origin, tls, clock);
         this.reachability = new LeaderReachabilityMonitor(raft.consensus(), peers, raft::transferLeadership);
         HomeConfirmationTask homes = new HomeConfirmationTask(federation, roster, clock);
+        long dataBytes = ComponentSettingsMapper.supportedDataBytes(
+                config, Runtime.getRuntime().maxMemory());
+        DataLimitProposer dataLimit =
+                new DataLimitProposer(dataBytes, raft.consensus(), peers::supportedDataBytes, clock);
         this.replica = new Replica(
-                settings, state, hooks.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads, homes);
+                settings,
+                state,
+                hooks.replicator(raft, views),
+                raft.consensus(),
+                peers,
+                clock,
+                replicaThreads,
+                homes,
+                dataLimit);
         this.repair = new LogRepairMonitor(raft, replica.writes(), views, threads.snapshot(), faults);
         this.checks = new HealthCheckCoordinator(
                 config,
@@ -233,6 +246,7 @@ final class NodeComponents {
                 NodeVersion.CURRENT,
                 config.consul().findAddress(config.self()).map(Object::toString).orElse(""),
                 settings.levels(),
+                dataBytes,
                 raft.consensus(),
                 conditions,
                 replica,

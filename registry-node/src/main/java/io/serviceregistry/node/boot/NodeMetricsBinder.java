@@ -235,6 +235,9 @@ final class NodeMetricsBinder {
         metrics.gauge(
                 MetricDefinition.KV_KEYS_LIMIT,
                 () -> image.get().keys().scalars().limits().maxKeys());
+        metrics.gauge(MetricDefinition.DATA_BYTES, () -> image.get().quotas().bytes());
+        metrics.gauge(
+                MetricDefinition.DATA_BYTES_LIMIT, () -> image.get().quotas().maxBytes());
         metrics.gauge(MetricDefinition.KV_BYTES, () -> image.get().keys().bytes());
         metrics.gauge(
                 MetricDefinition.KV_BYTES_LIMIT,

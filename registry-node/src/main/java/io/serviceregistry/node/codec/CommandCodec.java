@@ -23,6 +23,7 @@ public final class CommandCodec {
         LeaseCodec.register(FORMATS);
         CatalogCommandCodec.register(FORMATS);
         WeightOverrideCodec.register(FORMATS);
+        QuotaCodec.register(FORMATS);
         AccessCodec.register(FORMATS);
         ClusterCodec.register(FORMATS);
         LockCodec.register(FORMATS);

@@ -6,6 +6,7 @@ import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
 import static io.serviceregistry.node.codec.DecodedFieldValidator.require;
 
 import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.ExceededLimit;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.log.v1.Rejected;
@@ -14,6 +15,7 @@ import io.serviceregistry.proto.log.v1.Renewed;
 /** Converts command outcomes to and from protobuf, for snapshots and for responses between nodes. Thread-safe. */
 public final class OutcomeCodec {
     private static final RejectionReason[] REJECTIONS = RejectionReason.values();
+    private static final ExceededLimit[] LIMITS = ExceededLimit.values();
 
     private OutcomeCodec() {}
 
@@ -26,8 +28,10 @@ public final class OutcomeCodec {
         } else if (outcome instanceof CommandOutcome.Done) {
             proto.setDone(true);
         } else if (outcome instanceof CommandOutcome.Rejected rejected) {
-            proto.setRejected(
-                    Rejected.newBuilder().setReason(rejected.reason().number()).setDetail(rejected.detail()));
+            proto.setRejected(Rejected.newBuilder()
+                    .setReason(rejected.reason().number())
+                    .setDetail(rejected.detail())
+                    .setLimit(rejected.limit().number()));
         } else if (outcome instanceof CommandOutcome.Renewed renewed) {
             proto.setRenewed(Renewed.newBuilder()
                     .addAllRecovered(renewed.recovered())
@@ -57,7 +61,8 @@ public final class OutcomeCodec {
     private static CommandOutcome rejected(Rejected proto) {
         rejectUnknown(proto);
         RejectionReason reason = byNumber(REJECTIONS, RejectionReason::number, proto.getReason(), proto, "reason");
-        return new CommandOutcome.Rejected(reason, proto.getDetail());
+        ExceededLimit limit = byNumber(LIMITS, ExceededLimit::number, proto.getLimit(), proto, "limit");
+        return new CommandOutcome.Rejected(reason, proto.getDetail(), limit);
     }
 
     private static CommandOutcome renewed(Renewed proto) {

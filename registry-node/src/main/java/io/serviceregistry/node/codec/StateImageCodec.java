@@ -74,6 +74,7 @@ public final class StateImageCodec {
             writer.write(next().setLockFence(LockCodec.toProto(image.locks().fence())));
         }
         writer.writeAll(image.weightOverrides(), row -> next().setWeightOverride(WeightOverrideCodec.toProto(row)));
+        writer.writeAll(image.quotas().quotas(), row -> next().setQuota(QuotaCodec.toProto(row)));
         writer.end();
     }
 

@@ -34,6 +34,8 @@ import io.serviceregistry.node.core.lock.LockClaim;
 import io.serviceregistry.node.core.lock.LockFence;
 import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.lock.LockSession;
+import io.serviceregistry.node.core.quota.Quota;
+import io.serviceregistry.node.core.quota.QuotaImage;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.proto.log.v1.AccessRecord;
@@ -89,6 +91,7 @@ final class StateImageReader {
     private final PresortedMapBuilder<String, RemoteCluster> remotes = new PresortedMapBuilder<>(RemoteCluster::name);
     private final PresortedMapBuilder<String, AdoptedNamespace> adopted =
             new PresortedMapBuilder<>(AdoptedNamespace::namespace);
+    private final PresortedMapBuilder<String, Quota> quotas = new PresortedMapBuilder<>(Quota::namespace);
     private final Map<String, String> clientIds = new HashMap<>();
     private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
     private @Nullable PendingService pending;
@@ -166,7 +169,8 @@ final class StateImageReader {
             case ADOPTED_NAMESPACE -> 24;
             case LOCK_FENCE -> 25;
             case WEIGHT_OVERRIDE -> 26;
-            case END -> 27;
+            case QUOTA -> 27;
+            case END -> 28;
             case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         };
     }
@@ -221,6 +225,7 @@ final class StateImageReader {
             case LOCK_FENCE -> fence = LockCodec.fence(proto.getLockFence());
             case WEIGHT_OVERRIDE ->
                 weightOverrides.append(WeightOverrideCodec.override(proto.getWeightOverride()), proto);
+            case QUOTA -> quotas.append(QuotaCodec.quota(proto.getQuota()), proto);
             case END -> end(proto.getEnd());
             case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         }
@@ -296,6 +301,7 @@ final class StateImageReader {
                         TreePMap.fromSortedMap(prefixTombstones),
                         TreePMap.fromSortedMap(lockDelays)),
                 FederationImage.of(TreePMap.fromSortedMap(remotes)).withAdopted(TreePMap.fromSortedMap(adopted)),
+                QuotaImage.of(TreePMap.fromSortedMap(quotas)),
                 0);
         RegistryState state = new RegistryState(read);
         long digest = state.image().digest();

@@ -22,7 +22,11 @@ public final class InstanceSizeEstimator {
     static long of(ChangeSet set) {
         long bytes = 0;
         for (InstanceChange change : set.changes()) {
-            bytes += of(change.before()) + of(change.after());
+            // Only the change keeps the earlier version in memory, which is far larger than its text if that is many
+            // short strings.
+            InstanceView before = change.before();
+            long retained = before == null ? 0 : before.instance().spec().heapBytes();
+            bytes += Math.max(retained, (long) of(before) + of(change.after()));
         }
         return Math.max(FIXED_BYTES, bytes);
     }

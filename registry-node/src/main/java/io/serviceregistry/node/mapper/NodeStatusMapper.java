@@ -2,6 +2,7 @@ package io.serviceregistry.node.mapper;
 
 import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
+import io.serviceregistry.node.api.cluster.DataSizeStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -42,6 +43,9 @@ public final class NodeStatusMapper {
                 .setLocksSuspendedReason(status.locksSuspendedReason())
                 .setExpirySuspendedReason(status.expirySuspendedReason())
                 .addAllStalledMembers(status.stalledMembers())
+                .setDataSizeBytes(status.dataSize().bytes())
+                .setMaxDataSizeBytes(status.dataSize().maxBytes())
+                .setSupportedDataSizeBytes(status.dataSize().supportedBytes())
                 .setDiskSlowMillis(status.diskSlowMillis())
                 .setFeatureLevel(status.featureLevel())
                 .setSupportedFeatureLevel(status.supportedFeatureLevel())
@@ -94,7 +98,9 @@ public final class NodeStatusMapper {
                 status.getConsulAddress(),
                 status.getLocksSuspendedReason(),
                 status.getExpirySuspendedReason(),
-                status.getStalledMembersList());
+                status.getStalledMembersList(),
+                new DataSizeStatus(
+                        status.getDataSizeBytes(), status.getMaxDataSizeBytes(), status.getSupportedDataSizeBytes()));
     }
 
     public static AccessMode accessMode(boolean closed) {

@@ -40,6 +40,12 @@ public enum MetricDefinition {
     LEASES("registry_leases", "Leases, including expired ones not yet removed"),
     SESSIONS("registry_sessions", "Open sessions"),
     LOCK_CLAIMS("registry_lock_claims", "Holders and waiters of all locks"),
+    DATA_BYTES("registry_data_size_bytes", "Estimated heap of all stored data"),
+    DATA_BYTES_LIMIT(
+            "registry_data_max_size_bytes", "Limit on the stored data; 0 until the upgrade to feature level 12"),
+    NAMESPACE_QUOTA_USED(
+            "registry_namespace_quota_used", "Instances or bytes that count against the quota of a namespace"),
+    NAMESPACE_QUOTA_LIMIT("registry_namespace_quota_limit", "Instances or bytes that the quota of a namespace allows"),
     KV_KEYS("registry_kv_keys", "Keys in the key-value store"),
     KV_KEYS_LIMIT("registry_kv_max_keys", "Maximum number of keys"),
     KV_BYTES("registry_kv_size_bytes", "Size of all keys and values"),

@@ -169,6 +169,7 @@ public record MirrorContent(
                 empty.locks(),
                 empty.keys(),
                 empty.federation(),
+                empty.quotas(),
                 0));
     }
 

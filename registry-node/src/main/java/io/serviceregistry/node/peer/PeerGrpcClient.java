@@ -113,6 +113,12 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
                         status -> new FeatureLevelSupport(status.supportedFeatureLevel(), status.holdsFeatureLevel()));
     }
 
+    /** Requests the highest limit on the size of all data that a member allows. The future fails if it does not respond in a second. */
+    public CompletableFuture<Long> supportedDataBytes(String nodeId) {
+        return statusOf(nodeId, Duration.ofSeconds(1))
+                .thenApply(status -> status.dataSize().supportedBytes());
+    }
+
     /** Requests the consumers that a member has recorded. The future fails if it does not respond, but not if its release records none. */
     public CompletableFuture<NodeConsumerReport> consumersOf(String nodeId, ConsumerRange range, Duration timeout) {
         LocalConsumersRequest request = LocalConsumersRequest.newBuilder()

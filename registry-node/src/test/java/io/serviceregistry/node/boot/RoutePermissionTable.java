@@ -103,6 +103,8 @@ final class RoutePermissionTable {
             HISTORY   READ           LIST       GET    /v1/history
             INCIDENTS READ           OUTAGES    GET    /v1/losses
             INCIDENTS READ           OUTAGES    GET    /v1/holds
+            ANY_GRANT READ           LIST       GET    /v1/usage
+            OPERATE   OVERRULE       BROAD      PUT    NS/quota {'max_instances': 1000000}
             OPERATE   OVERRULE       NAMED      PUT    SERVICE/hold {'min_remaining_millis': 60000}
             OPERATE   OVERRULE       NAMED      DELETE SERVICE/hold
             HISTORY   READ           NAMED      GET    SERVICE/history

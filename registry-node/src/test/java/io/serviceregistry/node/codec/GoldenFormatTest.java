@@ -53,6 +53,7 @@ import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.QuotaSamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.WeightSamples;
@@ -87,7 +88,7 @@ class GoldenFormatTest {
     private static final int FILE_FOOTER_BYTES = 48;
 
     /** The highest feature level that adds a field to snapshots. */
-    private static final int NEWEST_SNAPSHOT_LEVEL = FeatureLevel.WEIGHTS;
+    private static final int NEWEST_SNAPSHOT_LEVEL = FeatureLevel.QUOTAS;
 
     /** The commands of each feature level that adds a domain. */
     private static final Map<Integer, List<Command>> DOMAIN_COMMANDS = Map.of(
@@ -99,6 +100,8 @@ class GoldenFormatTest {
             RemoteSamples.COMMANDS,
             FeatureLevel.REPEATABLE_RECOVERY,
             RecoverySamples.COMMANDS,
+            FeatureLevel.QUOTAS,
+            QuotaSamples.COMMANDS,
             FeatureLevel.WEIGHTS,
             Stream.concat(
                             WeightSamples.COMMANDS.stream(),
@@ -184,7 +187,7 @@ class GoldenFormatTest {
     }
 
     @Test
-    void levels7To11MatchTheGoldenFiles() throws IOException {
+    void levels7To12MatchTheGoldenFiles() throws IOException {
         for (int level : DOMAIN_COMMANDS.keySet()) {
             GoldenHexFile entries = entryFile("entry-level" + level + ".hex", domainEntry(level));
             assertThat(entries.text()).isEqualTo(entries.golden());
@@ -208,7 +211,8 @@ class GoldenFormatTest {
                 domainEntry(FeatureLevel.KEY_VALUE),
                 domainEntry(FeatureLevel.FEDERATION),
                 domainEntry(FeatureLevel.REPEATABLE_RECOVERY),
-                domainEntry(FeatureLevel.WEIGHTS))) {
+                domainEntry(FeatureLevel.WEIGHTS),
+                domainEntry(FeatureLevel.QUOTAS))) {
             byte[] logged = LogEntryCodec.encode(proposed);
 
             assertThat(committed.read(ByteBuffer.wrap(logged), proposed))

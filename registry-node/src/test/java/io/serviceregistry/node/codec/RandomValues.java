@@ -87,6 +87,8 @@ import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.quota.SetDataLimit;
+import io.serviceregistry.node.core.quota.SetQuota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -126,7 +128,7 @@ final class RandomValues {
         return new LoggedCommand(
                 request,
                 number(),
-                bareCommand(random.nextInt(32)),
+                bareCommand(random.nextInt(34)),
                 orNull(() -> new CallerIdentity(list(3, this::text), text(), text(), text())));
     }
 
@@ -178,6 +180,8 @@ final class RandomValues {
                 new SetWeightOverride(
                         new WeightScope(service(), text(), text()), smallNumber(), text(), text(), number());
             case 31 -> new ExtendHold(service(), number());
+            case 32 -> new SetDataLimit(number(), number());
+            case 33 -> new SetQuota(text(), number(), number());
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }

@@ -25,6 +25,7 @@ import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.ExceededLimit;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -39,10 +40,12 @@ import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.quota.QuotaImage;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.QuotaSamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.WeightSamples;
@@ -295,6 +298,11 @@ public final class SampleStateImages {
             }
             outcomes.add(new CommandOutcome.Rejected(reason, 1_000 + reason.number()));
         }
+        if (featureLevel >= FeatureLevel.QUOTAS) {
+            for (ExceededLimit limit : ExceededLimit.values()) {
+                outcomes.add(new CommandOutcome.Rejected(RejectionReason.REGISTRY_FULL, 2_000, limit));
+            }
+        }
         return outcomes;
     }
 
@@ -361,6 +369,7 @@ public final class SampleStateImages {
                     locks,
                     keys,
                     federation,
+                    scalars.featureLevel() >= FeatureLevel.QUOTAS ? QuotaSamples.IMAGE : QuotaImage.EMPTY,
                     0);
             return new RegistryState(contents).image();
         }

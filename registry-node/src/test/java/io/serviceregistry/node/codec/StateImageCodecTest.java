@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lock.LockImage;
+import io.serviceregistry.node.core.quota.QuotaImage;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import io.serviceregistry.proto.log.v1.SnapshotRecord.RecordCase;
@@ -84,6 +85,7 @@ class StateImageCodecTest {
                             reinserted(image.keys().prefixTombstones(), random),
                             reinserted(image.keys().lockDelays(), random)),
                     FederationImage.of(reinserted(image.federation().byName(), random)),
+                    QuotaImage.of(reinserted(image.quotas().quotas(), random)),
                     image.digest());
             assertThat(bytes(other)).as("seed %s", seed).isEqualTo(bytes(image));
         }

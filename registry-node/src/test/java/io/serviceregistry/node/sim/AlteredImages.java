@@ -29,6 +29,7 @@ final class AlteredImages {
                 image.locks(),
                 image.keys(),
                 image.federation(),
+                image.quotas(),
                 image.digest());
     }
 
@@ -127,6 +128,7 @@ final class AlteredImages {
                 locks,
                 image.keys(),
                 image.federation(),
+                image.quotas(),
                 image.digest());
     }
 }

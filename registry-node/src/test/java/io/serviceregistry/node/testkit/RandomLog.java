@@ -71,9 +71,11 @@ public final class RandomLog {
     private final long[] sequences = new long[CLIENTS];
     private final List<LeaseExpiryCandidate> seenBefore = new ArrayList<>();
     private final SplittableRandom remotes;
+    private final SplittableRandom quotas;
     private final RandomLockAndKeyCommands locksAndKeys;
     private final boolean extreme;
     private final boolean newest;
+    private final boolean limited;
     private long term = 1;
     private long requestWindowMillis = 8_000;
 
@@ -86,6 +88,8 @@ public final class RandomLog {
         this.random = new SplittableRandom(seed);
         this.locksAndKeys = new RandomLockAndKeyCommands(random, this::number);
         this.remotes = new SplittableRandom(~seed);
+        this.quotas = new SplittableRandom(31 * seed);
+        this.limited = seed % 3 == 0;
         this.extreme = extreme;
         this.newest = seed % 2 == 0;
     }
@@ -124,6 +128,9 @@ public final class RandomLog {
         }
         if (remotes.nextInt(image.featureLevel() >= FeatureLevel.FEDERATION ? 6 : 60) == 0) {
             commands.add(LoggedCommand.internal(RemoteSamples.randomCommand(remotes, image)));
+        }
+        if (limited && quotas.nextInt(12) == 0) {
+            commands.add(LoggedCommand.internal(QuotaSamples.randomCommand(quotas, proposerTerm(), image)));
         }
         for (Lease lease : image.leases().values()) {
             if (oneIn(4)) {

@@ -42,6 +42,7 @@ record AccessControlModel(ModelState state) {
                 var scope = command.getSetWeightOverride().getScope();
                 yield authorize(caller, Verb.VERB_OPERATE, scope.getNamespace(), scope.getService());
             }
+            case SET_QUOTA -> authorize(caller, Verb.VERB_OPERATE, ALL, ALL);
             case EXTEND_HOLD -> {
                 var hold = command.getExtendHold();
                 yield authorize(caller, Verb.VERB_OPERATE, hold.getNamespace(), hold.getService());
@@ -171,6 +172,11 @@ record AccessControlModel(ModelState state) {
         }
         if (command.hasExpiresAfterMillis()) {
             grant.setExpiresAtMillis(state.expiryAfter(command.getExpiresAfterMillis()));
+        }
+        long bytes = ModelSizes.grant(grant.build()) - (previous == null ? 0 : ModelSizes.grant(previous));
+        Optional<Outcome> overQuota = new QuotaModel(state).check(QuotaModel.CLUSTER, bytes, true);
+        if (overQuota.isPresent()) {
+            return overQuota.get();
         }
         state.grants.put(command.getWho(), grant.build());
         return done(!grant.build().equals(previous));

@@ -79,9 +79,38 @@ record DeduplicationModel(ModelState state) {
                 || (request.getIssuedAtMillis() != 0 && request.getIssuedAtMillis() <= state.evictedUntilMillis);
     }
 
-    boolean isFullFor(RequestId request) {
+    boolean isFullFor(RequestId request, long limit) {
         int needed = state.clients.containsKey(request.getClientId()) ? 1 : 2;
-        return state.requests.size() + state.clients.size() + needed > state.settings.getMaxRememberedRequests();
+        return state.requests.size() + state.clients.size() + needed > limit;
+    }
+
+    /** Returns the number of rows up to which the result of a command may be stored. */
+    long limitFor(LoggedCommand command) {
+        long setting = state.settings.getMaxRememberedRequests();
+        long maxDataBytes = new QuotaModel(state).maxDataBytes();
+        if (maxDataBytes <= 0) {
+            return setting;
+        }
+        long capacity = Math.max(32_768, maxDataBytes / 576);
+        long common = capacity - capacity / 8;
+        return Math.min(setting, isFullFor(command.getRequest(), common) && mayUseReserve(command) ? capacity : common);
+    }
+
+    private boolean mayUseReserve(LoggedCommand command) {
+        String client = command.getRequest().getClientId();
+        return switch (command.getCommandCase()) {
+            case DEREGISTER, CLEAR_OVERRIDE, CLEAR_WIDE_OVERRIDE, CLOSE_SESSION, RELEASE_LOCK, REVOKE_GRANT -> true;
+            default ->
+                state.clients.containsKey(client)
+                        && state.requests
+                                        .subMap(
+                                                new RequestKey(client, Long.MIN_VALUE),
+                                                true,
+                                                new RequestKey(client, Long.MAX_VALUE),
+                                                true)
+                                        .size()
+                                < 1_024;
+        };
     }
 
     void remember(LoggedCommand command, ResponseInfo reported, Outcome outcome) {

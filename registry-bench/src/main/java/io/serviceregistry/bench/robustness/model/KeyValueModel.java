@@ -95,10 +95,12 @@ record KeyValueModel(ModelState state) {
         if (suspended) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_NAMESPACE_IN_USE);
         }
-        return checkCapacity(copy).orElseGet(() -> {
-            commit(copy);
-            return ModelOutcomes.updated(revision());
-        });
+        return checkCapacity(copy)
+                .or(() -> checkQuota(command.getNamespace(), copy))
+                .orElseGet(() -> {
+                    commit(copy);
+                    return ModelOutcomes.updated(revision());
+                });
     }
 
     private boolean holds(OperationType type, ModelName key, long argument, Map<ModelName, KeyValueRecord> copy) {
@@ -200,6 +202,15 @@ record KeyValueModel(ModelState state) {
         return attached.values().stream().anyMatch(count -> count > maxKeys)
                 ? Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_SESSION_FULL, maxKeys))
                 : Optional.empty();
+    }
+
+    private Optional<Outcome> checkQuota(String namespace, Map<ModelName, KeyValueRecord> copy) {
+        long bytes = copy.values().stream().mapToLong(ModelSizes::key).sum()
+                - state.keys.values().stream().mapToLong(ModelSizes::key).sum();
+        boolean addsPlainKey = copy.entrySet().stream()
+                .anyMatch(row ->
+                        !state.keys.containsKey(row.getKey()) && row.getValue().getSessionId() == 0);
+        return new QuotaModel(state).check(namespace, bytes, !addsPlainKey);
     }
 
     private static Map<Long, Long> countBySession(Map<ModelName, KeyValueRecord> keys) {

@@ -25,6 +25,11 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
         if (state.sessions.size() >= MAX_SESSIONS) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_SESSIONS, MAX_SESSIONS);
         }
+        Optional<Outcome> overQuota =
+                new QuotaModel(state).check(command.getName().getNamespace(), ModelSizes.session(command), true);
+        if (overQuota.isPresent()) {
+            return overQuota.get();
+        }
         long id = state.grantLease(LeaseRecord.newBuilder().setSession(command.getName()), command.getTtlMillis());
         SessionRecord.Builder session =
                 SessionRecord.newBuilder().setSessionId(id).setSpec(command);
@@ -57,7 +62,14 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
         }
         List<LockClaimRecord> queue = state.queue(lock);
         Optional<LockClaimRecord> own = findClaim(lock, command.getSessionId());
+        long bytes = ModelSizes.claim(command.getLock(), command.getValue())
+                - own.map(claim -> ModelSizes.claim(claim.getLock(), claim.getValue()))
+                        .orElse(0L);
+        Optional<Outcome> overQuota = new QuotaModel(state).check(lock.namespace(), bytes, true);
         if (own.isPresent()) {
+            if (overQuota.isPresent()) {
+                return overQuota.get();
+            }
             if (!own.get().getValue().equals(command.getValue())) {
                 LockClaimRecord.Builder changed = own.get().toBuilder().setValue(command.getValue());
                 queue.set(
@@ -69,7 +81,9 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
         if ((!queue.isEmpty() || state.isSuspended(lock)) && !command.getEnqueue()) {
             return ModelOutcomes.updated(0);
         }
-        return checkLimits(queue.size() - 1, command.getSessionId()).orElseGet(() -> join(lock, command));
+        return checkLimits(queue.size() - 1, command.getSessionId())
+                .or(() -> overQuota)
+                .orElseGet(() -> join(lock, command));
     }
 
     private Optional<Outcome> checkLimits(int waiters, long sessionId) {

@@ -84,6 +84,8 @@ record ModelCommandDispatcher(
                 overrides.clear(
                         ModelOverrideScope.of(command.getClearWideOverride().getScope()));
             case SET_WEIGHT_OVERRIDE -> weights.set(command.getSetWeightOverride());
+            case SET_QUOTA -> new QuotaModel(state).set(command.getSetQuota());
+            case SET_DATA_LIMIT -> new QuotaModel(state).set(command.getSetDataLimit());
             case EXTEND_HOLD -> preservation.extend(command.getExtendHold());
             case RELEASE_HOLD ->
                 leases.release(new ModelServiceKey(

@@ -12,6 +12,7 @@ import io.serviceregistry.proto.log.v1.LapseRecord;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
 import io.serviceregistry.proto.log.v1.LockClaimRecord;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
+import io.serviceregistry.proto.log.v1.QuotaRecord;
 import io.serviceregistry.proto.log.v1.RemoteRecord;
 import io.serviceregistry.proto.log.v1.RequestRecord;
 import io.serviceregistry.proto.log.v1.SessionRecord;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -107,6 +109,13 @@ final class ModelState {
     /** The revision at which a command last changed the remotes. Not part of a snapshot. */
     long remotesRevision;
 
+    final Map<String, QuotaRecord> quotas = new HashMap<>();
+
+    /** The size of the instances of each namespace, and that of the names in {@link #replaced}. Summing them for each write is too slow. */
+    final Map<String, Long> instanceBytes = new HashMap<>();
+
+    long replacedBytes;
+
     /**
      * The command of each deduplicated request. Absent for requests loaded from a snapshot, which stores only a node-specific fingerprint.
      */
@@ -173,12 +182,34 @@ final class ModelState {
 
     void put(InstanceRecord instance) {
         ModelInstanceKey name = ModelInstanceKey.of(instance);
-        services.computeIfAbsent(name.service(), none -> new TreeMap<>()).put(name.id(), instance);
+        store(instance);
         modified.put(name.service(), instance.getModifiedRevision());
+    }
+
+    private void store(InstanceRecord instance) {
+        ModelInstanceKey name = ModelInstanceKey.of(instance);
+        find(name).ifPresent(previous -> count(previous, -1));
+        count(instance, 1);
+        services.computeIfAbsent(name.service(), none -> new TreeMap<>()).put(name.id(), instance);
+    }
+
+    private void count(InstanceRecord instance, int sign) {
+        instanceBytes.merge(
+                instance.getSpec().getKey().getNamespace(), sign * ModelSizes.instance(instance.getSpec()), Long::sum);
+    }
+
+    void addReplaced(long leaseId, ModelInstanceKey name) {
+        replaced.put(leaseId, name);
+        replacedBytes += ModelSizes.names(name);
+    }
+
+    void evictReplaced() {
+        replacedBytes -= ModelSizes.names(Objects.requireNonNull(replaced.remove(replaced.firstKey())));
     }
 
     void remove(ModelInstanceKey name, long atRevision) {
         NavigableMap<String, InstanceRecord> members = members(name.service());
+        find(name).ifPresent(previous -> count(previous, -1));
         if (members.remove(name.id()) != null) {
             modified.put(name.service(), atRevision);
             if (members.isEmpty()) {
@@ -207,11 +238,7 @@ final class ModelState {
                 var row = record.getService();
                 modified.put(new ModelServiceKey(row.getNamespace(), row.getService()), row.getModifiedRevision());
             }
-            case INSTANCE -> {
-                ModelInstanceKey name = ModelInstanceKey.of(record.getInstance());
-                services.computeIfAbsent(name.service(), none -> new TreeMap<>())
-                        .put(name.id(), record.getInstance());
-            }
+            case INSTANCE -> store(record.getInstance());
             case LEASE -> leases.put(record.getLease().getLeaseId(), record.getLease());
             case OVERRIDE -> {
                 var override = record.getOverride();
@@ -232,12 +259,13 @@ final class ModelState {
                         override.getExpiresAtMillis()));
             }
             case WEIGHT_OVERRIDE -> weights.put(record.getWeightOverride().getScope(), record.getWeightOverride());
+            case QUOTA -> quotas.put(record.getQuota().getNamespace(), record.getQuota());
             case LAPSE -> lapses.put(record.getLapse().getLeaseId(), record.getLapse());
             case HOLD -> holds.put(serviceOf(record.getHold()), record.getHold());
             case CLIENT -> clients.put(record.getClient().getClientId(), record.getClient());
             case REQUEST -> requests.put(keyOf(record.getRequest()), record.getRequest());
             case REPLACED_LEASE ->
-                replaced.put(
+                addReplaced(
                         record.getReplacedLease().getLeaseId(),
                         ModelInstanceKey.of(record.getReplacedLease().getKey()));
             case ACCESS -> access = record.getAccess();

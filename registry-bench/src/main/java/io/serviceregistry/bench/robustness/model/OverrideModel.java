@@ -15,14 +15,29 @@ record OverrideModel(ModelState state, ModelChangeCollector changes, ReadModel r
     Outcome set(ModelStatusOverride override) {
         boolean isNew = !state.overrides.containsKey(override.scope());
         boolean wide = override.scope().isWide();
+        boolean scoped = state.level >= QuotaModel.LEVEL;
         long alike = state.overrides.keySet().stream()
                 .filter(scope -> scope.isWide() == wide)
+                .filter(scope ->
+                        !scoped || scope.namespace().equals(override.scope().namespace()))
+                .filter(scope ->
+                        !scoped || wide || scope.name().equals(override.scope().name()))
                 .count();
         if (isNew && wide && alike >= MAX_WIDE) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_OVERRIDES, MAX_WIDE);
         }
-        if (isNew && !wide && alike >= state.settings.getMaxInstances()) {
+        long perService = state.settings.getMaxInstancesPerService();
+        if (isNew && !wide && scoped && alike >= perService) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_OVERRIDES, perService);
+        }
+        if (isNew && !wide && !scoped && alike >= state.settings.getMaxInstances()) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_REGISTRY_FULL, state.settings.getMaxInstances());
+        }
+        ModelStatusOverride previous = state.overrides.get(override.scope());
+        long bytes = ModelSizes.override(override) - (previous == null ? 0 : ModelSizes.override(previous));
+        Optional<Outcome> overQuota = new QuotaModel(state).check(override.scope(), bytes);
+        if (overQuota.isPresent()) {
+            return overQuota.get();
         }
         change(override.scope(), () -> state.overrides.put(override.scope(), override));
         return ModelOutcomes.DONE;

@@ -24,6 +24,7 @@ record RegistrationModel(
         HealthCheckModel checks,
         WeightModel weights) {
     private static final int MAX_REPLACED = 100_000;
+    private static final long MAX_REPLACED_BYTES = 24 << 20;
 
     Outcome register(RegisterInstance command) {
         InstanceSpec spec = command.getSpec();
@@ -38,6 +39,11 @@ record RegistrationModel(
                 previous.orElse(InstanceRecord.getDefaultInstance()).getSpec(), spec, false);
         if (kept.isEmpty()) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_PROBE_REFUSED);
+        }
+        Optional<Outcome> overQuota =
+                new QuotaModel(state).check(kept.get(), previous.isPresent() || command.getPreviousLeaseId() > 0);
+        if (overQuota.isPresent()) {
+            return overQuota.get();
         }
         ChangeReason reason =
                 previous.isPresent() ? ChangeReason.CHANGE_REASON_REPLACED : ChangeReason.CHANGE_REASON_REGISTERED;
@@ -90,9 +96,12 @@ record RegistrationModel(
 
     private void replace(ModelInstanceKey name, long leaseId) {
         state.leases.remove(leaseId);
-        state.replaced.put(leaseId, name);
+        state.addReplaced(leaseId, name);
         if (state.replaced.size() > MAX_REPLACED) {
-            state.replaced.remove(state.replaced.firstKey());
+            state.evictReplaced();
+        }
+        while (state.level >= QuotaModel.LEVEL && state.replacedBytes > MAX_REPLACED_BYTES) {
+            state.evictReplaced();
         }
         preservation.recovered(leaseId);
     }
@@ -125,6 +134,16 @@ record RegistrationModel(
     }
 
     private Outcome setSpec(ModelInstanceKey name, InstanceSpec updated) {
+        QuotaModel quotas = new QuotaModel(state);
+        InstanceSpec.Builder fitting = updated.toBuilder();
+        if (quotas.check(updated, true).isPresent()) {
+            fitting.getChecksBuilderList().forEach(Check.Builder::clearOutput);
+            return quotas.check(fitting.build(), true).orElseGet(() -> store(name, fitting.build()));
+        }
+        return store(name, updated);
+    }
+
+    private Outcome store(ModelInstanceKey name, InstanceSpec updated) {
         InstanceRecord instance = state.instance(name);
         if (!updated.equals(instance.getSpec())) {
             changes.modify(

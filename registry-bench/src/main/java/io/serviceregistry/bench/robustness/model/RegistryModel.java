@@ -64,6 +64,9 @@ public final class RegistryModel {
         }
         advanceDedupWindow();
         requests.evictExpired();
+        if (new QuotaModel(state).countsExpiries()) {
+            preservation.evictOld();
+        }
         state.lockDelays.values().removeIf(until -> until <= state.nowMillis);
         List<ModelCommandResult> effects = new ArrayList<>();
         for (LoggedCommand command : entry.getCommandsList()) {
@@ -103,6 +106,7 @@ public final class RegistryModel {
             case SET_WIDE_OVERRIDE, CLEAR_WIDE_OVERRIDE -> WIDE_OVERRIDES_LEVEL;
             case EXTEND_HOLD -> SelfPreservationModel.EXTENSION_LEVEL;
             case SET_WEIGHT_OVERRIDE -> WeightModel.LEVEL;
+            case SET_QUOTA, SET_DATA_LIMIT -> QuotaModel.LEVEL;
             case SET_GRANT -> levelOf(command.getSetGrant());
             case REVOKE_GRANT, SET_CLOSED -> ACCESS_CONTROL_LEVEL;
             case OPEN_SESSION, CLOSE_SESSION, ACQUIRE_LOCK, RELEASE_LOCK -> LockModel.LEVEL;
@@ -136,8 +140,8 @@ public final class RegistryModel {
             if (requests.isTooOld(command.getRequest())) {
                 return rejected(command, position, ErrorReason.ERROR_REASON_REQUEST_TOO_OLD, 0);
             }
-            if (requests.isFullFor(command.getRequest())) {
-                long limit = state.settings.getMaxRememberedRequests();
+            long limit = requests.limitFor(command);
+            if (requests.isFullFor(command.getRequest(), limit)) {
                 return rejected(command, position, ErrorReason.ERROR_REASON_TOO_MANY_REQUESTS_REMEMBERED, limit);
             }
         }

@@ -35,25 +35,41 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
             if (!scope.getSelector().isEmpty() && selectors >= MAX_SELECTORS) {
                 return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_OVERRIDES, MAX_SELECTORS);
             }
-            if (state.weights.size() >= MAX_OVERRIDES) {
+            long count = state.level >= QuotaModel.LEVEL
+                    ? overridesOf(scope.getNamespace(), scope.getService()).count()
+                    : state.weights.size();
+            if (count >= MAX_OVERRIDES) {
                 return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_OVERRIDES, MAX_OVERRIDES);
             }
         }
         if (command.getWeight() == 0) {
             state.weights.remove(scope);
         } else {
-            state.weights.put(
-                    scope,
-                    WeightOverrideRecord.newBuilder()
-                            .setScope(scope)
-                            .setWeight(command.getWeight())
-                            .setReason(command.getReason())
-                            .setOwner(command.getOwner())
-                            .setExpiresAtMillis(state.expiryAfter(command.getExpiresAfterMillis()))
-                            .build());
+            WeightOverrideRecord override = WeightOverrideRecord.newBuilder()
+                    .setScope(scope)
+                    .setWeight(command.getWeight())
+                    .setReason(command.getReason())
+                    .setOwner(command.getOwner())
+                    .setExpiresAtMillis(state.expiryAfter(command.getExpiresAfterMillis()))
+                    .build();
+            Optional<Outcome> overQuota = checkQuota(override);
+            if (overQuota.isPresent()) {
+                return overQuota.get();
+            }
+            state.weights.put(scope, override);
         }
         updateInstances();
         return ModelOutcomes.DONE;
+    }
+
+    private Optional<Outcome> checkQuota(WeightOverrideRecord override) {
+        WeightScopeRecord scope = override.getScope();
+        WeightOverrideRecord previous = state.weights.get(scope);
+        var kind = scope.getInstanceId().isEmpty() ? ModelOverrideScope.Kind.SERVICE : ModelOverrideScope.Kind.INSTANCE;
+        return new QuotaModel(state)
+                .check(
+                        new ModelOverrideScope(kind, scope.getNamespace(), scope.getService(), scope.getInstanceId()),
+                        ModelSizes.weight(override) - (previous == null ? 0 : ModelSizes.weight(previous)));
     }
 
     void removeExpired() {

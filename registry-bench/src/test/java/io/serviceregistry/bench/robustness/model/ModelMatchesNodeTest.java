@@ -67,6 +67,8 @@ class ModelMatchesNodeTest {
             }
             if (i % FULL_COMPARE_EVERY == 0 || i == ENTRIES - 1) {
                 assertThat(ModelRows.of(model)).isEqualTo(ModelRows.of(new RegistryModel(records(node.image()))));
+                assertThat(new QuotaModel(model.state).totalBytes())
+                        .isEqualTo(node.image().quotas().bytes());
                 compareReads(new CatalogView(node.image()), model);
             }
         }

@@ -26,6 +26,7 @@ final class ModelRows {
         rows.addAll(state.overrides.values());
         rows.addAll(state.weights.values());
         rows.addAll(state.grants.values());
+        rows.addAll(state.quotas.values());
         rows.add(state.access);
         rows.addAll(state.sessions.values());
         rows.addAll(state.queues.entrySet());

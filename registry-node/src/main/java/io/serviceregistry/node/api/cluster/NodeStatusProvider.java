@@ -27,6 +27,7 @@ public final class NodeStatusProvider implements ViewFreshness {
     private final String version;
     private final String consulAddress;
     private final FeatureLevelSupport levels;
+    private final long supportedDataBytes;
     private final ConsensusView consensus;
     private final StorageStatus storage;
     private final LocalStateVerifier state;
@@ -60,6 +61,7 @@ public final class NodeStatusProvider implements ViewFreshness {
             String version,
             String consulAddress,
             FeatureLevelSupport levels,
+            long supportedDataBytes,
             ConsensusView consensus,
             StorageStatus storage,
             Replica replica,
@@ -71,6 +73,7 @@ public final class NodeStatusProvider implements ViewFreshness {
         this.version = version;
         this.consulAddress = consulAddress;
         this.levels = levels;
+        this.supportedDataBytes = supportedDataBytes;
         this.consensus = consensus;
         this.storage = storage;
         this.state = replica.state().verifier();
@@ -132,7 +135,8 @@ public final class NodeStatusProvider implements ViewFreshness {
                         image.timeMillis(),
                         leader.equals(consensus.nodeId()) ? remoteFailures.get() : Map.of()),
                 suspension.reason(),
-                storage.stalledMembers());
+                storage.stalledMembers(),
+                new DataSizeStatus(image.quotas().bytes(), image.quotas().maxBytes(), supportedDataBytes));
     }
 
     private ConsistencyCheckStatus consistencyStatus(DigestComparison compared) {

@@ -56,7 +56,8 @@ public record NodeStatusReport(
         String consulAddress,
         String locksSuspendedReason,
         String expirySuspendedReason,
-        List<String> stalledMembers) {
+        List<String> stalledMembers,
+        DataSizeStatus dataSize) {
     /** Maximum number of services in self-preservation that a status lists. More would not help, as so many share one cause. */
     public static final int MAX_HELD = 100;
 
@@ -101,7 +102,8 @@ public record NodeStatusReport(
                 "",
                 "",
                 "",
-                List.of());
+                List.of(),
+                DataSizeStatus.UNKNOWN);
     }
 
     public NodeStatusReport {
@@ -139,6 +141,7 @@ public record NodeStatusReport(
                 consulAddress,
                 locksSuspendedReason,
                 expirySuspendedReason,
-                stalledMembers);
+                stalledMembers,
+                dataSize);
     }
 }

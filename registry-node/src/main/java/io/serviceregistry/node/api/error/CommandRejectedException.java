@@ -1,6 +1,8 @@
 package io.serviceregistry.node.api.error;
 
+import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.command.ExceededLimit;
 import io.serviceregistry.node.core.command.RejectionReason;
 
 /**
@@ -13,12 +15,20 @@ public final class CommandRejectedException extends RuntimeException {
     private final transient CommandPosition position;
     private final RejectionReason reason;
     private final long detail;
+    private final ExceededLimit limit;
+    private final String largestUsers;
 
     public CommandRejectedException(CommandPosition position, RejectionReason reason, long detail) {
-        super(reason.name(), null, false, false);
+        this(position, new CommandOutcome.Rejected(reason, detail), "");
+    }
+
+    public CommandRejectedException(CommandPosition position, CommandOutcome.Rejected rejection, String largestUsers) {
+        super(rejection.reason().name(), null, false, false);
         this.position = position;
-        this.reason = reason;
-        this.detail = detail;
+        this.reason = rejection.reason();
+        this.detail = rejection.detail();
+        this.limit = rejection.limit();
+        this.largestUsers = largestUsers;
     }
 
     /** Returns the log position of the rejected command. */
@@ -33,5 +43,14 @@ public final class CommandRejectedException extends RuntimeException {
     /** Returns a number whose meaning depends on the {@link RejectionReason}, such as the exceeded limit. */
     public long detail() {
         return detail;
+    }
+
+    public ExceededLimit limit() {
+        return limit;
+    }
+
+    /** Returns the end of the error message, which names the largest users of the limit that the caller may see. May be empty. */
+    public String largestUsers() {
+        return largestUsers;
     }
 }

@@ -34,6 +34,7 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.quota.SetQuota;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.WritePriority;
@@ -66,6 +67,9 @@ public final class AdminOperations {
 
     /** The largest value of {@code storm.max-hold}. A forgotten extension must not retain dead instances forever. */
     static final long MAX_EXTENSION_MILLIS = 86_400_000;
+
+    /** Far above any heap, and far below an overflow. */
+    private static final long MAX_QUOTA = 1L << 40;
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
@@ -312,6 +316,16 @@ public final class AdminOperations {
     public CompletableFuture<CommandPosition> clearWeightOverride(
             ApiCaller caller, @Nullable RequestId request, WeightScope scope) {
         return submit(caller, request, SetWeightOverride.clear(WeightValidator.scope(scope)));
+    }
+
+    /** Replaces the quota of a namespace. A limit of 0 means that there is none. */
+    public CompletableFuture<CommandPosition> setQuota(
+            ApiCaller caller, @Nullable RequestId request, String namespace, long maxInstances, long maxBytes) {
+        SetQuota command = new SetQuota(
+                InstanceValidator.namespace("namespace", namespace),
+                FieldValidator.number("max_instances", maxInstances, 0, MAX_QUOTA),
+                FieldValidator.number("max_size_bytes", maxBytes, 0, MAX_QUOTA));
+        return submit(caller, request, command);
     }
 
     /** Raises the time limit of a service's self-preservation. */

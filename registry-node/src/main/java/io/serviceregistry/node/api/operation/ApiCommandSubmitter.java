@@ -8,9 +8,12 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.view.UsageRanking;
+import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.ExceededLimit;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
@@ -45,6 +48,7 @@ public final class ApiCommandSubmitter {
     private final ViewPublisher views;
     private final RequestIdGenerator requestIds;
     private final AdmissionControl admission;
+    private final UsageRanking ranking = new UsageRanking();
     private final AtomicInteger pending = new AtomicInteger();
 
     public ApiCommandSubmitter(
@@ -146,6 +150,9 @@ public final class ApiCommandSubmitter {
             if (rejected.reason() == RejectionReason.WRONG_CLUSTER) {
                 return failWithHome(ticket.checkingHomes(), result);
             }
+            if (rejected.limit() != ExceededLimit.IMPLIED) {
+                throw new CommandRejectedException(result.position(), rejected, largestUsers(ticket, rejected.limit()));
+            }
             if (!rejected.reason().isAccessDenied()) {
                 return CompletableFuture.completedFuture(result);
             }
@@ -160,6 +167,13 @@ public final class ApiCommandSubmitter {
                     ? AuthorizationException.invalidToken(ticket.identity())
                     : AuthorizationException.missingPermission(ticket.identity(), describeNeeds(command));
         });
+    }
+
+    private String largestUsers(AdmittedRequest ticket, ExceededLimit limit) {
+        CatalogView view = views.current();
+        String namespace = ticket.needs().get(0).scope().namespace();
+        return ranking.describe(
+                view, limit, namespace, ticket.findPermissions(view).orElse(Permissions.NONE));
     }
 
     /**

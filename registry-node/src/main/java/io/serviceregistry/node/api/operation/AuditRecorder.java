@@ -28,6 +28,7 @@ import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.lock.ResumeLocks;
 import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.quota.SetQuota;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.NotProposedException;
@@ -111,6 +112,10 @@ record AuditRecorder(
                     ? "clear the weight override of " + set.scope()
                     : "override the weight of " + set.scope() + " as " + set.weight()
                             + (set.reason().isEmpty() ? "" : ": " + set.reason());
+        }
+        if (command instanceof SetQuota quota) {
+            return "set the quota of " + quota.namespace() + " to " + quota.maxInstances() + " instances and "
+                    + quota.maxBytes() + " bytes";
         }
         if (command instanceof ExtendHold extend) {
             return "extend the hold of " + extend.service() + " for " + extend.minRemainingMillis() + " ms";

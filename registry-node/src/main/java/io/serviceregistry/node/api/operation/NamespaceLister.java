@@ -5,18 +5,22 @@ import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.StatusCountCache;
+import io.serviceregistry.node.api.view.UsageRanking;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.quota.Quota;
+import io.serviceregistry.node.core.quota.QuotaImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** Lists the namespaces that have instances, with pagination. Thread-safe and non-blocking. */
+/** Lists the namespaces with their instance counts or their usage, with pagination. Thread-safe and non-blocking. */
 public final class NamespaceLister {
 
     /**
@@ -31,6 +35,16 @@ public final class NamespaceLister {
     /** A page of namespaces, sorted by name. {@code nextPageToken} is empty on the last page. */
     public record Page(AuthorizedReadView from, List<Summary> namespaces, String nextPageToken) {}
 
+    /** A page of the namespaces that have data or a quota, sorted by name. {@code nextPageToken} is empty on the last page. */
+    public record UsagePage(
+            AuthorizedReadView from,
+            List<String> namespaces,
+            List<UsageRanking.User> largestServices,
+            String nextPageToken) {}
+
+    private static final int MAX_LARGEST_SERVICES = 10;
+
+    private final UsageRanking ranking = new UsageRanking();
     private final String clusterId;
     private final AuthorizedCatalogReader reads;
     private final StatusCountCache statusCounts = new StatusCountCache();
@@ -53,6 +67,32 @@ public final class NamespaceLister {
         String after = pageToken.isEmpty() ? null : tokens.decode(pageToken);
         return reads.view(caller, RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE), read)
                 .thenApply(from -> page(from, size, after, tokens));
+    }
+
+    /** Returns a page of the namespaces whose usage the caller may see, with the parameters of {@link #page}. */
+    public CompletableFuture<UsagePage> usagePage(
+            ApiCaller caller, long pageSize, String pageToken, ReadConsistencyParameters read) {
+        int size = PageSize.of(pageSize);
+        PageTokenCodec tokens = PageTokenCodec.ofUsage(clusterId);
+        String after = pageToken.isEmpty() ? Quota.CLUSTER : tokens.decode(pageToken);
+        return reads.view(caller, RequiredPermission.ANY_GRANT, read).thenApply(from -> {
+            QuotaImage quotas = from.view().image().quotas();
+            List<String> found = Stream.of(
+                            quotas.usage().navigableKeySet(), quotas.quotas().navigableKeySet())
+                    .flatMap(names -> names.tailSet(after, false).stream()
+                            .filter(namespace -> from.permissions().canSeeUsage(namespace))
+                            .limit(size + 1L))
+                    .distinct()
+                    .sorted()
+                    .toList();
+            from.requireKnown(() -> !found.isEmpty());
+            List<UsageRanking.User> largest = ranking.largestServices(from.view(), Quota.CLUSTER, from.permissions())
+                    .limit(MAX_LARGEST_SERVICES)
+                    .toList();
+            return found.size() <= size
+                    ? new UsagePage(from, found, largest, "")
+                    : new UsagePage(from, found.subList(0, size), largest, tokens.after(found.get(size - 1)));
+        });
     }
 
     private Page page(AuthorizedReadView from, int size, @Nullable String after, PageTokenCodec tokens) {

@@ -36,6 +36,10 @@ record PageTokenCodec(String list, String parameterNames) {
     }
 
     /** Returns the token codec for listing namespaces. */
+    static PageTokenCodec ofUsage(String clusterId) {
+        return new PageTokenCodec(String.join("\n", "usage", clusterId), "cluster");
+    }
+
     static PageTokenCodec ofNamespaces(String clusterId) {
         return new PageTokenCodec(String.join("\n", "namespaces", clusterId), "cluster");
     }

@@ -7,6 +7,7 @@ import io.serviceregistry.node.config.value.TypedConfigReader;
 public record LimitsConfig(
         int maxInstancesPerService,
         int maxInstances,
+        long maxDataBytes,
         int queueCommands,
         long queueBytes,
         int maxRequestBytes,
@@ -20,6 +21,9 @@ public record LimitsConfig(
                         Cluster-wide: the maximum number of instances of one service."""),
                 section.number("limits.max-instances", 1_000_000, "1..100_000_000", """
                         Cluster-wide: the maximum number of instances in total."""),
+                section.size("limits.max-data-size", "0B", "0B..1024GB", """
+                        The highest [limit on the size of all data](../operations/sizing.md#data-size) that this node allows. The cluster uses
+                        the lowest value among its voters. `0B` derives it from the heap."""),
                 section.number("limits.lane-commands", 20_000, "1..10_000_000", """
                         The maximum number of commands in each of this node's write queues (*lanes*). If a queue is full, it rejects further
                         writes."""),

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.access;
 
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.HeapSize;
 import io.serviceregistry.node.core.permission.AccessRule;
 import java.util.List;
 
@@ -30,6 +31,15 @@ public record Grant(String principal, List<AccessRule> rules, String note, long 
             difference |= hash.charAt(i) ^ tokenHash.charAt(i);
         }
         return difference == 0;
+    }
+
+    /** Returns the estimated heap of this grant. */
+    public long heapBytes() {
+        long bytes = 128 + HeapSize.of(principal) + HeapSize.of(note) + HeapSize.of(tokenHash);
+        for (AccessRule rule : rules) {
+            bytes += 96 + HeapSize.of(rule.namespace()) + HeapSize.of(rule.service());
+        }
+        return bytes;
     }
 
     @Override

@@ -84,4 +84,13 @@ public record Permissions(boolean unenforced, List<Grant> grants) {
         withoutAnonymous.removeIf(grant -> grant.principal().equals(CallerIdentity.ANONYMOUS));
         return new Permissions(false, withoutAnonymous);
     }
+
+    /** Returns true if the caller may see how much a service stores, or a whole namespace if the service is {@link AccessRule#ALL}. */
+    public boolean canSeeUsage(ServiceKey service) {
+        return canSeeIncidents(service) || allows(RequiredPermission.of(AccessVerb.REGISTER, service));
+    }
+
+    public boolean canSeeUsage(String namespace) {
+        return canSeeUsage(new ServiceKey(namespace, AccessRule.ALL));
+    }
 }

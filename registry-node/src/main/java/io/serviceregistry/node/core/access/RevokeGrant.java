@@ -18,6 +18,11 @@ public record RevokeGrant(String principal) implements Command {
     }
 
     @Override
+    public boolean isRemoval() {
+        return true;
+    }
+
+    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(16).add(principal);
     }

@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.catalog;
 
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.HeapSize;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +73,11 @@ public record HealthCheck(
     /** Returns true if the check uses none of the fields added in {@link FeatureLevel#PROBES}. */
     public boolean isBasic() {
         return probe == null && removeAfterMillis == NEVER_REMOVE && sinceMillis == NO_TIMESTAMP;
+    }
+
+    /** Returns the estimated heap of this check, with its entries in the indexes of checks. */
+    long heapBytes() {
+        return 128 + HeapSize.of(name) + HeapSize.of(output) + (probe == null ? 0 : probe.heapBytes());
     }
 
     @Override

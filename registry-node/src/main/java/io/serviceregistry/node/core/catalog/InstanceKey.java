@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.catalog;
 
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.HeapSize;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.lease.ExpiryPolicy;
 import io.serviceregistry.node.core.lease.Lease;
@@ -34,6 +35,11 @@ public record InstanceKey(ServiceKey service, String instanceId) implements Comp
     public int compareTo(InstanceKey other) {
         int byService = service.compareTo(other.service);
         return byService != 0 ? byService : instanceId.compareTo(other.instanceId);
+    }
+
+    @Override
+    public long heapBytes() {
+        return HeapSize.of(service) + HeapSize.of(instanceId);
     }
 
     @Override

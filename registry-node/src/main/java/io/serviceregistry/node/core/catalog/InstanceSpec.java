@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.catalog;
 
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.HeapSize;
 import io.serviceregistry.node.core.lease.Lease;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,22 @@ public record InstanceSpec(
             length += tag.length();
         }
         return length;
+    }
+
+    /** Returns the estimated heap of an instance with this spec, with its lease. The names of its service count for the service. */
+    public long heapBytes() {
+        long bytes =
+                256 + HeapSize.of(key.instanceId()) + HeapSize.of(zone) + HeapSize.of(metadata) + origin.heapBytes();
+        for (Endpoint endpoint : endpoints) {
+            bytes += 24 + HeapSize.of(endpoint.name()) + HeapSize.of(endpoint.uri());
+        }
+        for (String tag : tags) {
+            bytes += HeapSize.of(tag);
+        }
+        for (HealthCheck check : checks) {
+            bytes += check.heapBytes();
+        }
+        return bytes;
     }
 
     /** Returns the health check with the given name, or empty if there is none. */

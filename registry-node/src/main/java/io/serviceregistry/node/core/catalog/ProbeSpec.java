@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.catalog;
 
 import io.serviceregistry.internal.AccessSyntax;
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.HeapSize;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,6 +127,17 @@ public record ProbeSpec(
      */
     long timeToPassMillis() {
         return intervalMillis + successes * (intervalMillis + timeoutMillis);
+    }
+
+    /** Returns the estimated heap of this probe, with the state of the node that runs it. */
+    long heapBytes() {
+        return 1_024
+                + HeapSize.of(endpoint)
+                + HeapSize.of(path)
+                + HeapSize.of(method)
+                + 2 * HeapSize.of(headers)
+                + 20L * statuses.size()
+                + HeapSize.of(bodyContains);
     }
 
     @Override

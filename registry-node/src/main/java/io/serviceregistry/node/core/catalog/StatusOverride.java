@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.catalog.OverrideScope.InstanceScope;
 import io.serviceregistry.node.core.catalog.OverrideScope.ServiceScope;
 import io.serviceregistry.node.core.catalog.OverrideScope.ZoneScope;
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.HeapSize;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,13 @@ public record StatusOverride(
     /** Returns true if the override expires at or before the given registry time. */
     public boolean isExpiredAt(long nowMillis) {
         return expiresAtMillis != NEVER && expiresAtMillis <= nowMillis;
+    }
+
+    /** Returns the estimated heap of this override. */
+    public long heapBytes() {
+        long names = scope.<Long>map(
+                InstanceKey::heapBytes, HeapSize::of, zone -> HeapSize.of(zone.namespace()) + HeapSize.of(zone.zone()));
+        return 176 + names + HeapSize.of(reason) + HeapSize.of(owner);
     }
 
     @Override

@@ -40,4 +40,9 @@ public interface Command extends Fingerprint.Part {
     default boolean isInternalWithoutCaller() {
         return requiredPermission() == null;
     }
+
+    /** Returns true if this command can only remove data. Such commands may use the reserve of the deduplication table. */
+    default boolean isRemoval() {
+        return false;
+    }
 }

@@ -38,10 +38,17 @@ public sealed interface CommandOutcome extends Fingerprint.Part {
     }
 
     /** The command was rejected. Each {@link RejectionReason} documents the meaning of {@code detail}. */
-    record Rejected(RejectionReason reason, long detail) implements CommandOutcome {
+    record Rejected(RejectionReason reason, long detail, ExceededLimit limit) implements CommandOutcome {
+        public Rejected(RejectionReason reason, long detail) {
+            this(reason, detail, ExceededLimit.IMPLIED);
+        }
+
         @Override
         public void addTo(Fingerprint fingerprint) {
             fingerprint.add(4).add(reason.number()).add(detail);
+            if (limit != ExceededLimit.IMPLIED) {
+                fingerprint.add(limit.number());
+            }
         }
     }
 

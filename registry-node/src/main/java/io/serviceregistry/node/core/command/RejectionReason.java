@@ -20,11 +20,11 @@ public enum RejectionReason {
     /** The command reached apply after its deadline. The detail is the deadline, in registry time. */
     DEADLINE_PASSED(10),
     REQUEST_ID_REUSED(18),
-    /** The registry has reached its limit of instances, or of status overrides on single instances. The detail is the limit. */
+    /** The registry has reached its limit of instances or of status overrides on single instances, or an {@link ExceededLimit}. The detail is the limit. */
     REGISTRY_FULL(20),
     OVERRIDE_NOT_FOUND(21),
     SERVICE_NOT_HELD(22),
-    /** The limit of status overrides on services and zones is reached. The detail is the limit. */
+    /** A limit of status overrides or weight overrides is reached. The detail is the limit. */
     TOO_MANY_OVERRIDES(30),
     /** The cluster's feature level is too low for the command. The detail is the required level. */
     FEATURE_LEVEL_TOO_LOW(31),

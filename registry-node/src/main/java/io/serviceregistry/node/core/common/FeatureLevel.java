@@ -78,8 +78,14 @@ public final class FeatureLevel {
     /** The feature level from which a lease that is not being renewed cannot hide a partition, however long its TTL is. */
     public static final int MIXED_TTL_PARTITIONS = 11;
 
+    /**
+     * The feature level that adds the limit on the size of all data and the quotas of namespaces, and from which overrides are limited for
+     * each service or namespace instead of for the cluster.
+     */
+    public static final int QUOTAS = 12;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
-    public static final int NEWEST = 11;
+    public static final int NEWEST = 12;
 
     private FeatureLevel() {}
 }

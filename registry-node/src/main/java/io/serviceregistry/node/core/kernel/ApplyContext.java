@@ -13,6 +13,7 @@ public final class ApplyContext {
     long requestCutoffMillis;
     private ClusterSettings settings;
     private int featureLevel;
+    private long maxDataBytes;
 
     public ApplyContext(
             long term,
@@ -69,6 +70,15 @@ public final class ApplyContext {
     /** Returns the revision and time of the changes that the current command makes. */
     public RevisionAndTime stamp() {
         return new RevisionAndTime(revision + 1, timeMillis);
+    }
+
+    /** Returns the limit on the size of all data, or 0 if there is none. */
+    public long maxDataBytes() {
+        return maxDataBytes;
+    }
+
+    public void limitData(long maxBytes) {
+        maxDataBytes = maxBytes;
     }
 
     public void adopt(ClusterSettings newSettings) {

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.Collection;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -17,6 +18,7 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
     private static final int MIN_REBUILD_CHANGES = 64;
 
     private final int kind;
+    private final ObjIntConsumer<V> meter;
     private TreePMap<K, V> map;
     private long sum;
 
@@ -30,9 +32,16 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
 
     /** Creates a map with the given entries. {@code kind} distinguishes the fingerprints of its values from those of other maps. */
     public FingerprintedMap(int kind, TreePMap<K, V> map) {
+        this(kind, map, (value, sign) -> {});
+    }
+
+    /** Creates a map that passes each value to {@code meter}: with 1 if it is in {@code map} or added, and with -1 if it is removed. */
+    public FingerprintedMap(int kind, TreePMap<K, V> map, ObjIntConsumer<V> meter) {
         this.kind = kind;
+        this.meter = meter;
         this.map = map;
         this.sum = sumOf(map.values());
+        map.values().forEach(value -> meter.accept(value, 1));
     }
 
     /** Returns the value for a key, or null if there is none. */
@@ -48,27 +57,33 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
     }
 
     public void put(K key, V value) {
+        V previous = find(key);
+        if (previous != null) {
+            meter.accept(previous, -1);
+        }
+        meter.accept(value, 1);
         if (mutable != null) {
             mutable.put(key, value);
             return;
         }
-        V previous = find(key);
         sum += fingerprint(value) - (previous == null ? 0 : fingerprint(previous));
         map = map.plus(key, value);
         lastValue = value;
     }
 
     public void remove(K key) {
+        V previous = find(key);
+        if (previous == null) {
+            return;
+        }
+        meter.accept(previous, -1);
         if (mutable != null) {
             mutable.remove(key);
             return;
         }
-        V previous = find(key);
-        if (previous != null) {
-            sum -= fingerprint(previous);
-            map = map.minus(key);
-            lastValue = null;
-        }
+        sum -= fingerprint(previous);
+        map = map.minus(key);
+        lastValue = null;
     }
 
     /** Removes the keys from {@code first} through {@code last}. Must not be called in a batch. */
@@ -77,6 +92,7 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
         TreePMap<K, V> head = map.headMap(first, false);
         TreePMap<K, V> tail = map.tailMap(last, false);
         sum -= sumOf(removed.values());
+        removed.values().forEach(value -> meter.accept(value, -1));
         lastKey = null;
         // The library can split a tree but not join two, so only the smallest of the three parts is handled key by key.
         if (removed.size() <= Math.min(head.size(), tail.size())) {

@@ -23,6 +23,15 @@ public final class IdempotencyTable {
     /** The number of outcomes that are discarded one by one. A client that never acknowledges can have a million, which form one range. */
     private static final int MAX_SINGLE_EVICTIONS = 64;
 
+    /** The heap of an outcome, and about that of a session with its client id. */
+    private static final int RECORD_BYTES = 192;
+
+    /** The number of records that the table may hold however low the limit on data is. */
+    private static final int MIN_CAPACITY = 32_768;
+
+    /** A client with this many outcomes does not acknowledge them, and gets none of the reserve. */
+    private static final int MAX_OUTCOMES_IN_RESERVE = 1_024;
+
     private final FingerprintedMap<String, DeduplicationSession> clients;
     private final FingerprintedMap<CompletedRequest.Key, CompletedRequest> requests;
     private final NavigableSet<DeduplicationSession> byCleanupTime = new TreeSet<>(
@@ -66,13 +75,35 @@ public final class IdempotencyTable {
         return (long) requests.size() + clients.size() + needed > limit;
     }
 
+    /**
+     * Returns the number of records up to which a request may be stored, so that the table takes at most a third as much heap as the data.
+     * The last eighth of the table is a reserve for removals and for known clients that acknowledge their outcomes, so that they outlast a
+     * caller that fills it.
+     */
+    long capacityFor(RequestId request, boolean removal, long maxDataBytes) {
+        long capacity = Math.max(MIN_CAPACITY, maxDataBytes / 3 / RECORD_BYTES);
+        long common = capacity - capacity / 8;
+        return isFullFor(request, common) && (removal || acknowledges(request.clientId())) ? capacity : common;
+    }
+
+    private boolean acknowledges(String clientId) {
+        CompletedRequest.Key first = new CompletedRequest.Key(clientId, Long.MIN_VALUE);
+        CompletedRequest.Key last = new CompletedRequest.Key(clientId, Long.MAX_VALUE);
+        return clients.find(clientId) != null
+                && requests.map().subMap(first, true, last, true).size() < MAX_OUTCOMES_IN_RESERVE;
+    }
+
     /** Stores the result of a request, and creates a session for its client if needed. */
     void store(RequestId request, long fingerprint, CommandResult result, long windowMillis) {
-        if (clients.find(request.clientId()) == null) {
+        DeduplicationSession client = clients.find(request.clientId());
+        if (client == null) {
             long cleanupAtMillis = result.position().timeMillis() + windowMillis;
-            put(new DeduplicationSession(request.clientId(), request.lowestPending(), cleanupAtMillis));
+            client = new DeduplicationSession(request.clientId(), request.lowestPending(), cleanupAtMillis);
+            put(client);
         }
-        requests.put(key(request), new CompletedRequest(key(request), fingerprint, result));
+        // All outcomes of a client share the string of its id.
+        CompletedRequest.Key key = new CompletedRequest.Key(client.id(), request.sequence());
+        requests.put(key, new CompletedRequest(key, fingerprint, result));
     }
 
     /** Discards outcomes older than the deduplication window, for each client whose cleanup is due. */

@@ -130,8 +130,13 @@ public final class StateMachineKernel {
         if (requests.isAcknowledged(request) || isTooOld(request)) {
             return rejected(index, RejectionReason.REQUEST_TOO_OLD, 0);
         }
-        return requests.isFullFor(request, settings.maxStoredRequests())
-                ? rejected(index, RejectionReason.TOO_MANY_REQUESTS_REMEMBERED, settings.maxStoredRequests())
+        long limit = settings.maxStoredRequests();
+        if (context.maxDataBytes() > 0) {
+            limit = Math.min(
+                    limit, requests.capacityFor(request, command.command().isRemoval(), context.maxDataBytes()));
+        }
+        return requests.isFullFor(request, limit)
+                ? rejected(index, RejectionReason.TOO_MANY_REQUESTS_REMEMBERED, limit)
                 : null;
     }
 

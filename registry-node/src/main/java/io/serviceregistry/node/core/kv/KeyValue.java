@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.kv;
 
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.HeapSize;
 import io.serviceregistry.node.core.common.QualifiedName;
 
 /**
@@ -22,6 +23,11 @@ public record KeyValue(
     /** Returns the size that counts against the limit of the store: the value's bytes and the characters of key and namespace. */
     public int size() {
         return key.namespace().length() + key.name().length() + value.size();
+    }
+
+    /** Returns the estimated heap of this entry, with its index entries. */
+    public long heapBytes() {
+        return 288 + HeapSize.of(key) + value.size();
     }
 
     @Override

@@ -10,4 +10,7 @@ public interface LeaseOwner extends Fingerprint.Part {
 
     /** Returns the permission that a caller needs to renew the lease. */
     RequiredPermission renewalPermission();
+
+    /** Returns the estimated heap of this owner's names. */
+    long heapBytes();
 }

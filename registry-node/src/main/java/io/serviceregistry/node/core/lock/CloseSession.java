@@ -19,6 +19,11 @@ public record CloseSession(String namespace, long sessionId) implements SessionC
     }
 
     @Override
+    public boolean isRemoval() {
+        return true;
+    }
+
+    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(31).add(namespace).add(sessionId);
     }

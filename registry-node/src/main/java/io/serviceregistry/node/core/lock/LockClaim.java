@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.lock;
 
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.HeapSize;
 import io.serviceregistry.node.core.common.QualifiedName;
 
 /**
@@ -27,6 +28,11 @@ public record LockClaim(Position position, long sessionId, String value, long to
 
     public boolean isGranted() {
         return token != 0;
+    }
+
+    /** Returns the estimated heap of a claim. */
+    public static long heapBytes(QualifiedName lock, String value) {
+        return 192 + HeapSize.of(lock) + HeapSize.of(value);
     }
 
     @Override

@@ -19,6 +19,11 @@ public record ReleaseLock(QualifiedName lock, long sessionId) implements Session
     }
 
     @Override
+    public boolean isRemoval() {
+        return true;
+    }
+
+    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(33).add(lock).add(sessionId);
     }

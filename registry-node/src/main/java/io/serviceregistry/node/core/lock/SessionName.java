@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.lock;
 
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.HeapSize;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.lease.ExpiryPolicy;
 import io.serviceregistry.node.core.lease.LeaseOwner;
@@ -20,6 +21,11 @@ public record SessionName(QualifiedName name) implements LeaseOwner {
     @Override
     public RequiredPermission renewalPermission() {
         return RequiredPermission.onName(AccessVerb.LOCK, name);
+    }
+
+    @Override
+    public long heapBytes() {
+        return HeapSize.of(name);
     }
 
     @Override

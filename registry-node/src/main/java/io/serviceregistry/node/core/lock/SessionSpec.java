@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.lock;
 
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.HeapSize;
 import io.serviceregistry.node.core.common.QualifiedName;
 
 /**
@@ -22,6 +23,11 @@ public record SessionSpec(
     /** Returns how long after its last renewal the session's locks stay unavailable to others, not counting a missing TTL. */
     public long holdMillis() {
         return ttlMillis + lockDelayMillis;
+    }
+
+    /** Returns the estimated heap of a session with this spec, with its lease. */
+    public long heapBytes() {
+        return 384 + HeapSize.of(name) + HeapSize.of(attributes);
     }
 
     @Override

@@ -127,6 +127,7 @@ public final class BackupRestorer {
                 restored(backup.locks()),
                 restored(backup.keys()),
                 backup.federation(),
+                backup.quotas(),
                 0);
         RegistryState state = new RegistryState(image);
         // The old cluster may have passed any lock to another session after the backup, so no holder in the backup can

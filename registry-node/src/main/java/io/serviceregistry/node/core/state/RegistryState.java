@@ -17,6 +17,7 @@ import io.serviceregistry.node.core.kv.state.KeyValueDomain;
 import io.serviceregistry.node.core.lease.state.LeaseDomain;
 import io.serviceregistry.node.core.lease.state.LeaseTable;
 import io.serviceregistry.node.core.lock.state.LockDomain;
+import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryState implements ReplicatedState {
     private final ApplyContext context;
     private final IdempotencyTable requests;
+    private final QuotaDomain quotas;
     private final LeaseDomain leases;
     private final CatalogDomain catalog;
     private final AccessDomain access;
@@ -55,7 +57,8 @@ public final class RegistryState implements ReplicatedState {
                 scalars.settings(),
                 scalars.featureLevel());
         requests = new IdempotencyTable(image.clients(), image.requests());
-        access = new AccessDomain(context, image.access());
+        quotas = new QuotaDomain(context, image.quotas());
+        access = new AccessDomain(context, quotas, image.access());
         LeaseTable table =
                 new LeaseTable(scalars.nextLeaseId(), scalars.bootstrapId(), image.leases(), image.replacedLeases());
         leases = new LeaseDomain(
@@ -63,14 +66,15 @@ public final class RegistryState implements ReplicatedState {
         catalog = new CatalogDomain(
                 context,
                 leases,
+                quotas,
                 image.services(),
                 image.overrides(),
                 image.weightOverrides(),
                 image.expiries(),
                 image.preserved(),
                 image.history());
-        locks = new LockDomain(context, leases, image.locks(), topics::add);
-        keys = new KeyValueDomain(context, locks, table::bootstrapId, image.keys(), topics::add);
+        locks = new LockDomain(context, leases, quotas, image.locks(), topics::add);
+        keys = new KeyValueDomain(context, locks, quotas, table::bootstrapId, image.keys(), topics::add);
         federation = new FederationDomain(context, image.federation(), () -> image().usedNamespaces());
         RecoveryDomain recovery = new RecoveryDomain(context, locks, federation);
         federation.onChange(recovery::onHomesChanged);
@@ -78,7 +82,18 @@ public final class RegistryState implements ReplicatedState {
         StateMachineKernel.Authorizer authorizer =
                 logged -> access.authorize(logged, locks.sessionPermissions(logged.command()));
         kernel = new StateMachineKernel(
-                context, requests, authorizer, leases, catalog, access, cluster, locks, keys, federation, recovery);
+                context,
+                requests,
+                authorizer,
+                leases,
+                catalog,
+                access,
+                cluster,
+                locks,
+                keys,
+                federation,
+                recovery,
+                quotas);
     }
 
     @Override
@@ -138,6 +153,7 @@ public final class RegistryState implements ReplicatedState {
                 locks.image(),
                 keys.image(),
                 federation.image(),
+                quotas.image(),
                 digest());
     }
 

@@ -22,6 +22,7 @@ import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.lock.LockImage;
+import io.serviceregistry.node.core.quota.QuotaImage;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -52,6 +53,7 @@ public record StateImage(
         LockImage locks,
         KeyValueImage keys,
         FederationImage federation,
+        QuotaImage quotas,
         long digest) {
     /**
      * The single-valued fields of the replicated state.
@@ -97,6 +99,7 @@ public record StateImage(
                 LockImage.EMPTY,
                 KeyValueImage.EMPTY,
                 FederationImage.EMPTY,
+                QuotaImage.EMPTY,
                 0);
     }
 
@@ -136,6 +139,7 @@ public record StateImage(
                 locks,
                 keys,
                 other,
+                quotas,
                 digest);
     }
 

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lock.LockImage;
+import io.serviceregistry.node.core.quota.QuotaImage;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -54,6 +55,11 @@ public record CatalogView(StateImage image) {
     /** Returns the revision at which permissions last changed. */
     public long permissionsRevision() {
         return image.access().revision();
+    }
+
+    /** Returns the quotas and the usage of the namespaces. */
+    public QuotaImage quotas() {
+        return image.quotas();
     }
 
     /** Returns the total number of instances. */
@@ -125,6 +131,7 @@ public record CatalogView(StateImage image) {
                 LockImage.EMPTY,
                 KeyValueImage.EMPTY,
                 image.federation(),
+                QuotaImage.EMPTY,
                 image.digest()));
     }
 
@@ -148,6 +155,7 @@ public record CatalogView(StateImage image) {
                 image.locks(),
                 image.keys(),
                 image.federation(),
+                image.quotas(),
                 image.digest()));
     }
 

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.common;
 
 import com.google.rpc.Code;
+import io.serviceregistry.internal.SizeSyntax;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.error.BackupRejectedException;
 import io.serviceregistry.node.api.error.CommandRejectedException;
@@ -17,6 +18,7 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.NoSuchInstanceException;
 import io.serviceregistry.node.auth.RateLimitExceededException;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.command.ExceededLimit;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
@@ -248,7 +250,7 @@ public final class ApiErrors {
             case REQUEST_TOO_OLD -> "the request is too old to be deduplicated: it may have been applied";
             case DEADLINE_PASSED -> "the request reached the log after its deadline";
             case REQUEST_ID_REUSED -> "the request id was already used for a different request";
-            case REGISTRY_FULL -> "the registry has reached its limit of " + rejected.detail() + " instances";
+            case REGISTRY_FULL -> registryFull(rejected) + rejected.largestUsers();
             case OVERRIDE_NOT_FOUND -> "there is no such override";
             case UNAUTHENTICATED -> "the token is wrong, revoked or expired";
             case PERMISSION_DENIED -> "the caller lacks the required permission";
@@ -288,10 +290,26 @@ public final class ApiErrors {
                         + " see registryctl status";
             case SERVICE_NOT_HELD -> "the service is not in self-preservation";
             case TOO_MANY_OVERRIDES ->
-                "the registry has reached its limit of " + rejected.detail() + " overrides of this kind: clear some";
+                "the limit of " + rejected.detail() + " overrides of this kind is reached: clear some";
             case FEATURE_LEVEL_TOO_LOW ->
                 "the request requires feature level " + rejected.detail()
                         + ", which the cluster has not reached: a member runs an older version";
+        };
+    }
+
+    private static String registryFull(CommandRejectedException rejected) {
+        long limit = rejected.detail();
+        return switch (rejected.limit()) {
+            case IMPLIED -> "the registry has reached its limit of " + limit + " instances";
+            case DATA_SIZE ->
+                "the registry has reached its limit of " + SizeSyntax.describe(limit)
+                        + " of data: remove some, or raise the heap or limits.max-data-size of every node";
+            case NAMESPACE_SIZE ->
+                "the namespace has reached its quota of " + SizeSyntax.describe(limit)
+                        + " of data: remove some, or raise the quota";
+            case NAMESPACE_INSTANCES ->
+                "the namespace has reached its quota of " + limit + " instances: remove some, or raise the quota";
+            case QUOTAS -> "the registry has reached its limit of " + limit + " quotas: clear some";
         };
     }
 
@@ -343,6 +361,9 @@ public final class ApiErrors {
                     NAMESPACE_IN_USE,
                     TOKEN_EXISTS -> "";
         };
+        if (rejected.limit() != ExceededLimit.IMPLIED) {
+            metadata.put("limit_name", rejected.limit().name());
+        }
         if (!detail.isEmpty()) {
             metadata.put(detail, Long.toString(rejected.detail()));
         }

@@ -3,6 +3,10 @@ package io.serviceregistry.node.protocol.prometheus;
 import io.serviceregistry.node.api.search.HealthCounts;
 import io.serviceregistry.node.api.search.UnavailableService;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.quota.NamespaceUsage;
+import io.serviceregistry.node.core.quota.Quota;
+import io.serviceregistry.node.core.quota.QuotaImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.metrics.GaugeSeries;
 import io.serviceregistry.node.metrics.MetricDefinition;
@@ -15,7 +19,7 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Renders a node's metrics for one caller, with the names of the unavailable services that it may see. Thread-safe. */
+/** Renders a node's metrics for one caller, with the names of the unavailable services and quotas that it may see. Thread-safe. */
 public record MetricsScraper(NodeMetrics metrics, Supplier<CatalogView> views, Clock clock) {
     /** Limits the series that an outage of many services creates in Prometheus. The totals count all services. */
     static final int MAX_NAMED_SERVICES = 100;
@@ -42,7 +46,29 @@ public record MetricsScraper(NodeMetrics metrics, Supplier<CatalogView> views, C
                         each.key().service(),
                         "service_namespace",
                         each.key().namespace()));
-        return metrics.scrape(accept, totals, named, instancesByHealth(HealthCounts.of(view)));
+        GaugeSeries used = new GaugeSeries(MetricDefinition.NAMESPACE_QUOTA_USED);
+        GaugeSeries limits = new GaugeSeries(MetricDefinition.NAMESPACE_QUOTA_LIMIT);
+        addQuotas(view.quotas(), visible, used, limits);
+        return metrics.scrape(accept, totals, named, used, limits, instancesByHealth(HealthCounts.of(view)));
+    }
+
+    /** Only namespaces with a quota get series, because any caller can create namespaces. */
+    private static void addQuotas(
+            QuotaImage image, Predicate<ServiceKey> visible, GaugeSeries used, GaugeSeries limits) {
+        for (Quota quota : image.quotas().tailMap(Quota.CLUSTER, false).values()) {
+            if (!visible.test(new ServiceKey(quota.namespace(), AccessRule.ALL))) {
+                continue;
+            }
+            NamespaceUsage usage = image.usageOf(quota.namespace());
+            if (quota.maxInstances() > 0) {
+                used.add(usage.instances(), "quota_namespace", quota.namespace(), "resource", "instances");
+                limits.add(quota.maxInstances(), "quota_namespace", quota.namespace(), "resource", "instances");
+            }
+            if (quota.maxBytes() > 0) {
+                used.add(usage.bytes(), "quota_namespace", quota.namespace(), "resource", "bytes");
+                limits.add(quota.maxBytes(), "quota_namespace", quota.namespace(), "resource", "bytes");
+            }
+        }
     }
 
     private static GaugeSeries instancesByHealth(HealthCounts counts) {

@@ -18,6 +18,7 @@ import io.serviceregistry.proto.v1.Federation;
 import io.serviceregistry.proto.v1.Incidents;
 import io.serviceregistry.proto.v1.Kv;
 import io.serviceregistry.proto.v1.Locks;
+import io.serviceregistry.proto.v1.Quotas;
 import io.serviceregistry.proto.v1.Registration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,7 @@ public final class RestRoutes implements HttpRoutes {
                     Diagnostics.getDescriptor(),
                     Access.getDescriptor(),
                     Incidents.getDescriptor(),
+                    Quotas.getDescriptor(),
                     Locks.getDescriptor(),
                     Kv.getDescriptor(),
                     Federation.getDescriptor())

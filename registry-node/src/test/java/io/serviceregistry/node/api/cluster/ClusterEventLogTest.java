@@ -224,6 +224,7 @@ class ClusterEventLogTest {
                 "",
                 "",
                 "",
-                List.of());
+                List.of(),
+                DataSizeStatus.UNKNOWN);
     }
 }

@@ -136,7 +136,8 @@ class ReadinessPolicyTest {
                 "",
                 "",
                 "",
-                List.of());
+                List.of(),
+                DataSizeStatus.UNKNOWN);
 
         assertThat(status.ready()).isEqualTo(ready);
         assertThat(status.acceptsTraffic()).isEqualTo(acceptsTraffic);

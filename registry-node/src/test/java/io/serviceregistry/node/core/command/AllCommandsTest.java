@@ -47,6 +47,7 @@ import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.CommandTypes;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.QuotaSamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
@@ -109,7 +110,8 @@ class AllCommandsTest {
                     LockAndKeySamples.LOCK_COMMANDS,
                     LockAndKeySamples.KEY_COMMANDS,
                     RemoteSamples.COMMANDS,
-                    RecoverySamples.COMMANDS)
+                    RecoverySamples.COMMANDS,
+                    QuotaSamples.COMMANDS)
             .flatMap(List::stream)
             .toList();
 

@@ -40,6 +40,7 @@ import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.QuotaSamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
@@ -59,6 +60,8 @@ class StateDigestTest {
             "StateImage.instances",
             "StateImage.digest",
             "Service.lapsed",
+            "Service.heapBytes",
+            "QuotaImage.bytes",
             "KeyValueImage.changes",
             "KeyValueImage.bytes",
             "KeyValueImage.bootstrapId",
@@ -176,6 +179,7 @@ class StateDigestTest {
                 RecoverySamples.withFence(LockAndKeySamples.locks()),
                 LockAndKeySamples.keys(),
                 RemoteSamples.image().withAdopted(RecoverySamples.ADOPTED),
+                QuotaSamples.IMAGE,
                 0);
     }
 

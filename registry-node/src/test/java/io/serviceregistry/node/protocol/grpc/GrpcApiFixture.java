@@ -11,6 +11,7 @@ import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ClusterEventLog;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
+import io.serviceregistry.node.api.cluster.DataSizeStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.federation.FederationOperations;
@@ -432,7 +433,8 @@ public final class GrpcApiFixture implements AutoCloseable {
                 "",
                 "",
                 "",
-                List.of());
+                List.of(),
+                DataSizeStatus.UNKNOWN);
     }
 
     /** A fake read barrier that returns the current view, once the {@code barrier} future of the test has completed. */

@@ -82,6 +82,8 @@ class GrpcAuthorizationTest {
             ListHolds                 INCIDENTS READ           NAMED      SERVICE
             ExtendHold                OPERATE   OVERRULE       NAMED      SERVICE min_remaining_millis: 1000
             ReleaseHold               OPERATE   OVERRULE       NAMED      SERVICE
+            SetQuota                  OPERATE   OVERRULE       BROAD      NS max_instances: 1000000
+            ListUsage                 ANY_GRANT READ           LIST
             ListOverrides             OPERATE   READ           LIST
             ListOverrides             OPERATE   READ           LIST       NS
             SetWeightOverride         OPERATE   OVERRULE       NAMED      SERVICE weight: 5

@@ -25,6 +25,7 @@ import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.IncidentServiceGrpc;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
+import io.serviceregistry.proto.v1.QuotaServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,6 +56,7 @@ class GrpcRequestValidationTest {
             AdminServiceGrpc.getServiceDescriptor(),
             AccessServiceGrpc.getServiceDescriptor(),
             LockServiceGrpc.getServiceDescriptor(),
+            QuotaServiceGrpc.getServiceDescriptor(),
             IncidentServiceGrpc.getServiceDescriptor(),
             KeyValueServiceGrpc.getServiceDescriptor(),
             // The other methods share their requests with DiscoveryService.
@@ -82,6 +84,7 @@ class GrpcRequestValidationTest {
             "ClearWeightOverrideRequest",
             "ReleaseHoldRequest",
             "ExtendHoldRequest",
+            "SetQuotaRequest",
             "SetGrantRequest",
             "RevokeGrantRequest",
             "SetAccessModeRequest",

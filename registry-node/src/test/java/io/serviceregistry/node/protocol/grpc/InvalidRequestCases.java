@@ -95,6 +95,8 @@ final class InvalidRequestCases {
             Map.entry(
                     "ExtendHoldRequest",
                     "request_id { client_id: 'c' sequence: 1 } service: 'payments' min_remaining_millis: 1000"),
+            Map.entry("SetQuotaRequest", "request_id { client_id: 'c' sequence: 1 } max_instances: 5"),
+            Map.entry("ListUsageRequest", ""),
             Map.entry("WhoAmIRequest", ""),
             Map.entry("SetGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
             Map.entry("RevokeGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
@@ -302,6 +304,11 @@ final class InvalidRequestCases {
             ExtendHoldRequest | service | service: 'a b' | service
             ExtendHoldRequest | min_remaining_millis | min_remaining_millis: 999 | min_remaining_millis
             ExtendHoldRequest | min_remaining_millis | min_remaining_millis: 86400001 | min_remaining_millis
+            SetQuotaRequest | namespace | namespace: 'a b' | namespace
+            SetQuotaRequest | max_instances | max_instances: 1099511627777 | max_instances
+            SetQuotaRequest | max_size_bytes | max_size_bytes: 1099511627777 | max_size_bytes
+            ListUsageRequest | page_size | page_size: 1001 | page_size
+            ListUsageRequest | page_token | page_token: 'payments' | page token
             ReleaseHoldRequest | namespace | namespace: 'a b' | namespace
             ReleaseHoldRequest | service | !service | service
             SetGrantRequest | who | who: '' | who

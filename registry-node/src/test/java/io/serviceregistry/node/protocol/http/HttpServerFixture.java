@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.CatalogSources;
 import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
+import io.serviceregistry.node.api.cluster.DataSizeStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.operation.AdmissionControl;
@@ -136,7 +137,8 @@ public final class HttpServerFixture implements AutoCloseable {
                 "",
                 "",
                 "",
-                List.of());
+                List.of(),
+                DataSizeStatus.UNKNOWN);
     }
 
     public int port() {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.linecorp.armeria.common.HttpResponse;
 import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
+import io.serviceregistry.node.api.cluster.DataSizeStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.config.NodeConfigLoader;
@@ -255,6 +256,7 @@ class HttpServerIntegrationTest {
                 "",
                 "",
                 "",
-                List.of());
+                List.of(),
+                DataSizeStatus.UNKNOWN);
     }
 }

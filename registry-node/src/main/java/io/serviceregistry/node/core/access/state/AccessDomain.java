@@ -18,6 +18,9 @@ import io.serviceregistry.node.core.kernel.Domain;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.quota.Growth;
+import io.serviceregistry.node.core.quota.Quota;
+import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,12 +35,15 @@ public final class AccessDomain implements Domain {
     private static final int MODE = 14;
 
     private final ApplyContext context;
+    private final QuotaDomain quotas;
     private final FingerprintedMap<String, Grant> grants;
     private AccessPolicy access;
 
-    public AccessDomain(ApplyContext context, AccessPolicy access) {
+    public AccessDomain(ApplyContext context, QuotaDomain quotas, AccessPolicy access) {
+        this.quotas = quotas;
         this.context = context;
-        this.grants = new FingerprintedMap<>(GRANT, access.grants());
+        this.grants = new FingerprintedMap<>(
+                GRANT, access.grants(), (grant, sign) -> quotas.add(Quota.CLUSTER, 0, sign * grant.heapBytes()));
         this.access = access;
     }
 
@@ -91,6 +97,11 @@ public final class AccessDomain implements Domain {
                 Objects.requireNonNullElse(command.note(), base.note()),
                 expiry(command, base),
                 base.tokenHash());
+        long addedBytes = grant.heapBytes() - (previous == null ? 0 : previous.heapBytes());
+        CommandOutcome overQuota = quotas.check(Quota.CLUSTER, 0, addedBytes, Growth.UPKEEP);
+        if (overQuota != null) {
+            return overQuota;
+        }
         if (!grant.equals(previous)) {
             grants.put(grant.principal(), grant);
             changed(access.enforced());

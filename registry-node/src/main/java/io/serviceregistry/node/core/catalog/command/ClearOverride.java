@@ -19,6 +19,11 @@ public record ClearOverride(OverrideScope scope) implements Command {
     }
 
     @Override
+    public boolean isRemoval() {
+        return true;
+    }
+
+    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(9).add(scope);
     }

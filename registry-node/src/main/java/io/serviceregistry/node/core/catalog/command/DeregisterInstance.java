@@ -18,6 +18,11 @@ public record DeregisterInstance(InstanceKey key, long leaseId) implements Comma
     }
 
     @Override
+    public boolean isRemoval() {
+        return true;
+    }
+
+    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(4).add(key).add(leaseId);
     }

@@ -25,12 +25,14 @@ import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.kernel.CommandHandlers;
 import io.serviceregistry.node.core.kernel.Domain;
 import io.serviceregistry.node.core.lease.state.LeaseDomain;
+import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.List;
 import org.pcollections.TreePMap;
 
 /** The catalog domain: services and their instances, overrides, self-preservation, and the history of instance changes. */
 public final class CatalogDomain implements Domain {
     private final ApplyContext context;
+    private final QuotaDomain quotas;
     private final InstanceCatalog catalog;
     private final OverrideTable overrides;
     private final SelfPreservation preservation;
@@ -44,6 +46,7 @@ public final class CatalogDomain implements Domain {
     public CatalogDomain(
             ApplyContext context,
             LeaseDomain leases,
+            QuotaDomain quotas,
             TreePMap<ServiceKey, Service> services,
             TreePMap<OverrideScope, StatusOverride> overrides,
             TreePMap<WeightScope, WeightOverride> weightOverrides,
@@ -51,13 +54,15 @@ public final class CatalogDomain implements Domain {
             TreePMap<ServiceKey, SelfPreservationPeriod> preserved,
             TreePMap<Long, ChangeHistoryRecord> history) {
         this.context = context;
-        this.catalog = new InstanceCatalog(services);
-        this.overrides = new OverrideTable(overrides);
-        this.preservation = new SelfPreservation(expiries, preserved, catalog.liveness(), context.timeMillis());
+        this.quotas = quotas;
+        this.catalog = new InstanceCatalog(services, quotas);
+        this.overrides = new OverrideTable(overrides, quotas);
+        this.preservation = new SelfPreservation(expiries, preserved, catalog.liveness(), quotas, context.timeMillis());
         this.history = new ChangeHistoryTable(history);
         collector = new ChangeCollector(catalog, this.overrides, preservation);
         expiry = new InstanceLeaseHandler(context, catalog, leases, preservation, collector);
-        weights = new InstanceWeightHandler(context, catalog, new WeightOverrideTable(weightOverrides), collector);
+        weights = new InstanceWeightHandler(
+                context, catalog, new WeightOverrideTable(weightOverrides, quotas), collector);
         instanceCommands =
                 new InstanceCommandHandler(context, catalog, leases.table(), preservation, collector, expiry, weights);
         overrideCommands = new OverrideCommandHandler(context, catalog, this.overrides, collector, weights);
@@ -81,6 +86,11 @@ public final class CatalogDomain implements Domain {
     @Override
     public void onEntry() {
         preservation.age(context.timeMillis());
+        // Old records are otherwise evicted only by the next expiry, which may never come if they keep new instances
+        // out.
+        if (quotas.countsExpiries()) {
+            preservation.evictOld(context.timeMillis(), SelfPreservation.RETENTION_MILLIS);
+        }
     }
 
     @Override

@@ -51,6 +51,11 @@ final class CheckResultMerger {
                         : check);
     }
 
+    /** Returns the spec with an empty output in each health check. */
+    static InstanceSpec withoutOutputs(InstanceSpec spec) {
+        return eachCheck(spec, check -> check.withResult(check.status(), "", check.sinceMillis()));
+    }
+
     /** Returns true if the endpoint of every probe exists and no header value is the redaction placeholder. */
     static boolean canBeProbed(InstanceSpec spec) {
         for (HealthCheck check : spec.checks()) {

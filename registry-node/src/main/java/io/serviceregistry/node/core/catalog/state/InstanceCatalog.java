@@ -2,10 +2,14 @@ package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.quota.Growth;
+import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +27,7 @@ final class InstanceCatalog {
     private TreePMap<ServiceKey, Service> services;
     private final ZoneIndex zones = new ZoneIndex();
     private final ZoneLiveness liveness = new ZoneLiveness();
+    private final QuotaDomain quotas;
     private int instances;
     private long sum;
 
@@ -31,15 +36,23 @@ final class InstanceCatalog {
 
     private @Nullable Service lastService;
 
-    InstanceCatalog(TreePMap<ServiceKey, Service> services) {
+    InstanceCatalog(TreePMap<ServiceKey, Service> services, QuotaDomain quotas) {
         this.services = services;
+        this.quotas = quotas;
         for (Service service : services.values()) {
             sum += fingerprint(service);
             instances += service.instances().size();
             List<Instance> members = new ArrayList<>(service.instances().values());
+            long bytes = Service.ownBytes(service.key());
             for (Instance instance : members) {
                 sum += fingerprint(instance);
+                bytes += instance.spec().heapBytes();
             }
+            quotas.add(service.key().namespace(), members.size(), bytes);
+            this.services = this.services.plus(
+                    service.key(),
+                    new Service(
+                            service.key(), service.instances(), service.lapsed(), service.modifiedRevision(), bytes));
             zones.addAll(service.key(), members);
             liveness.addAll(service.key(), members);
         }
@@ -126,7 +139,8 @@ final class InstanceCatalog {
                             service.key(),
                             members,
                             service.lapsed(),
-                            changed.get(0).modifiedRevision()));
+                            changed.get(0).modifiedRevision(),
+                            service.heapBytes()));
         }
     }
 
@@ -134,6 +148,30 @@ final class InstanceCatalog {
     InstanceKey internKey(InstanceKey key) {
         Service service = find(key.service());
         return service == null ? key : new InstanceKey(service.key(), key.instanceId());
+    }
+
+    /** Returns a rejection if storing a spec in place of {@code previous} would exceed a quota, otherwise null. */
+    @Nullable
+    CommandOutcome checkQuota(@Nullable Instance previous, InstanceSpec spec, Growth kind) {
+        return quotas.check(spec.key().service().namespace(), previous == null ? 1 : 0, growth(previous, spec), kind);
+    }
+
+    /** Returns a rejection if an override that adds bytes would exceed a quota, otherwise null. */
+    @Nullable
+    CommandOutcome checkQuota(OverrideScope scope, long bytes) {
+        boolean applies = scope.<Boolean>map(
+                key -> find(key) != null,
+                service -> find(service) != null,
+                zone -> !zones.services(zone).isEmpty());
+        return quotas.check(scope.namespace(), 0, bytes, applies ? Growth.UPKEEP : Growth.NEW_DATA);
+    }
+
+    private long growth(@Nullable Instance previous, InstanceSpec spec) {
+        if (previous != null) {
+            return spec.heapBytes() - previous.spec().heapBytes();
+        }
+        ServiceKey service = spec.key().service();
+        return spec.heapBytes() + (find(service) == null ? Service.ownBytes(service) : 0);
     }
 
     /** Adds or replaces an instance, and sets its service's modified revision to the instance's. */
@@ -149,7 +187,8 @@ final class InstanceCatalog {
         liveness.onInstanceChanged(key, previous, instance);
         int expired = (service == null ? 0 : service.lapsed()) + expired(instance) - expired(previous);
         members = members.plus(instance.key().instanceId(), instance);
-        replace(service, new Service(key, members, expired, instance.modifiedRevision()));
+        long bytes = (service == null ? 0 : service.heapBytes()) + growth(previous, instance.spec());
+        replace(service, new Service(key, members, expired, instance.modifiedRevision(), bytes));
     }
 
     /** Removes an instance, and sets its service's modified revision to the given one. */
@@ -164,7 +203,9 @@ final class InstanceCatalog {
         zones.onInstanceChanged(key.service(), previous, null);
         liveness.onInstanceChanged(key.service(), previous, null);
         PersistentSortedMap<String, Instance> members = service.instances().minus(key.instanceId());
-        replace(service, new Service(key.service(), members, service.lapsed() - expired(previous), revision));
+        long bytes =
+                members.isEmpty() ? 0 : service.heapBytes() - previous.spec().heapBytes();
+        replace(service, new Service(key.service(), members, service.lapsed() - expired(previous), revision, bytes));
     }
 
     /** Returns an immutable map of the current services, sorted by key. */
@@ -178,6 +219,11 @@ final class InstanceCatalog {
 
     private void replace(@Nullable Service previous, Service service) {
         sum -= previous == null ? 0 : fingerprint(previous);
+        quotas.add(
+                service.key().namespace(),
+                service.instances().size()
+                        - (previous == null ? 0 : previous.instances().size()),
+                service.heapBytes() - (previous == null ? 0 : previous.heapBytes()));
         lastKey = service.key();
         lastService = service.instances().isEmpty() ? null : service;
         if (service.instances().isEmpty()) {

@@ -17,6 +17,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.LeaseTable;
+import io.serviceregistry.node.core.quota.Growth;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the commands that register, update and deregister instances, and that report the results of health checks. */
@@ -63,10 +64,16 @@ final class InstanceCommandHandler {
         if (!CheckResultMerger.canBeProbed(requested)) {
             return CommandOutcome.rejected(RejectionReason.PROBE_REFUSED);
         }
+        boolean known =
+                previous != null || (command.condition() == Condition.PREVIOUS_LEASE && command.previousLeaseId() > 0);
+        CommandOutcome overQuota = catalog.checkQuota(previous, requested, known ? Growth.UPKEEP : Growth.NEW_DATA);
+        if (overQuota != null) {
+            return overQuota;
+        }
         ChangeReason reason = previous == null ? ChangeReason.REGISTERED : ChangeReason.REPLACED;
         changes.touch(key, reason);
         if (previous != null) {
-            leases.replace(previous.leaseId(), key);
+            leases.replace(previous.leaseId(), key, context.featureLevel());
             preservation.recovered(previous.leaseId());
         }
         InstanceSpec spec = requested.toBuilder()
@@ -151,7 +158,17 @@ final class InstanceCommandHandler {
         return change(instance, CheckResultMerger.afterReport(instance.declaredSpec(), command, context.timeMillis()));
     }
 
+    /** Changes an instance. If the outputs of its checks do not fit, they are dropped, because a failing check must always take effect. */
     private CommandOutcome change(Instance instance, InstanceSpec updated) {
+        if (catalog.checkQuota(instance, updated, Growth.UPKEEP) == null) {
+            return store(instance, updated);
+        }
+        InstanceSpec withoutOutputs = CheckResultMerger.withoutOutputs(updated);
+        CommandOutcome overQuota = catalog.checkQuota(instance, withoutOutputs, Growth.UPKEEP);
+        return overQuota == null ? store(instance, withoutOutputs) : overQuota;
+    }
+
+    private CommandOutcome store(Instance instance, InstanceSpec updated) {
         if (updated.equals(instance.declaredSpec())) {
             return new CommandOutcome.Updated(instance.modifiedRevision());
         }

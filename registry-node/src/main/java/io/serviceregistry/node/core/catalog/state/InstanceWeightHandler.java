@@ -32,15 +32,22 @@ record InstanceWeightHandler(
             }
             overrides.remove(scope);
         } else {
-            int limit = overrides.exceededLimit(scope);
+            int limit = overrides.exceededLimit(scope, context.featureLevel());
             if (limit != 0) {
                 return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_OVERRIDES, limit);
             }
             long expiresAtMillis = command.expiresAfterMillis() == StatusOverride.NEVER
                     ? StatusOverride.NEVER
                     : context.timeMillis() + command.expiresAfterMillis();
-            overrides.put(
-                    new WeightOverride(scope, command.weight(), command.reason(), command.owner(), expiresAtMillis));
+            WeightOverride override =
+                    new WeightOverride(scope, command.weight(), command.reason(), command.owner(), expiresAtMillis);
+            WeightOverride previous = overrides.map().get(scope);
+            CommandOutcome overQuota = catalog.checkQuota(
+                    scope.enclosing(), override.heapBytes() - (previous == null ? 0 : previous.heapBytes()));
+            if (overQuota != null) {
+                return overQuota;
+            }
+            overrides.put(override);
         }
         updateInstances(List.of(scope));
         return CommandOutcome.DONE;

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.kernel.ApplyContext;
 import java.util.List;
 import java.util.Map;
@@ -48,17 +49,30 @@ final class OverrideCommandHandler {
                 : context.timeMillis() + command.expiresAfterMillis();
         StatusOverride override =
                 new StatusOverride(scope, command.status(), command.reason(), command.owner(), expiresAtMillis);
-        if (!override.equals(overrides.find(scope))) {
+        StatusOverride previous = overrides.find(scope);
+        CommandOutcome overQuota =
+                catalog.checkQuota(scope, override.heapBytes() - (previous == null ? 0 : previous.heapBytes()));
+        if (overQuota != null) {
+            return overQuota;
+        }
+        if (!override.equals(previous)) {
             changeOverrides(List.of(scope), () -> overrides.put(override));
         }
         return CommandOutcome.DONE;
     }
 
     private @Nullable CommandOutcome checkNew(OverrideScope scope) {
-        if (scope.isWide()) {
-            return overrides.wideCount() < OverrideTable.MAX_WIDE
+        boolean scoped = context.featureLevel() >= FeatureLevel.QUOTAS;
+        if (!(scope instanceof OverrideScope.InstanceScope one)) {
+            return (scoped ? overrides.countWideIn(scope.namespace()) : overrides.wideCount()) < OverrideTable.MAX_WIDE
                     ? null
                     : new CommandOutcome.Rejected(RejectionReason.TOO_MANY_OVERRIDES, OverrideTable.MAX_WIDE);
+        }
+        if (scoped) {
+            long limit = context.settings().maxInstancesPerService();
+            return overrides.countOnInstancesOf(one.key().service()) < limit
+                    ? null
+                    : new CommandOutcome.Rejected(RejectionReason.TOO_MANY_OVERRIDES, limit);
         }
         return overrides.instanceCount() < context.settings().maxInstances()
                 ? null

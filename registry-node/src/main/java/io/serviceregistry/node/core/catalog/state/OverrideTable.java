@@ -1,9 +1,14 @@
 package io.serviceregistry.node.core.catalog.state;
 
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.ZoneKey;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
+import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -11,8 +16,8 @@ import org.pcollections.TreePMap;
 /** The status overrides on instances, services and zones. They persist when instances register and deregister. */
 final class OverrideTable {
     /**
-     * Maximum number of overrides on services and zones. All nodes must enforce the same limit, so changing it requires a new feature
-     * level.
+     * Maximum number of overrides on the services and zones of a namespace, or of the cluster below {@link FeatureLevel#QUOTAS}. Changing it
+     * requires a new feature level.
      */
     static final int MAX_WIDE = 1_000;
 
@@ -21,8 +26,11 @@ final class OverrideTable {
     private final FingerprintedMap<OverrideScope, StatusOverride> overrides;
     private int wideCount;
 
-    OverrideTable(TreePMap<OverrideScope, StatusOverride> overrides) {
-        this.overrides = new FingerprintedMap<>(OVERRIDE, overrides);
+    OverrideTable(TreePMap<OverrideScope, StatusOverride> overrides, QuotaDomain quotas) {
+        this.overrides = new FingerprintedMap<>(
+                OVERRIDE,
+                overrides,
+                (override, sign) -> quotas.add(override.scope().namespace(), 0, sign * override.heapBytes()));
         this.wideCount =
                 (int) overrides.keySet().stream().filter(OverrideScope::isWide).count();
     }
@@ -64,6 +72,23 @@ final class OverrideTable {
     /** Returns the number of overrides on services and zones. */
     int wideCount() {
         return wideCount;
+    }
+
+    /** Returns the number of overrides on single instances of a service. */
+    int countOnInstancesOf(ServiceKey service) {
+        ServiceKey next = new ServiceKey(service.namespace(), service.service() + '\0');
+        return count(OverrideScope.of(new InstanceKey(service, "")), OverrideScope.of(new InstanceKey(next, "")));
+    }
+
+    /** Returns the number of overrides on the services and zones of a namespace. */
+    int countWideIn(String namespace) {
+        String next = namespace + '\0';
+        return count(OverrideScope.of(new ServiceKey(namespace, "")), OverrideScope.of(new ServiceKey(next, "")))
+                + count(OverrideScope.of(new ZoneKey(namespace, "")), OverrideScope.of(new ZoneKey(next, "")));
+    }
+
+    private int count(OverrideScope from, OverrideScope to) {
+        return overrides.map().subMap(from, to).size();
     }
 
     /** Returns the overrides that have expired by the given registry time. */

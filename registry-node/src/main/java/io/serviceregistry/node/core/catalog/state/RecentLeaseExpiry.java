@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.HeapSize;
 import io.serviceregistry.node.core.common.ServiceKey;
 
 /**
@@ -14,6 +15,11 @@ import io.serviceregistry.node.core.common.ServiceKey;
  */
 public record RecentLeaseExpiry(long leaseId, ServiceKey service, long countsUntilMillis, boolean removed, String zone)
         implements Fingerprint.Part {
+    /** Returns the estimated heap of this record once its instance was removed, and otherwise 0. */
+    long heapBytes() {
+        return removed ? 192 + HeapSize.of(service) + HeapSize.of(zone) : 0;
+    }
+
     @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(leaseId).add(service).add(countsUntilMillis).add(removed);

@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
 import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -57,8 +58,10 @@ final class SelfPreservation {
             TreePMap<Long, RecentLeaseExpiry> expiries,
             TreePMap<ServiceKey, SelfPreservationPeriod> preserved,
             ZoneLiveness liveness,
+            QuotaDomain quotas,
             long nowMillis) {
-        this.expiries = new FingerprintedMap<>(EXPIRY, expiries);
+        this.expiries =
+                new FingerprintedMap<>(EXPIRY, expiries, (expiry, sign) -> quotas.addExpiry(sign * expiry.heapBytes()));
         this.preserved = new FingerprintedMap<>(PRESERVED, preserved);
         this.liveness = liveness;
         expiries.values().forEach(expiry -> count(expiry, nowMillis));

@@ -4,8 +4,10 @@ import io.serviceregistry.internal.SelectorSyntax;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
+import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -18,7 +20,7 @@ import org.pcollections.TreePMap;
 
 /** The weight overrides. They persist when instances register and deregister. Changing a limit requires a new feature level. */
 final class WeightOverrideTable {
-    /** Bounds the leader's scan for expired overrides. */
+    /** The limit for one service, or for the cluster below {@link FeatureLevel#QUOTAS}. */
     static final int MAX_OVERRIDES = 10_000;
 
     /** Bounds the work of a registration or an update, which evaluates every selector of its service. */
@@ -31,8 +33,11 @@ final class WeightOverrideTable {
     /** The parsed selectors; derived from {@link #overrides}. */
     private final SortedMap<WeightScope, Predicate<InstanceSpec>> selectors = new TreeMap<>();
 
-    WeightOverrideTable(TreePMap<WeightScope, WeightOverride> overrides) {
-        this.overrides = new FingerprintedMap<>(WEIGHT_OVERRIDE, overrides);
+    WeightOverrideTable(TreePMap<WeightScope, WeightOverride> overrides, QuotaDomain quotas) {
+        this.overrides = new FingerprintedMap<>(
+                WEIGHT_OVERRIDE,
+                overrides,
+                (override, sign) -> quotas.add(override.scope().service().namespace(), 0, sign * override.heapBytes()));
         overrides.keySet().forEach(this::index);
     }
 
@@ -57,14 +62,20 @@ final class WeightOverrideTable {
     }
 
     /** Returns the limit that an override with this scope would exceed, or 0 if there is none. */
-    int exceededLimit(WeightScope scope) {
+    int exceededLimit(WeightScope scope, int featureLevel) {
         if (overrides.find(scope) != null) {
             return 0;
         }
         if (scope.hasSelector() && selectorsOf(scope.service()).size() >= MAX_SELECTORS_PER_SERVICE) {
             return MAX_SELECTORS_PER_SERVICE;
         }
-        return overrides.size() >= MAX_OVERRIDES ? MAX_OVERRIDES : 0;
+        ServiceKey next =
+                new ServiceKey(scope.service().namespace(), scope.service().service() + '\0');
+        int count = featureLevel >= FeatureLevel.QUOTAS
+                ? map().subMap(new WeightScope(scope.service(), "", ""), new WeightScope(next, "", ""))
+                        .size()
+                : overrides.size();
+        return count >= MAX_OVERRIDES ? MAX_OVERRIDES : 0;
     }
 
     void put(WeightOverride override) {

@@ -22,6 +22,8 @@ import io.serviceregistry.node.core.kv.TransactionEvaluator;
 import io.serviceregistry.node.core.kv.TransactionEvaluator.KeyChange;
 import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.state.LockDomain;
+import io.serviceregistry.node.core.quota.Growth;
+import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -73,6 +75,7 @@ public final class KeyValueDomain implements Domain {
 
     private final ApplyContext context;
     private final LockDomain locks;
+    private final QuotaDomain quotas;
     private final LongSupplier bootstrapId;
     private final Consumer<ChangeTopic> topics;
     private final FingerprintedMap<QualifiedName, KeyValue> entries;
@@ -94,17 +97,22 @@ public final class KeyValueDomain implements Domain {
     public KeyValueDomain(
             ApplyContext context,
             LockDomain locks,
+            QuotaDomain quotas,
             LongSupplier bootstrapId,
             KeyValueImage image,
             Consumer<ChangeTopic> topics) {
         this.context = context;
         this.locks = locks;
+        this.quotas = quotas;
         this.bootstrapId = bootstrapId;
         this.topics = topics;
         this.writtenRevision = image.scalars().writtenRevision();
         this.compactedRevision = image.scalars().compactedRevision();
         this.limits = image.scalars().limits();
-        this.entries = new FingerprintedMap<>(ENTRY, image.entries());
+        this.entries = new FingerprintedMap<>(
+                ENTRY,
+                image.entries(),
+                (entry, sign) -> quotas.add(entry.key().namespace(), 0, sign * entry.heapBytes()));
         this.prefixTombstones = new TombstoneTable(
                 PREFIX_TOMBSTONE,
                 MAX_PREFIX_TOMBSTONES,
@@ -113,7 +121,10 @@ public final class KeyValueDomain implements Domain {
                 this::mergeIntoParent);
         this.tombstones = new TombstoneTable(
                 TOMBSTONE, MAX_TOMBSTONES, Comparator.naturalOrder(), image.tombstones(), this::onTombstoneEvicted);
-        this.lockDelays = new FingerprintedMap<>(LOCK_DELAY, image.lockDelays());
+        this.lockDelays = new FingerprintedMap<>(
+                LOCK_DELAY,
+                image.lockDelays(),
+                (delay, sign) -> quotas.add(delay.key().namespace(), 0, sign * delay.heapBytes()));
         this.changes = TreePSet.from(image.tombstones().values());
         delaysByTime.addAll(image.lockDelays().values());
         image.entries().values().forEach(this::index);
@@ -180,6 +191,9 @@ public final class KeyValueDomain implements Domain {
             return new CommandOutcome.Updated(before.revision());
         }
         CommandOutcome rejected = checkCapacity(changed);
+        if (rejected == null) {
+            rejected = checkQuota(transaction.namespace(), changed);
+        }
         if (rejected != null) {
             return rejected;
         }
@@ -236,6 +250,21 @@ public final class KeyValueDomain implements Domain {
         boolean sessionFull = addedBySession.entrySet().stream()
                 .anyMatch(added -> keysOf(added.getKey()).size() + added.getValue() > maxKeys);
         return sessionFull ? new CommandOutcome.Rejected(RejectionReason.SESSION_FULL, maxKeys) : null;
+    }
+
+    /** A new key of a session may use the reserve, because Consul's locks are such keys. */
+    private @Nullable CommandOutcome checkQuota(String namespace, List<KeyChange> changed) {
+        long addedBytes = 0;
+        Growth growth = Growth.UPKEEP;
+        for (KeyChange change : changed) {
+            KeyValue before = change.before();
+            KeyValue after = change.after();
+            addedBytes += (after == null ? 0 : after.heapBytes()) - (before == null ? 0 : before.heapBytes());
+            if (before == null && after != null && after.sessionId() == 0) {
+                growth = Growth.NEW_DATA;
+            }
+        }
+        return quotas.check(namespace, 0, addedBytes, growth);
     }
 
     private boolean hasLockDelay(long sessionId) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.lease.state;
 
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
@@ -15,8 +16,11 @@ import org.pcollections.TreePMap;
  * re-registers with its previous lease id. That is rejected while the newer lease exists, so the client is still fenced, one request later.
  */
 public final class LeaseTable {
-    /** Maximum number of replaced leases kept. Each instance restart adds one; with long instance ids they take about 20 MB. */
+    /** Maximum number of replaced leases kept. Each instance restart adds one. */
     static final int MAX_REPLACED = 100_000;
+
+    /** Maximum heap of their owners' names from {@link FeatureLevel#QUOTAS}. Only long names reach it before {@link #MAX_REPLACED}. */
+    static final long MAX_REPLACED_BYTES = 24 << 20;
 
     private static final int LEASE = 3;
     private static final int REPLACED = 4;
@@ -26,6 +30,7 @@ public final class LeaseTable {
     // The lease map and the sum of its fingerprints must always be updated together.
     private PersistentIdMap<Lease> leases;
     private long sumOfLeases;
+    private long replacedBytes;
     private long nextId;
     private long bootstrapId;
 
@@ -34,7 +39,10 @@ public final class LeaseTable {
         this.nextId = nextId;
         this.bootstrapId = bootstrapId;
         this.leases = leases;
-        this.replaced = new FingerprintedMap<>(REPLACED, replaced);
+        this.replaced = new FingerprintedMap<>(
+                REPLACED,
+                replaced,
+                (lease, sign) -> replacedBytes += sign * lease.owner().heapBytes());
         for (Lease lease : leases.values()) {
             sumOfLeases += fingerprint(lease);
         }
@@ -71,10 +79,13 @@ public final class LeaseTable {
     }
 
     /** Removes a lease that a newer registration has replaced, and records it as replaced. */
-    public void replace(long leaseId, LeaseOwner owner) {
+    public void replace(long leaseId, LeaseOwner owner, int featureLevel) {
         remove(leaseId);
         replaced.put(leaseId, new ReplacedLease(leaseId, owner));
         if (replaced.size() > MAX_REPLACED) {
+            replaced.remove(replaced.map().firstKey());
+        }
+        while (featureLevel >= FeatureLevel.QUOTAS && replacedBytes > MAX_REPLACED_BYTES) {
             replaced.remove(replaced.map().firstKey());
         }
     }

@@ -28,6 +28,8 @@ import io.serviceregistry.node.core.lock.SessionName;
 import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.quota.Growth;
+import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,6 +63,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
 
     private final ApplyContext context;
     private final LeaseTable leases;
+    private final QuotaDomain quotas;
     private final Consumer<ChangeTopic> topics;
     private final FingerprintedMap<Long, LockSession> sessions;
     private final FingerprintedMap<LockClaim.Position, LockClaim> claims;
@@ -72,14 +75,30 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
     private long revision;
     private LockFence fence;
 
-    public LockDomain(ApplyContext context, LeaseDomain leases, LockImage image, Consumer<ChangeTopic> topics) {
+    public LockDomain(
+            ApplyContext context,
+            LeaseDomain leases,
+            QuotaDomain quotas,
+            LockImage image,
+            Consumer<ChangeTopic> topics) {
         this.context = context;
         this.leases = leases.table();
+        this.quotas = quotas;
         this.topics = topics;
         this.revision = image.revision();
         this.fence = image.fence();
-        this.sessions = new FingerprintedMap<>(SESSION, image.sessions());
-        this.claims = new FingerprintedMap<>(CLAIM, image.claims());
+        this.sessions = new FingerprintedMap<>(
+                SESSION,
+                image.sessions(),
+                (session, sign) -> quotas.add(
+                        session.spec().name().namespace(),
+                        0,
+                        sign * session.spec().heapBytes()));
+        this.claims = new FingerprintedMap<>(
+                CLAIM,
+                image.claims(),
+                (claim, sign) -> quotas.add(
+                        claim.lock().namespace(), 0, sign * LockClaim.heapBytes(claim.lock(), claim.value())));
         image.sessions().keySet().forEach(id -> claimsBySession.put(id, new TreeMap<>()));
         image.claims().values().forEach(claim -> claimsOf(claim.sessionId()).put(claim.lock(), claim));
         leases.registerOwner(SessionName.class, this);
@@ -172,6 +191,10 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
             return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_SESSIONS, MAX_SESSIONS);
         }
         SessionSpec spec = command.spec();
+        CommandOutcome overQuota = quotas.check(spec.name().namespace(), 0, spec.heapBytes(), Growth.UPKEEP);
+        if (overQuota != null) {
+            return overQuota;
+        }
         if (context.featureLevel() >= FeatureLevel.REPEATABLE_RECOVERY) {
             fence = fence.withSession(spec);
         }
@@ -200,7 +223,13 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
 
     private CommandOutcome acquire(AcquireLock command) {
         LockClaim own = claimsOf(command.sessionId()).get(command.lock());
+        long addedBytes = LockClaim.heapBytes(command.lock(), command.value())
+                - (own == null ? 0 : LockClaim.heapBytes(own.lock(), own.value()));
+        CommandOutcome overQuota = quotas.check(command.lock().namespace(), 0, addedBytes, Growth.UPKEEP);
         if (own != null) {
+            if (overQuota != null) {
+                return overQuota;
+            }
             if (!own.value().equals(command.value())) {
                 put(new LockClaim(own.position(), own.sessionId(), command.value(), own.token(), advanceRevision()));
             }
@@ -219,6 +248,9 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
         }
         if (claims.size() >= MAX_CLAIMS) {
             return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_LOCKS, MAX_CLAIMS);
+        }
+        if (overQuota != null) {
+            return overQuota;
         }
         advanceRevision();
         long token = available ? revision : 0;

@@ -30,6 +30,8 @@ import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.quota.QuotaImage;
+import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -143,8 +145,9 @@ class AccessDomainTest {
 
     @Test
     void limitsTheNumberOfGrants() {
-        AccessDomain grants = new AccessDomain(
-                new ApplyContext(1, 1, 0, 1, 0, ClusterSettings.DEFAULT, FeatureLevel.NEWEST), AccessPolicy.INITIAL);
+        ApplyContext context = new ApplyContext(1, 1, 0, 1, 0, ClusterSettings.DEFAULT, FeatureLevel.NEWEST);
+        AccessDomain grants =
+                new AccessDomain(context, new QuotaDomain(context, QuotaImage.EMPTY), AccessPolicy.INITIAL);
         IntStream.range(0, AccessDomain.MAX_GRANTS).forEach(i -> grants.set(grant("t" + i)));
 
         assertThat(grants.set(grant("more")))

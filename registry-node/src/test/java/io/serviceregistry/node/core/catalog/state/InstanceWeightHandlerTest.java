@@ -29,7 +29,12 @@ import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kernel.ApplyContext;
+import io.serviceregistry.node.core.quota.QuotaImage;
+import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -133,7 +138,9 @@ class InstanceWeightHandlerTest {
 
     @Test
     void limitsOnlyNewOverrides() {
-        WeightOverrideTable table = new WeightOverrideTable(TreePMap.empty());
+        ApplyContext context = new ApplyContext(1, 1, 0, 1, 0, ClusterSettings.DEFAULT, FeatureLevel.NEWEST);
+        WeightOverrideTable table =
+                new WeightOverrideTable(TreePMap.empty(), new QuotaDomain(context, QuotaImage.EMPTY));
         for (int i = 0; i < WeightOverrideTable.MAX_OVERRIDES; i++) {
             table.put(new WeightOverride(scope("i-" + i, ""), 5, "", "", 0));
         }
@@ -141,7 +148,10 @@ class InstanceWeightHandlerTest {
             set("", "version=" + i, 5);
         }
 
-        assertThat(table.exceededLimit(scope("new", ""))).isEqualTo(10_000);
+        WeightScope ofOtherService = new WeightScope(new ServiceKey("default", "payments-2"), "", "");
+        assertThat(table.exceededLimit(scope("new", ""), FeatureLevel.QUOTAS)).isEqualTo(10_000);
+        assertThat(table.exceededLimit(ofOtherService, FeatureLevel.QUOTAS)).isZero();
+        assertThat(table.exceededLimit(ofOtherService, FeatureLevel.WEIGHTS)).isEqualTo(10_000);
         assertThat(set("", "new", 5)).isEqualTo(new CommandOutcome.Rejected(RejectionReason.TOO_MANY_OVERRIDES, 16));
         assertThat(set("", "version=15", 6)).isEqualTo(CommandOutcome.DONE);
     }

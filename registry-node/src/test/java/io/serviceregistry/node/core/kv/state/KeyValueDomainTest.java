@@ -349,6 +349,7 @@ class KeyValueDomainTest {
                 old.locks(),
                 delayed,
                 old.federation(),
+                old.quotas(),
                 old.digest()));
 
         assertThat(transact(state, List.of(write(Type.ACQUIRE, "a", delaying))))

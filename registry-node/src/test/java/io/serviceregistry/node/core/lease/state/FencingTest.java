@@ -12,6 +12,7 @@ import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -222,7 +223,7 @@ class FencingTest {
             for (int i = 0; i <= LeaseTable.MAX_REPLACED; i++) {
                 long id = table.grant(Fixtures.key(INSTANCE), Fixtures.TTL_MILLIS, 0)
                         .id();
-                table.replace(id, Fixtures.key(INSTANCE));
+                table.replace(id, Fixtures.key(INSTANCE), FeatureLevel.NEWEST);
             }
             assertThat(table.replaced()).hasSize(LeaseTable.MAX_REPLACED);
             assertThat(table.wasReplaced(1)).isFalse();

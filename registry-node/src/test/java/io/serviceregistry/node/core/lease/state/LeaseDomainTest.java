@@ -133,6 +133,11 @@ class LeaseDomainTest {
 
     private record Session(ExpiryPolicy expiryPolicy) implements LeaseOwner {
         @Override
+        public long heapBytes() {
+            return 0;
+        }
+
+        @Override
         public RequiredPermission renewalPermission() {
             return RequiredPermission.ANY_GRANT;
         }

@@ -1,0 +1,69 @@
+package io.serviceregistry.bench.robustness.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.command.Barrier;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.LogEntryHeader;
+import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.lease.BeginTerm;
+import io.serviceregistry.node.core.lease.ExpireLeases;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
+import io.serviceregistry.node.core.quota.SetDataLimit;
+import io.serviceregistry.node.core.state.RegistryState;
+import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.RandomLog.LogEntry;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Compares the model with the node on the data and at the limits that random logs do not reach. */
+class QuotaModelTest {
+    private final RegistryState node = new RegistryState(StateImage.empty());
+    private final RegistryModel model = new RegistryModel();
+
+    @Test
+    void bothCountDocumentsAndEvictTheSameLeasesAndExpiries() {
+        applyToBoth(0, new RaiseFeatureLevel(1, FeatureLevel.QUOTAS), new BeginTerm(1), new SetDataLimit(1, 1 << 20));
+        String document = "{\"tags\":[\"a\\\"b\",\"\u20ac\",\"\"],\"k\":\"v\"}";
+        applyToBoth(
+                0,
+                Fixtures.register(Fixtures.spec("a/1").toBuilder()
+                        .origin(new ProtocolSpecificData("consul", document))
+                        .build()));
+        applyToBoth(
+                0,
+                Stream.generate(() -> Fixtures.register(Fixtures.spec("x".repeat(300_000) + "/1", 1_000, 0)))
+                        .limit(90)
+                        .toArray(Command[]::new));
+        assertThat(node.image().replacedLeases()).hasSizeLessThan(89);
+
+        long before = node.image().quotas().bytes();
+        List<LeaseExpiryCandidate> last =
+                List.of(new LeaseExpiryCandidate(node.image().scalars().nextLeaseId() - 1, 0));
+        for (int second = 1; second <= 70; second++) {
+            applyToBoth(second, second <= 4 ? new ExpireLeases(1, last) : new Barrier());
+            if (second == 4) {
+                assertThat(node.image().quotas().bytes()).isBetween(10_000L, before / 2);
+            }
+        }
+        assertThat(node.image().expiries()).isEmpty();
+    }
+
+    private void applyToBoth(long second, Command... commands) {
+        LogEntry entry = new LogEntry(
+                new LogEntryHeader(1, model.logIndex() + 1, 1, second * 1_000),
+                Stream.of(commands).map(LoggedCommand::internal).toList());
+        model.apply(entry.header().logIndex(), 1, ModelMatchesNodeTest.proto(entry));
+        node.beginEntry(entry.header());
+        entry.commands().forEach(node::apply);
+        assertThat(new QuotaModel(model.state).totalBytes())
+                .isEqualTo(node.image().quotas().bytes());
+        assertThat(model.state.replaced.keySet())
+                .containsExactlyElementsOf(node.image().replacedLeases().keySet());
+    }
+}
