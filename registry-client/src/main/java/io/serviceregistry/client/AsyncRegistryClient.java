@@ -11,6 +11,7 @@ import io.serviceregistry.client.internal.model.ClientConsumerMapper;
 import io.serviceregistry.client.internal.model.ClientFederationMapper;
 import io.serviceregistry.client.internal.model.ClientImportMapper;
 import io.serviceregistry.client.internal.model.ClientIncidentMapper;
+import io.serviceregistry.client.internal.model.ClientQuotaMapper;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.client.internal.model.ClientWeightMapper;
@@ -221,6 +222,17 @@ public final class AsyncRegistryClient {
         var request = ClientWeightMapper.list(query);
         return listIn(query.namespace(), calls -> calls.listWeightOverrides(request))
                 .thenApply(ClientWeightMapper::page);
+    }
+
+    /** Replaces the quota of a namespace; see {@link RegistryClient#setQuota}. */
+    public CompletableFuture<AnswerHeader> setQuota(String namespace, long maxInstances, long maxSizeBytes) {
+        return calls().setQuota(ClientQuotaMapper.set(namespace, maxInstances, maxSizeBytes))
+                .thenApply(response -> header(response.getHeader()));
+    }
+
+    /** Returns the size of the cluster's data, and one page of the usage and the quotas of its namespaces. */
+    public CompletableFuture<UsagePage> listUsage(NamespacesQuery query) {
+        return calls().listUsage(ClientQuotaMapper.list(query)).thenApply(ClientQuotaMapper::page);
     }
 
     /** Returns one page of the changes that match a search, with the zones and endpoints of their instances. */

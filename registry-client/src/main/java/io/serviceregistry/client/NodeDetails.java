@@ -53,4 +53,19 @@ public final class NodeDetails<T> {
     public List<String> stalledMembers() {
         return List.copyOf(status.getStalledMembersList());
     }
+
+    /** Returns the estimated heap of all stored data. 0 from a release before 1.2. */
+    public long dataSizeBytes() {
+        return status.getDataSizeBytes();
+    }
+
+    /** Returns the cluster's limit on {@link #dataSizeBytes}, or 0 below feature level 12. */
+    public long maxDataSizeBytes() {
+        return status.getMaxDataSizeBytes();
+    }
+
+    /** Returns the highest limit that this node allows. The cluster uses the lowest among its voters. */
+    public long supportedDataSizeBytes() {
+        return status.getSupportedDataSizeBytes();
+    }
 }

@@ -150,7 +150,7 @@ public final class RegistryClient implements AutoCloseable {
      * {@link #keepRegistered} does so automatically.
      *
      * @throws InvalidFieldException if the spec is invalid
-     * @throws LimitExceededException if the registry or the service has reached its instance limit
+     * @throws LimitExceededException if the registry, the namespace or the service has reached its limit of instances or bytes
      */
     public GrantedLease register(InstanceSpec spec) {
         return register(spec, RegisterCondition.none());
@@ -378,6 +378,21 @@ public final class RegistryClient implements AutoCloseable {
     /** Returns one page of the active weight overrides. */
     public WeightOverridePage listWeightOverrides(OverridesQuery query) {
         return join(async.listWeightOverrides(query), false);
+    }
+
+    /**
+     * Replaces the quota of a namespace in the cluster that this client connects to. A limit of 0 means that there is none. Existing data
+     * stays even if it exceeds the quota, and writes that add more fail with {@link LimitExceededException}.
+     *
+     * @throws FeatureLevelTooLowException if the cluster is below feature level 12
+     */
+    public AnswerHeader setQuota(String namespace, long maxInstances, long maxSizeBytes) {
+        return join(async.setQuota(namespace, maxInstances, maxSizeBytes), true);
+    }
+
+    /** Returns the size of the cluster's data, and one page of the usage and the quotas of its namespaces. */
+    public UsagePage listUsage(NamespacesQuery query) {
+        return join(async.listUsage(query), false);
     }
 
     /**

@@ -52,6 +52,9 @@ final class HelpExamples {
         weight clear payments -l version=2
         weight show payments
         weight list
+        quota set team-a --max-instances 5000 --max-size 16MB
+        quota clear team-a
+        quota list
         losses --zone eu-1c
         hold list
         hold extend --zone eu-1c --for 30m

@@ -20,6 +20,7 @@ import io.serviceregistry.cli.command.catalog.HistoryCliCommand;
 import io.serviceregistry.cli.command.catalog.ListNamespacesCliCommand;
 import io.serviceregistry.cli.command.catalog.ListServicesCliCommand;
 import io.serviceregistry.cli.command.catalog.LossesCliCommand;
+import io.serviceregistry.cli.command.catalog.QuotaCliCommand;
 import io.serviceregistry.cli.command.catalog.RegisterCliCommand;
 import io.serviceregistry.cli.command.catalog.RenewCliCommand;
 import io.serviceregistry.cli.command.catalog.SelfPreservationCliCommand;
@@ -172,6 +173,11 @@ public final class RegistryCtl extends CommandGroup {
                         new WeightCliCommand.Clear(),
                         new WeightCliCommand.Show(),
                         new WeightCliCommand.ListAll()),
+                new LazySubcommand(
+                        new QuotaCliCommand(),
+                        new QuotaCliCommand.SetQuota(),
+                        new QuotaCliCommand.Clear(),
+                        new QuotaCliCommand.ListAll()),
                 new LazySubcommand(new LossesCliCommand()),
                 new LazySubcommand(
                         new SelfPreservationCliCommand(),

@@ -82,6 +82,21 @@ class AccessCommandsClusterTest {
     }
 
     @Test
+    void aQuotaRejectsRegistrationsUntilItIsCleared() {
+        String register = "register web -n limited --ttl 1h" + ANA + " --id ";
+        run(2, "quota set limited --max-instances 0" + ANA);
+        run(0, "quota set limited --max-instances 1 --max-size 1MB" + ANA);
+        run(0, register + "a");
+
+        assertThat(run(1, register + "b")).contains("quota of 1 instances", "limited/web");
+        assertThat(run(0, "quota list" + ANA)).containsPattern("limited +1 +1 +[0-9.]+ K?i?B +1.0 MiB");
+        run(0, "quota clear limited" + ANA);
+        run(0, register + "b");
+        run(0, "deregister web a -n limited" + ANA);
+        run(0, "deregister web b -n limited" + ANA);
+    }
+
+    @Test
     void tokenGrantsItsRulesUntilRevokedAndAppearsInTheHistory() throws IOException {
         String pay = " --token-file pay.token";
         assertThat(run(0, "token create pay --allow register:payments --note team --out ~/pay.token" + ANA))

@@ -16,6 +16,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.federation.RemoteLinkStatus;
 import io.serviceregistry.client.federation.RemoteLinks;
+import io.serviceregistry.internal.SizeSyntax;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -41,6 +42,9 @@ import picocli.CommandLine.Parameters;
 public final class NodeStatusCommand extends CliCommand {
     private static final int FEDERATION_FEATURE_LEVEL = 9;
 
+    /** The share of the limit on data above which the output warns, as the alert does. */
+    private static final double NEARLY_FULL = 0.8;
+
     @Parameters(
             arity = "0..*",
             paramLabel = "HOST:PORT",
@@ -57,6 +61,7 @@ public final class NodeStatusCommand extends CliCommand {
         List<String> suspensions = new ArrayList<>();
         List<String> expirySuspensions = new ArrayList<>();
         Set<String> stalled = new TreeSet<>();
+        List<NodeDetails<NodeStatus>> limited = new ArrayList<>();
         List<String> holders = new ArrayList<>();
         Map<String, List<RemoteLinkStatus>> links = new LinkedHashMap<>();
         CliCredentials credentials = nodes.isEmpty()
@@ -80,6 +85,9 @@ public final class NodeStatusCommand extends CliCommand {
                     if (details.holdsFeatureLevel() && status.featureLevel() < status.supportedFeatureLevel()) {
                         holders.add(status.header().nodeId());
                     }
+                    if (details.maxDataSizeBytes() > 0) {
+                        limited.add(details);
+                    }
                     if (details.repairing()) {
                         repairing.add(address);
                     }
@@ -102,12 +110,18 @@ public final class NodeStatusCommand extends CliCommand {
         expirySuspensions.forEach(reason -> json.put("expiry_suspended_reason", reason));
         stalled.forEach(node -> json.withArrayProperty("stalled_members").add(node));
         holders.forEach(node -> json.withArrayProperty("feature_level_held_by").add(node));
+        Optional<NodeDetails<NodeStatus>> smallest =
+                limited.stream().min(Comparator.comparingLong(NodeDetails::supportedDataSizeBytes));
+        smallest.ifPresent(node ->
+                json.put("data_size_bytes", node.dataSizeBytes()).put("max_data_size_bytes", node.maxDataSizeBytes()));
         session.print(json, () -> {
             session.terminal().print(NodeStatusFormatter.table(addresses, statuses, denied));
             FederationFormatter.summary(links.values()).ifPresent(session.terminal()::print);
             suspension.ifPresent(reason -> session.terminal().print("Locks are suspended: " + reason));
             expirySuspensions.forEach(reason -> session.terminal().print("Lease expiry is suspended: " + reason));
             NodeStatusFormatter.describeStalled(stalled).ifPresent(session.terminal()::print);
+            smallest.filter(node -> node.dataSizeBytes() > NEARLY_FULL * node.maxDataSizeBytes())
+                    .ifPresent(node -> session.terminal().print(describeNearlyFull(node)));
             if (!holders.isEmpty()) {
                 session.terminal()
                         .print("The feature level is held by " + String.join(", ", holders)
@@ -119,6 +133,15 @@ public final class NodeStatusCommand extends CliCommand {
         boolean allReady = errors.isEmpty() && statuses.values().stream().allMatch(NodeStatus::ready);
         CliExitCode readiness = allReady ? CliExitCode.OK : CliExitCode.UNAVAILABLE;
         exitWith((denied.isEmpty() ? readiness : CliExitCode.REFUSED).number());
+    }
+
+    private String describeNearlyFull(NodeDetails<NodeStatus> smallest) {
+        return "The data takes " + SizeSyntax.describe(smallest.dataSizeBytes()) + " of its limit of "
+                + SizeSyntax.describe(smallest.maxDataSizeBytes()) + ". "
+                + smallest.value().header().nodeId()
+                + " allows " + SizeSyntax.describe(smallest.supportedDataSizeBytes())
+                + ". To see the largest users, run: "
+                + session.suggest("quota list");
     }
 
     /** Returns the federation links of each node that has any. Omits a node that predates federation, or that denies the request. */

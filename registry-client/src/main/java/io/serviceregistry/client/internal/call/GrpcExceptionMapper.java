@@ -40,6 +40,7 @@ import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.IncidentServiceGrpc;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
+import io.serviceregistry.proto.v1.QuotaServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -294,6 +295,9 @@ public final class GrpcExceptionMapper {
         }
         if (text.contains(IncidentServiceGrpc.SERVICE_NAME)) {
             return Optional.of("cannot search the history, list losses, or list and extend self-preservation");
+        }
+        if (text.contains(QuotaServiceGrpc.SERVICE_NAME)) {
+            return Optional.of("does not support quotas");
         }
         if (text.contains(FederationServiceGrpc.SERVICE_NAME)) {
             return Optional.of("does not support federation");

@@ -85,8 +85,11 @@ import io.serviceregistry.proto.v1.ListRemotesRequest;
 import io.serviceregistry.proto.v1.ListRemotesResponse;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.ListServicesResponse;
+import io.serviceregistry.proto.v1.ListUsageRequest;
+import io.serviceregistry.proto.v1.ListUsageResponse;
 import io.serviceregistry.proto.v1.ListWeightOverridesRequest;
 import io.serviceregistry.proto.v1.ListWeightOverridesResponse;
+import io.serviceregistry.proto.v1.QuotaServiceGrpc;
 import io.serviceregistry.proto.v1.ReadOptions;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
@@ -116,6 +119,8 @@ import io.serviceregistry.proto.v1.SetGrantRequest;
 import io.serviceregistry.proto.v1.SetGrantResponse;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
 import io.serviceregistry.proto.v1.SetOverrideResponse;
+import io.serviceregistry.proto.v1.SetQuotaRequest;
+import io.serviceregistry.proto.v1.SetQuotaResponse;
 import io.serviceregistry.proto.v1.SetRemoteRequest;
 import io.serviceregistry.proto.v1.SetRemoteResponse;
 import io.serviceregistry.proto.v1.SetWeightOverrideRequest;
@@ -343,6 +348,17 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     public CompletableFuture<ListWeightOverridesResponse> listWeightOverrides(ListWeightOverridesRequest request) {
         return read(getListWeightOverridesMethod(), request, request.getRead(), ListWeightOverridesResponse::getHeader);
+    }
+
+    public CompletableFuture<SetQuotaResponse> setQuota(SetQuotaRequest.Builder request) {
+        return writeWithId(
+                QuotaServiceGrpc.getSetQuotaMethod(),
+                id -> request.setRequestId(id).build(),
+                SetQuotaResponse::getHeader);
+    }
+
+    public CompletableFuture<ListUsageResponse> listUsage(ListUsageRequest request) {
+        return read(QuotaServiceGrpc.getListUsageMethod(), request, request.getRead(), ListUsageResponse::getHeader);
     }
 
     public CompletableFuture<SearchHistoryResponse> searchHistory(SearchHistoryRequest request) {

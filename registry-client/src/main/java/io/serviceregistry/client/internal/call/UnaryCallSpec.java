@@ -5,6 +5,7 @@ import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.IncidentServiceGrpc;
+import io.serviceregistry.proto.v1.QuotaServiceGrpc;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -60,6 +61,7 @@ record UnaryCallSpec<Q, R>(
     /** Returns true if the call should move to another node if one runs a release that lacks the method. */
     boolean skipsOlderNodes() {
         return isFederation()
+                || QuotaServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
                 || IncidentServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
                 || method.equals(DiagnosticsServiceGrpc.getListConsumersMethod());
     }
