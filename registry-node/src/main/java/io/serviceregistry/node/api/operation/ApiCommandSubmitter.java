@@ -9,6 +9,7 @@ import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.UsageRanking;
+import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
@@ -169,7 +170,11 @@ public final class ApiCommandSubmitter {
         });
     }
 
+    /** Names none for an internal write, which has every permission, but whose error may reach the caller that caused it. */
     private String largestUsers(AdmittedRequest ticket, ExceededLimit limit) {
+        if (ticket.caller().credentials().equals(RequestCredentials.INTERNAL)) {
+            return "";
+        }
         CatalogView view = views.current();
         String namespace = ticket.needs().get(0).scope().namespace();
         return ranking.describe(

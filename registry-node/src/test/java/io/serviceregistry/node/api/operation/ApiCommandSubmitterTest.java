@@ -19,7 +19,9 @@ import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.quota.SetDataLimit;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.replication.WritePriority;
@@ -174,6 +176,26 @@ class ApiCommandSubmitterTest {
                 .hasCauseInstanceOf(TooManyWaitingReadsException.class);
         confirmation.complete(log.views().current());
         assertThatThrownBy(() -> unauthorized.get().getNow(null)).hasCauseInstanceOf(AuthorizationException.class);
+    }
+
+    @Test
+    void theRejectionOfAnInternalWriteNamesNoUsers() {
+        long term = log.views().current().image().scalars().term();
+        submit("payments/i-1");
+        Stream.of(new RaiseFeatureLevel(term, FeatureLevel.QUOTAS), new SetDataLimit(term, 1))
+                .forEach(command -> log.submit(
+                                WritePriority.REGISTRATION, LoggedCommand.internal(command), CALLER.timeout())
+                        .join());
+
+        assertThat(largestUsers(CALLER)).contains("default/payments");
+        assertThat(largestUsers(ApiCaller.INTERNAL)).isEmpty();
+    }
+
+    private String largestUsers(ApiCaller caller) {
+        return submissions
+                .submit(caller, ApiRequestKind.REGISTER, WritePriority.REGISTRATION, null, Fixtures.register("a/1"))
+                .handle((result, failure) -> ((CommandRejectedException) failure.getCause()).largestUsers())
+                .join();
     }
 
     private void submit(String path) {
