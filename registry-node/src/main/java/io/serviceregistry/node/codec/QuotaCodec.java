@@ -39,7 +39,11 @@ final class QuotaCodec {
     static Quota quota(QuotaRecord proto) {
         rejectUnknown(proto);
         return new Quota(
-                proto.getNamespace(), proto.getMaxInstances(), proto.getMaxSizeBytes(), proto.getCeilingBytes());
+                proto.getNamespace(),
+                proto.getMaxInstances(),
+                proto.getMaxSizeBytes(),
+                proto.getCeilingBytes(),
+                proto.getExcessInstances());
     }
 
     static QuotaRecord toProto(Quota quota) {
@@ -48,6 +52,7 @@ final class QuotaCodec {
                 .setMaxInstances(quota.maxInstances())
                 .setMaxSizeBytes(quota.maxBytes())
                 .setCeilingBytes(quota.ceilingBytes())
+                .setExcessInstances(quota.excessInstances())
                 .build();
     }
 }

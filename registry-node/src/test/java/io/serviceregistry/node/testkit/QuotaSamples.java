@@ -17,8 +17,8 @@ public final class QuotaSamples {
             List.of(new SetDataLimit(7, 192 << 20), new SetQuota("team-a", 5_000, 16 << 20));
 
     public static final QuotaImage IMAGE = QuotaImage.of(TreePMap.<String, Quota>empty()
-            .plus(Quota.CLUSTER, Quota.of(Quota.CLUSTER, 0, 192 << 20, 0))
-            .plus("team-a", Quota.of("team-a", 5_000, 16 << 20, 0)));
+            .plus(Quota.CLUSTER, Quota.of(Quota.CLUSTER, 0, 192 << 20, NamespaceUsage.NONE))
+            .plus("team-a", Quota.of("team-a", 5_000, 16 << 20, new NamespaceUsage(5_001, 0))));
 
     private QuotaSamples() {}
 

@@ -53,7 +53,8 @@ record QuotaModel(ModelState state) {
         ModelInstanceKey name = ModelInstanceKey.of(spec.getKey());
         String namespace = name.service().namespace();
         long maxInstances = quotaOf(namespace).getMaxInstances();
-        if (maxInstances > 0 && state.find(name).isEmpty() && instancesIn(namespace) >= maxInstances) {
+        long allowed = maxInstances + quotaOf(namespace).getExcessInstances();
+        if (maxInstances > 0 && state.find(name).isEmpty() && instancesIn(namespace) >= allowed) {
             return Optional.of(exceeded(NAMESPACE_INSTANCES, maxInstances));
         }
         long before =
@@ -144,11 +145,13 @@ record QuotaModel(ModelState state) {
                         .setMaxInstances(maxInstances)
                         .setMaxSizeBytes(maxBytes)
                         .setCeilingBytes(base + base / 8)
+                        .setExcessInstances(maxInstances > 0 ? Math.max(0, instancesIn(namespace) - maxInstances) : 0)
                         .build());
     }
 
     private static long bound(QuotaRecord quota, boolean mayUseReserve) {
-        return mayUseReserve ? quota.getCeilingBytes() : quota.getMaxSizeBytes();
+        long base = quota.getCeilingBytes() - quota.getCeilingBytes() / 9;
+        return mayUseReserve ? quota.getCeilingBytes() : base;
     }
 
     private static Outcome exceeded(int limit, long value) {

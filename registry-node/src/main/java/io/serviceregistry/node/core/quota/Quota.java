@@ -7,24 +7,36 @@ import io.serviceregistry.node.core.common.Fingerprint;
  *
  * @param namespace the namespace, or {@link #CLUSTER}
  * @param ceilingBytes the end of the reserve above {@code maxBytes}; see {@link Growth}
+ * @param excessInstances the number of instances above {@code maxInstances} when the quota was set
  */
-public record Quota(String namespace, long maxInstances, long maxBytes, long ceilingBytes) implements Fingerprint.Part {
+public record Quota(String namespace, long maxInstances, long maxBytes, long ceilingBytes, long excessInstances)
+        implements Fingerprint.Part {
     /** Stands for the whole cluster in a quota, and for the data outside of any namespace in the usage. No namespace has this name. */
     public static final String CLUSTER = "";
 
-    /** Returns a quota whose reserve is an eighth of its size, or of the data if that is larger, so that existing data always has one. */
-    public static Quota of(String namespace, long maxInstances, long maxBytes, long usedBytes) {
-        long base = Math.max(maxBytes, usedBytes);
-        return new Quota(namespace, maxInstances, maxBytes, maxBytes > 0 ? base + base / 8 : 0);
+    /** Returns a quota that starts at the current use if that is above its limit, so that existing data can be replaced but cannot grow. */
+    public static Quota of(String namespace, long maxInstances, long maxBytes, NamespaceUsage used) {
+        long base = Math.max(maxBytes, used.bytes());
+        long excess = maxInstances > 0 ? Math.max(0, used.instances() - maxInstances) : 0;
+        return new Quota(namespace, maxInstances, maxBytes, maxBytes > 0 ? base + base / 8 : 0, excess);
     }
 
     /** Returns true if a write of the given kind may raise the size of the data to {@code bytes}. */
     public boolean allows(long bytes, Growth growth) {
-        return maxBytes <= 0 || bytes <= (growth == Growth.NEW_DATA ? maxBytes : ceilingBytes);
+        long reserve = ceilingBytes / 9; // exactly the eighth that was added
+        return maxBytes <= 0 || bytes <= ceilingBytes - (growth == Growth.NEW_DATA ? reserve : 0);
+    }
+
+    /** Returns true if a registration may raise the number of instances to {@code instances}. */
+    public boolean allowsInstances(long instances) {
+        return maxInstances <= 0 || instances <= maxInstances + excessInstances;
     }
 
     @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(namespace).add(maxInstances).add(maxBytes).add(ceilingBytes);
+        if (excessInstances != 0) {
+            fingerprint.add(excessInstances);
+        }
     }
 }

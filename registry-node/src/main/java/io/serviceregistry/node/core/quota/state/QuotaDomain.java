@@ -51,7 +51,7 @@ public final class QuotaDomain implements Domain {
         Quota own = namespace.equals(Quota.CLUSTER) ? null : quotas.map().get(namespace);
         if (own != null) {
             NamespaceUsage used = usageOf(namespace);
-            if (instances > 0 && own.maxInstances() > 0 && used.instances() + instances > own.maxInstances()) {
+            if (instances > 0 && !own.allowsInstances(used.instances() + instances)) {
                 return exceeded(ExceededLimit.NAMESPACE_INSTANCES, own.maxInstances());
             }
             if (bytes > 0 && !own.allows(used.bytes() + bytes, growth)) {
@@ -108,11 +108,7 @@ public final class QuotaDomain implements Domain {
 
     private CommandOutcome setQuota(SetQuota command) {
         String namespace = command.namespace();
-        Quota quota = Quota.of(
-                namespace,
-                command.maxInstances(),
-                command.maxBytes(),
-                usageOf(namespace).bytes());
+        Quota quota = Quota.of(namespace, command.maxInstances(), command.maxBytes(), usageOf(namespace));
         if (!isUnlimited(quota)
                 && quotas.find(namespace) == null
                 && quotas.map().tailMap(Quota.CLUSTER, false).size() >= MAX_QUOTAS) {
@@ -125,7 +121,7 @@ public final class QuotaDomain implements Domain {
     /** Ignores a repeated command, which would otherwise start a new reserve above a used one. */
     private void setDataLimit(SetDataLimit command) {
         if (command.proposerTerm() == context.term() && command.maxBytes() != context.maxDataBytes()) {
-            put(Quota.of(Quota.CLUSTER, 0, command.maxBytes(), storedBytes));
+            put(Quota.of(Quota.CLUSTER, 0, command.maxBytes(), new NamespaceUsage(0, storedBytes)));
         }
     }
 

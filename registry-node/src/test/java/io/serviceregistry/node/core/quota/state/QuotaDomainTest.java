@@ -117,6 +117,20 @@ class QuotaDomainTest {
     }
 
     @Test
+    void instancesAboveALimitCanBeReplacedButNotAdded() {
+        IntStream.range(0, 5).forEach(i -> registry.register("a/old" + i));
+        limit(1_000);
+        registry.apply(new SetQuota("default", 2, 1_000));
+        registry.restart();
+
+        for (int i = 0; i < 5; i++) {
+            registry.apply(deregister("a/old" + i, 0));
+            assertThat(registry.apply(register("a/new" + i))).isInstanceOf(CommandOutcome.Registered.class);
+        }
+        assertThat(registry.apply(register("a/new5"))).isEqualTo(exceeded(ExceededLimit.NAMESPACE_INSTANCES, 2));
+    }
+
+    @Test
     void aQuotaLimitsOnlyItsNamespaceUntilItIsRemoved() {
         registry.apply(new SetQuota("default", 2, 0));
         assertThat(fill(i -> register("a/" + i))).isEqualTo(exceeded(ExceededLimit.NAMESPACE_INSTANCES, 2));
