@@ -53,7 +53,8 @@ record QuotaModel(ModelState state) {
         ModelInstanceKey name = ModelInstanceKey.of(spec.getKey());
         String namespace = name.service().namespace();
         long maxInstances = quotaOf(namespace).getMaxInstances();
-        long allowed = maxInstances + quotaOf(namespace).getExcessInstances();
+        long base = maxInstances + quotaOf(namespace).getExcessInstances();
+        long allowed = mayUseReserve ? base + (base + 7) / 8 : base;
         if (maxInstances > 0 && state.find(name).isEmpty() && instancesIn(namespace) >= allowed) {
             return Optional.of(exceeded(NAMESPACE_INSTANCES, maxInstances));
         }

@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.quota.SetDataLimit;
+import io.serviceregistry.node.core.quota.SetQuota;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -52,6 +53,15 @@ class QuotaModelTest {
             }
         }
         assertThat(node.image().expiries()).isEmpty();
+    }
+
+    @Test
+    void bothReplaceInstancesAboveAQuota() {
+        applyToBoth(0, new RaiseFeatureLevel(1, FeatureLevel.QUOTAS), new BeginTerm(1));
+        applyToBoth(0, Fixtures.register("a/1"), Fixtures.register("a/2"), new SetQuota("default", 1, 0));
+        applyToBoth(0, Fixtures.deregister("a/1", 0), Fixtures.register("a/3"), Fixtures.register("a/4"));
+        applyToBoth(0, Fixtures.registerAgain("a/1", 1));
+        assertThat(node.image().instances()).isEqualTo(3);
     }
 
     private void applyToBoth(long second, Command... commands) {

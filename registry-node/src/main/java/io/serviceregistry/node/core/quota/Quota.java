@@ -28,8 +28,10 @@ public record Quota(String namespace, long maxInstances, long maxBytes, long cei
     }
 
     /** Returns true if a registration may raise the number of instances to {@code instances}. */
-    public boolean allowsInstances(long instances) {
-        return maxInstances <= 0 || instances <= maxInstances + excessInstances;
+    public boolean allowsInstances(long instances, Growth growth) {
+        long base = maxInstances + excessInstances;
+        long reserve = growth == Growth.UPKEEP ? (base - 1) / 8 + 1 : 0; // rounded up, so that a small quota has one
+        return maxInstances <= 0 || instances - reserve <= base;
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class QuotaDomain implements Domain {
         Quota own = namespace.equals(Quota.CLUSTER) ? null : quotas.map().get(namespace);
         if (own != null) {
             NamespaceUsage used = usageOf(namespace);
-            if (instances > 0 && !own.allowsInstances(used.instances() + instances)) {
+            if (instances > 0 && !own.allowsInstances(used.instances() + instances, growth)) {
                 return exceeded(ExceededLimit.NAMESPACE_INSTANCES, own.maxInstances());
             }
             if (bytes > 0 && !own.allows(used.bytes() + bytes, growth)) {

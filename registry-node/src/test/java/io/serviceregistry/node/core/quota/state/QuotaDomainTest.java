@@ -131,6 +131,18 @@ class QuotaDomainTest {
     }
 
     @Test
+    void anInstanceQuotaHasAReserveForReturningInstances() {
+        registry.apply(new SetQuota("default", 2, 0));
+        LeaseExpiryCandidate first = registry.register("a/first");
+        LeaseExpiryCandidate second = registry.register("a/second");
+        registry.applyTogether(deregister("a/first", 0), deregister("a/second", 0));
+        CommandOutcome full = fill(i -> register("a/" + i));
+
+        assertThat(registry.apply(registerAgain("a/first", first.id()))).isInstanceOf(CommandOutcome.Registered.class);
+        assertThat(registry.apply(registerAgain("a/second", second.id()))).isEqualTo(full);
+    }
+
+    @Test
     void aQuotaLimitsOnlyItsNamespaceUntilItIsRemoved() {
         registry.apply(new SetQuota("default", 2, 0));
         assertThat(fill(i -> register("a/" + i))).isEqualTo(exceeded(ExceededLimit.NAMESPACE_INSTANCES, 2));
