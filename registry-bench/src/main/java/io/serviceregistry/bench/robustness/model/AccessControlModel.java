@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.model;
 
+import io.serviceregistry.bench.robustness.model.QuotaModel.Reserve;
 import io.serviceregistry.proto.log.v1.GrantRecord;
 import io.serviceregistry.proto.log.v1.Identity;
 import io.serviceregistry.proto.log.v1.InstanceKey;
@@ -174,7 +175,7 @@ record AccessControlModel(ModelState state) {
             grant.setExpiresAtMillis(state.expiryAfter(command.getExpiresAfterMillis()));
         }
         long bytes = ModelSizes.grant(grant.build()) - (previous == null ? 0 : ModelSizes.grant(previous));
-        Optional<Outcome> overQuota = new QuotaModel(state).check(QuotaModel.CLUSTER, bytes, true);
+        Optional<Outcome> overQuota = new QuotaModel(state).check(QuotaModel.CLUSTER, bytes, Reserve.ALL);
         if (overQuota.isPresent()) {
             return overQuota.get();
         }

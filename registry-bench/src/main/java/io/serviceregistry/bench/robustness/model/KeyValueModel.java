@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.model;
 
+import io.serviceregistry.bench.robustness.model.QuotaModel.Reserve;
 import io.serviceregistry.proto.log.v1.KeyOperation;
 import io.serviceregistry.proto.log.v1.KeyTransaction;
 import io.serviceregistry.proto.log.v1.KeyValueRecord;
@@ -210,7 +211,7 @@ record KeyValueModel(ModelState state) {
         boolean addsPlainKey = copy.entrySet().stream()
                 .anyMatch(row ->
                         !state.keys.containsKey(row.getKey()) && row.getValue().getSessionId() == 0);
-        return new QuotaModel(state).check(namespace, bytes, !addsPlainKey);
+        return new QuotaModel(state).check(namespace, bytes, addsPlainKey ? Reserve.NONE : Reserve.HALF);
     }
 
     private static Map<Long, Long> countBySession(Map<ModelName, KeyValueRecord> keys) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.model;
 
+import io.serviceregistry.bench.robustness.model.QuotaModel.Reserve;
 import io.serviceregistry.proto.log.v1.AcquireLock;
 import io.serviceregistry.proto.log.v1.CloseSession;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
@@ -25,8 +26,8 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
         if (state.sessions.size() >= MAX_SESSIONS) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_SESSIONS, MAX_SESSIONS);
         }
-        Optional<Outcome> overQuota =
-                new QuotaModel(state).check(command.getName().getNamespace(), ModelSizes.session(command), true);
+        Optional<Outcome> overQuota = new QuotaModel(state)
+                .check(command.getName().getNamespace(), ModelSizes.session(command), Reserve.HALF);
         if (overQuota.isPresent()) {
             return overQuota.get();
         }
@@ -65,7 +66,7 @@ record LockModel(ModelState state, ModelChangeCollector changes) {
         long bytes = ModelSizes.claim(command.getLock(), command.getValue())
                 - own.map(claim -> ModelSizes.claim(claim.getLock(), claim.getValue()))
                         .orElse(0L);
-        Optional<Outcome> overQuota = new QuotaModel(state).check(lock.namespace(), bytes, true);
+        Optional<Outcome> overQuota = new QuotaModel(state).check(lock.namespace(), bytes, Reserve.HALF);
         if (own.isPresent()) {
             if (overQuota.isPresent()) {
                 return overQuota.get();

@@ -24,6 +24,13 @@ record QuotaModel(ModelState state) {
     private static final int NAMESPACE_INSTANCES = 3;
     private static final int QUOTAS = 4;
 
+    /** The part of the reserve that a write may use. */
+    enum Reserve {
+        NONE,
+        HALF,
+        ALL
+    }
+
     Outcome set(SetQuota command) {
         String namespace = command.getNamespace();
         boolean adds = !state.quotas.containsKey(namespace)
@@ -49,38 +56,38 @@ record QuotaModel(ModelState state) {
     }
 
     /** Returns the rejection of a spec that would add or replace an instance, or empty if it fits. */
-    Optional<Outcome> check(InstanceSpec spec, boolean mayUseReserve) {
+    Optional<Outcome> check(InstanceSpec spec, Reserve reserve) {
         ModelInstanceKey name = ModelInstanceKey.of(spec.getKey());
         String namespace = name.service().namespace();
         long maxInstances = quotaOf(namespace).getMaxInstances();
         long base = maxInstances + quotaOf(namespace).getExcessInstances();
-        long allowed = mayUseReserve ? base + (base + 7) / 8 : base;
+        long allowed = reserve == Reserve.ALL ? base + (base + 7) / 8 : base;
         if (maxInstances > 0 && state.find(name).isEmpty() && instancesIn(namespace) >= allowed) {
             return Optional.of(exceeded(NAMESPACE_INSTANCES, maxInstances));
         }
         long before =
                 state.find(name).map(old -> ModelSizes.instance(old.getSpec())).orElse(0L);
         long ofService = state.sizeOf(name.service()) == 0 ? ModelSizes.service(name.service()) : 0;
-        return check(namespace, ModelSizes.instance(spec) + ofService - before, mayUseReserve);
+        return check(namespace, ModelSizes.instance(spec) + ofService - before, reserve);
     }
 
     /** Returns the rejection of an override that adds bytes, or empty if it fits. */
     Optional<Outcome> check(ModelOverrideScope scope, long bytes) {
-        return check(
-                scope.namespace(), bytes, state.allInstances().anyMatch(instance -> scope.covers(instance.getSpec())));
+        boolean applies = state.allInstances().anyMatch(instance -> scope.covers(instance.getSpec()));
+        return check(scope.namespace(), bytes, applies ? Reserve.ALL : Reserve.NONE);
     }
 
     /** Returns the rejection of a write that adds bytes to a namespace, or empty if they fit. */
-    Optional<Outcome> check(String namespace, long bytes, boolean mayUseReserve) {
+    Optional<Outcome> check(String namespace, long bytes, Reserve reserve) {
         if (bytes <= 0) {
             return Optional.empty();
         }
         QuotaRecord own = quotaOf(namespace);
-        if (own.getMaxSizeBytes() > 0 && usage().getOrDefault(namespace, 0L) + bytes > bound(own, mayUseReserve)) {
+        if (own.getMaxSizeBytes() > 0 && usage().getOrDefault(namespace, 0L) + bytes > bound(own, reserve)) {
             return Optional.of(exceeded(NAMESPACE_SIZE, own.getMaxSizeBytes()));
         }
         QuotaRecord cluster = state.quotas.getOrDefault(CLUSTER, QuotaRecord.getDefaultInstance());
-        return cluster.getMaxSizeBytes() > 0 && totalBytes() + bytes > bound(cluster, mayUseReserve)
+        return cluster.getMaxSizeBytes() > 0 && totalBytes() + bytes > bound(cluster, reserve)
                 ? Optional.of(exceeded(DATA_SIZE, cluster.getMaxSizeBytes()))
                 : Optional.empty();
     }
@@ -150,9 +157,13 @@ record QuotaModel(ModelState state) {
                         .build());
     }
 
-    private static long bound(QuotaRecord quota, boolean mayUseReserve) {
+    private static long bound(QuotaRecord quota, Reserve reserve) {
         long base = quota.getCeilingBytes() - quota.getCeilingBytes() / 9;
-        return mayUseReserve ? quota.getCeilingBytes() : base;
+        return switch (reserve) {
+            case NONE -> base;
+            case HALF -> base + base / 16;
+            case ALL -> quota.getCeilingBytes();
+        };
     }
 
     private static Outcome exceeded(int limit, long value) {

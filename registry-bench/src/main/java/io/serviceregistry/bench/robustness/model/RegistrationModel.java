@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.model;
 
+import io.serviceregistry.bench.robustness.model.QuotaModel.Reserve;
 import io.serviceregistry.proto.log.v1.Check;
 import io.serviceregistry.proto.log.v1.InstanceKey;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
@@ -40,8 +41,9 @@ record RegistrationModel(
         if (kept.isEmpty()) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_PROBE_REFUSED);
         }
+        Reserve ifNew = command.getPreviousLeaseId() > 0 ? Reserve.ALL : Reserve.NONE;
         Optional<Outcome> overQuota =
-                new QuotaModel(state).check(kept.get(), previous.isPresent() || command.getPreviousLeaseId() > 0);
+                new QuotaModel(state).check(kept.get(), previous.isPresent() ? Reserve.HALF : ifNew);
         if (overQuota.isPresent()) {
             return overQuota.get();
         }
@@ -136,9 +138,9 @@ record RegistrationModel(
     private Outcome setSpec(ModelInstanceKey name, InstanceSpec updated) {
         QuotaModel quotas = new QuotaModel(state);
         InstanceSpec.Builder fitting = updated.toBuilder();
-        if (quotas.check(updated, true).isPresent()) {
+        if (quotas.check(updated, Reserve.HALF).isPresent()) {
             fitting.getChecksBuilderList().forEach(Check.Builder::clearOutput);
-            return quotas.check(fitting.build(), true).orElseGet(() -> store(name, fitting.build()));
+            return quotas.check(fitting.build(), Reserve.HALF).orElseGet(() -> store(name, fitting.build()));
         }
         return store(name, updated);
     }

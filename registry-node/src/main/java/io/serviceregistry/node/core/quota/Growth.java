@@ -4,6 +4,8 @@ package io.serviceregistry.node.core.quota;
 public enum Growth {
     /** Adds an instance, a key, or an override that applies to no instance. Rejected at the limit. */
     NEW_DATA,
-    /** Keeps running systems working and operable, such as an update, a drain, a lock or a grant. Rejected at the end of the reserve. */
+    /** Enlarges an instance or a value, or adds a session, a claim or a key of a session. Rejected at half of the reserve. */
+    ACTIVITY,
+    /** A drain or another override of existing instances, a grant, or an instance that returns. Rejected at the end of the reserve. */
     UPKEEP
 }

@@ -24,7 +24,12 @@ public record Quota(String namespace, long maxInstances, long maxBytes, long cei
     /** Returns true if a write of the given kind may raise the size of the data to {@code bytes}. */
     public boolean allows(long bytes, Growth growth) {
         long reserve = ceilingBytes / 9; // exactly the eighth that was added
-        return maxBytes <= 0 || bytes <= ceilingBytes - (growth == Growth.NEW_DATA ? reserve : 0);
+        long usable = switch (growth) {
+            case NEW_DATA -> 0;
+            case ACTIVITY -> reserve / 2;
+            case UPKEEP -> reserve;
+        };
+        return maxBytes <= 0 || bytes <= ceilingBytes - reserve + usable;
     }
 
     /** Returns true if a registration may raise the number of instances to {@code instances}. */

@@ -64,9 +64,9 @@ final class InstanceCommandHandler {
         if (!CheckResultMerger.canBeProbed(requested)) {
             return CommandOutcome.rejected(RejectionReason.PROBE_REFUSED);
         }
-        boolean known =
-                previous != null || (command.condition() == Condition.PREVIOUS_LEASE && command.previousLeaseId() > 0);
-        CommandOutcome overQuota = catalog.checkQuota(previous, requested, known ? Growth.UPKEEP : Growth.NEW_DATA);
+        boolean returns = command.condition() == Condition.PREVIOUS_LEASE && command.previousLeaseId() > 0;
+        Growth growth = previous != null ? Growth.ACTIVITY : returns ? Growth.UPKEEP : Growth.NEW_DATA;
+        CommandOutcome overQuota = catalog.checkQuota(previous, requested, growth);
         if (overQuota != null) {
             return overQuota;
         }
@@ -160,11 +160,11 @@ final class InstanceCommandHandler {
 
     /** Changes an instance. If the outputs of its checks do not fit, they are dropped, because a failing check must always take effect. */
     private CommandOutcome change(Instance instance, InstanceSpec updated) {
-        if (catalog.checkQuota(instance, updated, Growth.UPKEEP) == null) {
+        if (catalog.checkQuota(instance, updated, Growth.ACTIVITY) == null) {
             return store(instance, updated);
         }
         InstanceSpec withoutOutputs = CheckResultMerger.withoutOutputs(updated);
-        CommandOutcome overQuota = catalog.checkQuota(instance, withoutOutputs, Growth.UPKEEP);
+        CommandOutcome overQuota = catalog.checkQuota(instance, withoutOutputs, Growth.ACTIVITY);
         return overQuota == null ? store(instance, withoutOutputs) : overQuota;
     }
 

@@ -255,7 +255,7 @@ public final class KeyValueDomain implements Domain {
     /** A new key of a session may use the reserve, because Consul's locks are such keys. */
     private @Nullable CommandOutcome checkQuota(String namespace, List<KeyChange> changed) {
         long addedBytes = 0;
-        Growth growth = Growth.UPKEEP;
+        Growth growth = Growth.ACTIVITY;
         for (KeyChange change : changed) {
             KeyValue before = change.before();
             KeyValue after = change.after();

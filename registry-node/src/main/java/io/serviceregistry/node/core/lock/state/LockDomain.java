@@ -191,7 +191,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
             return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_SESSIONS, MAX_SESSIONS);
         }
         SessionSpec spec = command.spec();
-        CommandOutcome overQuota = quotas.check(spec.name().namespace(), 0, spec.heapBytes(), Growth.UPKEEP);
+        CommandOutcome overQuota = quotas.check(spec.name().namespace(), 0, spec.heapBytes(), Growth.ACTIVITY);
         if (overQuota != null) {
             return overQuota;
         }
@@ -225,7 +225,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
         LockClaim own = claimsOf(command.sessionId()).get(command.lock());
         long addedBytes = LockClaim.heapBytes(command.lock(), command.value())
                 - (own == null ? 0 : LockClaim.heapBytes(own.lock(), own.value()));
-        CommandOutcome overQuota = quotas.check(command.lock().namespace(), 0, addedBytes, Growth.UPKEEP);
+        CommandOutcome overQuota = quotas.check(command.lock().namespace(), 0, addedBytes, Growth.ACTIVITY);
         if (own != null) {
             if (overQuota != null) {
                 return overQuota;

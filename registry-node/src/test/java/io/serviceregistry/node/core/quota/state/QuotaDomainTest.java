@@ -143,6 +143,22 @@ class QuotaDomainTest {
     }
 
     @Test
+    void sessionsAndLargerInstancesLeaveHalfOfTheReserve() {
+        limit(LIMIT);
+        LeaseExpiryCandidate removed = registry.register("a/removed");
+        registry.apply(deregister("a/removed", 0));
+        fill(i -> register("a/" + i));
+        fill(i -> register(spec("a/" + i).withMetadata(Fixtures.metadata("k", "x".repeat(500)))));
+        fill(i -> updateMetadata("a/" + i, 0, "other", "x"));
+        fill(i -> new OpenSession(SessionSpec.of(new QualifiedName("default", "s" + i), 0)));
+        assertThat(bytes()).isBetween(LIMIT, LIMIT + LIMIT / 16);
+
+        assertThat(registry.applyTogether(
+                        registerAgain("a/removed", removed.id()), override("a/1", DeclaredInstanceStatus.DRAINING)))
+                .noneMatch(CommandOutcome.Rejected.class::isInstance);
+    }
+
+    @Test
     void aQuotaLimitsOnlyItsNamespaceUntilItIsRemoved() {
         registry.apply(new SetQuota("default", 2, 0));
         assertThat(fill(i -> register("a/" + i))).isEqualTo(exceeded(ExceededLimit.NAMESPACE_INSTANCES, 2));
