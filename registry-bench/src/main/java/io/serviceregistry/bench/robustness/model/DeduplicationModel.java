@@ -10,10 +10,13 @@ import io.serviceregistry.proto.log.v1.RequestRecord;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Models request deduplication and the eviction of stored results: steps 2 and 3 of a command in docs/internals/model.md. */
 record DeduplicationModel(ModelState state) {
+    /** The types of key operations that store a value: put, set, acquire and release. */
+    private static final Set<Integer> STORING_OPERATIONS = Set.of(5, 6, 7, 8);
 
     Optional<RequestRecord> find(RequestId request) {
         return Optional.ofNullable(state.requests.get(key(request)));
@@ -101,16 +104,25 @@ record DeduplicationModel(ModelState state) {
         return switch (command.getCommandCase()) {
             case DEREGISTER, CLEAR_OVERRIDE, CLEAR_WIDE_OVERRIDE, CLOSE_SESSION, RELEASE_LOCK, REVOKE_GRANT -> true;
             default ->
-                state.clients.containsKey(client)
-                        && state.requests
-                                        .subMap(
-                                                new RequestKey(client, Long.MIN_VALUE),
-                                                true,
-                                                new RequestKey(client, Long.MAX_VALUE),
-                                                true)
-                                        .size()
-                                < 1_024;
+                onlyClearsOrDeletes(command)
+                        || (state.clients.containsKey(client)
+                                && state.requests
+                                                .subMap(
+                                                        new RequestKey(client, Long.MIN_VALUE),
+                                                        true,
+                                                        new RequestKey(client, Long.MAX_VALUE),
+                                                        true)
+                                                .size()
+                                        < 1_024);
         };
+    }
+
+    private static boolean onlyClearsOrDeletes(LoggedCommand command) {
+        return command.hasKeyTransaction()
+                ? command.getKeyTransaction().getOperationsList().stream()
+                        .noneMatch(operation -> STORING_OPERATIONS.contains(operation.getType()))
+                : command.hasSetWeightOverride()
+                        && command.getSetWeightOverride().getWeight() == 0;
     }
 
     void remember(LoggedCommand command, ResponseInfo reported, Outcome outcome) {

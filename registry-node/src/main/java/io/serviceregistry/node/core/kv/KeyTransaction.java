@@ -59,6 +59,15 @@ public record KeyTransaction(String namespace, List<KeyOperation> operations) im
                 .toList();
     }
 
+    @Override
+    public boolean isRemoval() {
+        return operations.stream()
+                .map(KeyOperation::type)
+                .allMatch(type -> type.isCondition()
+                        || type == KeyOperation.Type.DELETE
+                        || type == KeyOperation.Type.DELETE_PREFIX);
+    }
+
     private Set<String> writtenKeys() {
         return operations.stream()
                 .filter(operation -> !operation.type().isCondition())

@@ -31,6 +31,11 @@ public record SetWeightOverride(WeightScope scope, int weight, String reason, St
     }
 
     @Override
+    public boolean isRemoval() {
+        return weight == CLEAR;
+    }
+
+    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(40).add(scope).add(weight).add(reason).add(owner).add(expiresAfterMillis);
     }

@@ -27,6 +27,8 @@ import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.QualifiedName;
+import io.serviceregistry.node.core.kv.KeyOperation;
+import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.SessionSpec;
@@ -243,6 +245,10 @@ class QuotaDomainTest {
         assertThat(outcome(new RequestId("new", 1, 1, 0), write)).isEqualTo(full);
         assertThat(outcome(new RequestId("known", 2, 1, 0), write)).isInstanceOf(CommandOutcome.Updated.class);
         assertThat(outcome(new RequestId("new", 2, 2, 0), deregister("a/1", 0))).isEqualTo(CommandOutcome.DONE);
+        Command delete = new KeyTransaction("default", List.of(KeyOperation.of(KeyOperation.Type.DELETE, "k", 0)));
+        Command put = new KeyTransaction("default", List.of(KeyOperation.of(KeyOperation.Type.PUT, "k", 0)));
+        assertThat(outcome(new RequestId("deletes", 1, 1, 0), delete)).isNotEqualTo(full);
+        assertThat(outcome(new RequestId("puts", 1, 1, 0), put)).isEqualTo(full);
 
         registry.advance(3_000);
 
