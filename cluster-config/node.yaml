@@ -113,7 +113,8 @@ requests:
   # The minimum time for which an outcome is retained. Clients are guaranteed ten minutes.
   window: 10m  # 10m to 24h
   # The maximum size of the deduplication table, which has one entry for each client id and one for each retained
-  # outcome. If the table is full, new writes are rejected.
+  # outcome. If the table is full, new writes are rejected. The data size limit also bounds the table, to one entry for
+  # each 576 bytes.
   max-remembered: 1000000  # 1000 to 100000000
 
 # Self-preservation. These settings are cluster-wide. They set the thresholds of self-preservation

@@ -14,6 +14,7 @@ public record DeduplicationConfig(Duration window, int maxEntries) {
                         The minimum time for which an outcome is retained. Clients are guaranteed ten minutes."""),
                 section.number("requests.max-remembered", 1_000_000, "1_000..100_000_000", """
                         The maximum size of the deduplication table, which has one entry for each client id and one for each retained
-                        outcome. If the table is full, new writes are rejected."""));
+                        outcome. If the table is full, new writes are rejected.
+                        The data size limit also bounds the table, to one entry for each 576 bytes."""));
     }
 }

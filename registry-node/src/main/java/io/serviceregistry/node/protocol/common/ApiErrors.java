@@ -246,7 +246,9 @@ public final class ApiErrors {
             case REVISION_MISMATCH -> "the instance is at revision " + rejected.detail();
             case TOO_MANY_INSTANCES -> "the service has reached its limit of " + rejected.detail() + " instances";
             case TOO_MANY_REQUESTS_REMEMBERED ->
-                "the deduplication table has reached its limit of " + rejected.detail() + " request ids";
+                "the deduplication table has reached its limit of " + rejected.detail()
+                        + " request ids, which is the lower of requests.max-remembered and a share of the data size limit"
+                        + " (limits.max-data-size, or the heap)";
             case REQUEST_TOO_OLD -> "the request is too old to be deduplicated: it may have been applied";
             case DEADLINE_PASSED -> "the request reached the log after its deadline";
             case REQUEST_ID_REUSED -> "the request id was already used for a different request";
