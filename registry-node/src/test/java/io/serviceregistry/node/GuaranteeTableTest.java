@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class GuaranteeTableTest {
     private static final Path CHECKOUT = Path.of("..");
     private static final Pattern TEST_CLASS = Pattern.compile("`(\\w+(?:Test|Simulation))`");
-    private static final Pattern OPTIONAL_CLASS = Pattern.compile("(?m)^@(LongForm|Tag\\(\"(long-form|planted-faults))");
+    private static final Pattern OPTIONAL_CLASS =
+            Pattern.compile("(?m)^@(LongForm|Tag\\(\"(long-form|planted-faults))");
 
     @Test
     void everyGuaranteeHasATestInARequiredLane() throws IOException {
@@ -28,7 +29,11 @@ class GuaranteeTableTest {
                 .toList();
 
         assertThat(rows).hasSizeGreaterThan(30).allSatisfy(row -> {
-            List<String> tests = TEST_CLASS.matcher(row).results().map(match -> match.group(1)).toList();
+            List<String> tests = TEST_CLASS
+                    .matcher(row)
+                    .results()
+                    .map(match -> match.group(1))
+                    .toList();
             assertThat(tests).allMatch(required::containsKey, "exists").anyMatch(required::get);
         });
     }
@@ -36,7 +41,8 @@ class GuaranteeTableTest {
     /** Returns the names of all test classes, and whether a required lane runs each. */
     private static Map<String, Boolean> findTests() throws IOException {
         Map<String, Boolean> required = new HashMap<>();
-        try (DirectoryStream<Path> modules = Files.newDirectoryStream(CHECKOUT, module -> Files.isDirectory(module.resolve("src/test/java")))) {
+        try (DirectoryStream<Path> modules =
+                Files.newDirectoryStream(CHECKOUT, module -> Files.isDirectory(module.resolve("src/test/java")))) {
             for (Path module : modules) {
                 try (Stream<Path> files = Files.walk(module.resolve("src/test/java"))) {
                     for (Path file : files.filter(Files::isRegularFile).toList()) {

@@ -50,7 +50,11 @@ public class NodeProcesses implements AutoCloseable {
     /** Returns a planned cluster for the only test of a build, whose few starts take less time than creating the class archive. */
     public static NodeProcesses plannedWithoutClassArchive(int nodes, Path directory) {
         return new NodeProcesses(
-                "test", nodes, directory.toAbsolutePath(), NodeJvmCommand.ofEnclosingCheckout(), NodeEnvironment.LOOPBACK);
+                "test",
+                nodes,
+                directory.toAbsolutePath(),
+                NodeJvmCommand.ofEnclosingCheckout(),
+                NodeEnvironment.LOOPBACK);
     }
 
     /** Starts a cluster for a test on 127.0.0.1 and waits until it listens. */
