@@ -60,6 +60,9 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     /** A single address may be a load balancer, behind which only a new connection reaches another node. */
     private static final long SINGLE_ADDRESS_KEEPALIVE_TIMEOUT_SECONDS = 10;
 
+    /** The time for calls to finish on a replaced connection, whose node may only be slow. Its watches move afterwards. */
+    private static final long DRAIN_SECONDS = 3;
+
     private static final long MAX_UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_CHANNELS = 64; // limit for channels to addresses that were not configured
 
@@ -125,7 +128,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
 
     /**
      * Opens another connection to an address, and requests the status of the node that it reaches. If {@code isBetter} accepts that
-     * status, the connection replaces the shared one, whose calls and streams then fail. Otherwise it is closed.
+     * status, the connection replaces the shared one, which is drained. Otherwise it is closed.
      */
     public synchronized void replaceIf(
             String address, long timeoutNanos, Predicate<StatusResponse> isBetter, Runnable onReplaced) {
@@ -151,9 +154,15 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
             SharedChannel former = channels.put(address, next);
             onStateChanged(address, next);
             if (former != null) {
-                former.channel().shutdownNow();
+                drain(former.channel());
             }
         }
+    }
+
+    private void drain(ManagedChannel channel) {
+        draining.removeIf(ManagedChannel::isTerminated);
+        draining.add(channel.shutdown());
+        var unused = eventLoops.schedule(channel::shutdownNow, DRAIN_SECONDS, TimeUnit.SECONDS);
     }
 
     private <Q, R> CompletableFuture<R> send(

@@ -8,6 +8,8 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.serviceregistry.client.testkit.ScriptedNode;
@@ -15,7 +17,9 @@ import io.serviceregistry.internal.HostNameResolver;
 import io.serviceregistry.internal.LastKnownHostResolver;
 import io.serviceregistry.node.testkit.DisconnectingServer;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -31,6 +35,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,7 +55,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
 class NodeChannelPoolTest {
 
-    private final ScriptedNode node = new ScriptedNode("n1");
+    /** Runs its script off the event loop, so that the script may block. */
+    private final ScriptedNode node = new ScriptedNode(
+            "n1",
+            server -> server.callExecutor(new ServerCallExecutorSupplier() {
+                @Override
+                public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
+                    return ForkJoinPool.commonPool();
+                }
+            }));
+
     private final int port = NodeAddress.of(node.address()).port();
 
     @AfterEach
@@ -185,6 +200,32 @@ class NodeChannelPoolTest {
     }
 
     @Test
+    void aWriteFinishesOnAReplacedConnection() {
+        CompletableFuture<Boolean> committed = new CompletableFuture<>();
+        node.script(request -> {
+            if (request instanceof DeregisterRequest) {
+                committed.join();
+            }
+            return node.defaultResponse(request);
+        });
+        try (NodeChannelPool channels = channels(requested -> loopbackIf(true))) {
+            var write = channels.send(
+                    node.address(),
+                    RegistrationServiceGrpc.getDeregisterMethod(),
+                    DeregisterRequest.getDefaultInstance(),
+                    TimeUnit.SECONDS.toNanos(30));
+            await().until(() -> !node.received(DeregisterRequest.class).isEmpty());
+
+            replaceConnection(channels);
+            committed.complete(true);
+
+            assertThat(write).succeedsWithin(Duration.ofSeconds(30));
+        } finally {
+            committed.complete(true);
+        }
+    }
+
+    @Test
     void closesAPendingHandshakeThatNoCallNeeds() throws Exception {
         try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 NodeChannelPool channels = channels(requested -> loopbackIf(true))) {
@@ -242,6 +283,12 @@ class NodeChannelPoolTest {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    private void replaceConnection(NodeChannelPool channels) {
+        CompletableFuture<Boolean> replaced = new CompletableFuture<>();
+        channels.replaceIf(node.address(), TimeUnit.SECONDS.toNanos(30), status -> true, () -> replaced.complete(true));
+        assertThat(replaced).succeedsWithin(Duration.ofSeconds(30));
     }
 
     private static void startUnreadWatch(NodeChannelPool channels, String address) {
