@@ -22,6 +22,7 @@ import io.serviceregistry.proto.v1.StatusResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     private final AtomicLong certificateChanges = new AtomicLong();
     private final UnresolvedHostTracker names = new UnresolvedHostTracker();
     private final Map<String, SharedChannel> channels = new ConcurrentHashMap<>();
-    private final Set<ManagedChannel> dedicated = new HashSet<>(); // guarded by this
+    private final Map<ManagedChannel, String> dedicated = new HashMap<>(); // to the address; guarded by this
     private boolean closed; // guarded by this; no channel is opened once it is set
     private final Set<ManagedChannel> draining =
             new HashSet<>(); // guarded by this; discarded, but may still have calls
@@ -128,7 +129,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
 
     /**
      * Opens another connection to an address, and requests the status of the node that it reaches. If {@code isBetter} accepts that
-     * status, the connection replaces the shared one, which is drained. Otherwise it is closed.
+     * status, the connection replaces the shared one, which is drained together with the dedicated ones. Otherwise it is closed.
      */
     public synchronized void replaceIf(
             String address, long timeoutNanos, Predicate<StatusResponse> isBetter, Runnable onReplaced) {
@@ -136,7 +137,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
             return;
         }
         SharedChannel next = newShared(address);
-        dedicated.add(next.channel());
+        dedicated.put(next.channel(), address);
         var method = AdminServiceGrpc.getStatusMethod();
         var unused = send(next::channel, address, method, StatusRequest.getDefaultInstance(), timeoutNanos)
                 .whenComplete((status, failure) -> {
@@ -150,11 +151,16 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     }
 
     private synchronized void replace(String address, SharedChannel next) {
-        if (dedicated.remove(next.channel())) { // false if the client is closed
+        if (dedicated.remove(next.channel()) != null) { // null if the client is closed
             SharedChannel former = channels.put(address, next);
             onStateChanged(address, next);
             if (former != null) {
                 drain(former.channel());
+            }
+            for (ManagedChannel channel : List.copyOf(dedicated.keySet())) {
+                if (dedicated.remove(channel, address)) {
+                    drain(channel);
+                }
             }
         }
     }
@@ -234,7 +240,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
             return null;
         }
         ManagedChannel channel = builderFor(address, new NodeSocketFactory()).build();
-        dedicated.add(channel);
+        dedicated.put(channel, address);
         return channel;
     }
 
@@ -332,7 +338,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     }
 
     private Stream<ManagedChannel> openChannels() {
-        return Stream.concat(channels.values().stream().map(SharedChannel::channel), dedicated.stream());
+        return Stream.concat(channels.values().stream().map(SharedChannel::channel), dedicated.keySet().stream());
     }
 
     @SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel

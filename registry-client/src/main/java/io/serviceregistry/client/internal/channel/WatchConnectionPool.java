@@ -71,7 +71,7 @@ final class WatchConnectionPool {
             if (shared) {
                 return channels.channelTo(node);
             }
-            if (dedicated == null) {
+            if (dedicated == null || dedicated.isShutdown()) {
                 dedicated = channels.openDedicated(node);
             } else if (dedicated.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
                 dedicated.resetConnectBackoff(); // watches apply their own backoff

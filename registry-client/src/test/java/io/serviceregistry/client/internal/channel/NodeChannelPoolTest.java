@@ -226,6 +226,25 @@ class NodeChannelPoolTest {
     }
 
     @Test
+    void dedicatedWatchConnectionsAreReplacedWithTheSharedOne() {
+        try (NodeChannelPool channels = channels(requested -> loopbackIf(true))) {
+            WatchConnectionPool watches = new WatchConnectionPool(channels);
+            for (int i = 0; i < WatchConnectionPool.MAX_STREAMS; i++) {
+                watches.acquireSlot(node.address());
+            }
+            WatchConnectionPool.Connection dedicated = watches.acquireSlot(node.address());
+            ManagedChannel former = Objects.requireNonNull(dedicated.channel());
+            ManagedChannel unrelated = Objects.requireNonNull(channels.openDedicated("other:" + port));
+
+            replaceConnection(channels);
+
+            assertThat(former.isShutdown()).isTrue();
+            assertThat(unrelated.isShutdown()).isFalse();
+            assertThat(Objects.requireNonNull(dedicated.channel()).isShutdown()).isFalse();
+        }
+    }
+
+    @Test
     void closesAPendingHandshakeThatNoCallNeeds() throws Exception {
         try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 NodeChannelPool channels = channels(requested -> loopbackIf(true))) {
