@@ -82,6 +82,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     private boolean closed; // guarded by this; no channel is opened once it is set
     private final Set<ManagedChannel> draining =
             new HashSet<>(); // guarded by this; discarded, but may still have calls
+    private volatile boolean hasConnected;
     private volatile BiConsumer<String, ConnectivityState> listener = (address, state) -> {};
 
     private record SharedChannel(ManagedChannel channel, NodeSocketFactory sockets, ChannelUsage usage) {
@@ -219,6 +220,11 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         return shared == null ? Integer.MAX_VALUE : shared.sockets().streamLimit();
     }
 
+    /** Returns true if any shared channel has ever completed its handshake. */
+    public boolean hasConnected() {
+        return hasConnected;
+    }
+
     /** Returns the number of shared channels. */
     public int size() {
         return channels.size();
@@ -319,6 +325,9 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
 
     private synchronized void onStateChanged(String address, SharedChannel shared) {
         ConnectivityState state = shared.channel().getState(false);
+        if (state == ConnectivityState.READY) {
+            hasConnected = true;
+        }
         if (state == ConnectivityState.TRANSIENT_FAILURE) {
             discard(address, shared);
         } else if (shared.equals(channels.get(address))) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,9 @@ public final class ConnectionReplacer {
     /** Added to the interval, so that a slow handshake eventually has enough time. */
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The wait for a client's first handshake, which may be queued behind those of a starting fleet. The rounds add jitter. */
+    private static final long FIRST_HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     /** Tries a new connection, and uses it from then on if the predicate accepts the status of its node. */
     public interface Dialer {
         void replaceIf(String address, long timeoutNanos, Predicate<StatusResponse> isBetter);
@@ -49,6 +53,7 @@ public final class ConnectionReplacer {
     private final NodeSelector selector;
     private final NodeTransport transport;
     private final Dialer dialer;
+    private final BooleanSupplier hasConnected;
     private final SerialScheduler scheduler;
     private final RandomGenerator random;
     private final AtomicReference<@Nullable Search> current = new AtomicReference<>();
@@ -57,11 +62,13 @@ public final class ConnectionReplacer {
             NodeSelector selector,
             NodeTransport transport,
             Dialer dialer,
+            BooleanSupplier hasConnected,
             SerialScheduler scheduler,
             RandomGenerator random) {
         this.selector = selector;
         this.transport = transport;
         this.dialer = dialer;
+        this.hasConnected = hasConnected;
         this.scheduler = scheduler;
         this.random = random;
     }
@@ -75,6 +82,7 @@ public final class ConnectionReplacer {
     }
 
     private final class Search {
+        private volatile long handshakeDeadlineNanos = scheduler.nowNanos() + FIRST_HANDSHAKE_NANOS;
 
         void runRound(int round) {
             List<String> ring = selector.ring();
@@ -87,7 +95,8 @@ public final class ConnectionReplacer {
             long timeoutNanos = CONNECT_NANOS + intervalNanos;
             var unused = findFailedNode(ring.get(0), HUNG_AFTER_NANOS + timeoutNanos)
                     .thenAccept(failed -> {
-                        if (isRunning()) {
+                        if (isRunning() && mayDial()) {
+                            handshakeDeadlineNanos = scheduler.nowNanos() + timeoutNanos;
                             dialer.replaceIf(
                                     ring.get(0), timeoutNanos, status -> isOtherReadyNode(status, failed) && end());
                         }
@@ -112,6 +121,11 @@ public final class ConnectionReplacer {
                         }
                     });
             return failed;
+        }
+
+        /** A client that has never connected waits for each handshake. Others have leases to lose if one reaches the hung node again. */
+        private boolean mayDial() {
+            return hasConnected.getAsBoolean() || scheduler.nowNanos() - handshakeDeadlineNanos >= 0;
         }
 
         private boolean isOtherReadyNode(StatusResponse status, String failed) {

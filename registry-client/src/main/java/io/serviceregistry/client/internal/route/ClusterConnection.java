@@ -106,6 +106,7 @@ public final class ClusterConnection implements AutoCloseable {
                 selector,
                 channels,
                 (address, timeoutNanos, isBetter) -> channels.replaceIf(address, timeoutNanos, isBetter, renewNow),
+                channels::hasConnected,
                 scheduler,
                 RANDOM);
         selector.setFailureAction(replacer::onFailure);

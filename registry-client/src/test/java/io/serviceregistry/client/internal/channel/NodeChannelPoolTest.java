@@ -173,7 +173,9 @@ class NodeChannelPoolTest {
     void closesAConnectionOnlyIfItIsUnusedAndNotPreferred() {
         long minute = TimeUnit.MINUTES.toNanos(1);
         try (NodeChannelPool channels = channels(requested -> loopbackIf(true))) {
+            assertThat(channels.hasConnected()).isFalse();
             status(channels, "preferred:" + port).join();
+            await().until(channels::hasConnected);
             status(channels, "unused:" + port).join();
             startUnreadWatch(channels, "watched:" + port);
             await().untilAsserted(() -> assertThat(node.connections()).isEqualTo(3));

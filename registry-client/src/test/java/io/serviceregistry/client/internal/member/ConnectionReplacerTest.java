@@ -28,10 +28,13 @@ class ConnectionReplacerTest {
     /** For each new connection, the decision about the status of its node. */
     private final List<Predicate<StatusResponse>> dialed = new ArrayList<>();
 
+    private boolean hasConnected = true;
+
     private final ConnectionReplacer replacer = new ConnectionReplacer(
             selector,
             connection,
             (address, timeoutNanos, isBetter) -> dialed.add(isBetter),
+            () -> hasConnected,
             scheduler,
             new Random(ClientTestSeeds.seed()));
 
@@ -53,6 +56,20 @@ class ConnectionReplacerTest {
         fail(new Reply.NoResponse(), Duration.ofMillis(1_100));
 
         assertThat(dialed).singleElement().matches(isBetter -> isBetter.test(status("n2", true)));
+    }
+
+    @Test
+    void aClientThatHasNeverConnectedWaitsForEachHandshake() {
+        hasConnected = false;
+
+        fail(new Reply.NoResponse(), Duration.ofSeconds(3));
+        assertThat(dialed).isEmpty();
+
+        scheduler.advance(Duration.ofSeconds(6));
+        assertThat(dialed).hasSize(1);
+
+        scheduler.advance(Duration.ofSeconds(8));
+        assertThat(dialed).hasSize(2);
     }
 
     @Test
