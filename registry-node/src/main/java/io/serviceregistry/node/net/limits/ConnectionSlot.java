@@ -120,6 +120,11 @@ public final class ConnectionSlot {
         return openedNanos;
     }
 
+    /** Returns the time since the connection was accepted. May be called on any thread. */
+    public Duration age() {
+        return Duration.ofNanos(quota.reconnects().nowNanos() - openedNanos);
+    }
+
     public InetAddress address() {
         return address;
     }

@@ -68,7 +68,20 @@ public abstract class TlsDetectionHandler extends ChannelInboundHandlerAdapter {
         runAfter(channel, time, () -> {
             var unused = channel.close();
         });
-        runAfter(channel, time.plus(grace), () -> channel.unsafe().close(channel.voidPromise()));
+        forceCloseAfter(channel, time.plus(grace));
+    }
+
+    /** Closes a gRPC connection of the given age gracefully. With TLS, its open calls still end at the maximum age plus the grace period. */
+    public static void closeGracefully(Channel channel, Duration age, NodeTls tls) {
+        if (tls.mode().acceptsTls()) {
+            Duration left = tls.connectionAge().minus(age);
+            forceCloseAfter(channel, tls.connectionGrace().plus(left.isNegative() ? Duration.ZERO : left));
+        }
+        var unused = channel.pipeline().close();
+    }
+
+    private static void forceCloseAfter(Channel channel, Duration time) {
+        runAfter(channel, time, () -> channel.unsafe().close(channel.voidPromise()));
     }
 
     private static void runAfter(Channel channel, Duration time, Runnable close) {

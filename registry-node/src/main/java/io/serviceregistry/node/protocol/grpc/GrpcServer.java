@@ -68,7 +68,7 @@ public final class GrpcServer implements ProtocolServer {
                 .intercept(new CallerContext(listener.proxies()))
                 .intercept(requestMemory)
                 .intercept(redirector)
-                .intercept(new ReconnectInterceptor(listener.quota().reconnects()))
+                .intercept(new ReconnectInterceptor(listener.quota().reconnects(), listener.tls()))
                 .addService(ServerInterceptors.intercept(health.getHealthService(), streams))
                 .addServices(
                         ErrorDetailsReflection.isAvailable()

@@ -9,8 +9,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.netty.channel.Channel;
+import io.serviceregistry.node.net.limits.ConnectionSlot;
 import io.serviceregistry.node.net.limits.ReconnectPolicy;
 import io.serviceregistry.node.net.listener.ConnectionAcceptor;
+import io.serviceregistry.node.net.listener.TlsDetectionHandler;
+import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.Objects;
@@ -26,9 +29,11 @@ public final class ReconnectInterceptor implements ServerInterceptor {
             Context.keyWithDefault("closes-stream", () -> false);
 
     private final ReconnectPolicy policy;
+    private final NodeTls tls;
 
-    ReconnectInterceptor(ReconnectPolicy policy) {
+    ReconnectInterceptor(ReconnectPolicy policy, NodeTls tls) {
         this.policy = policy;
+        this.tls = tls;
     }
 
     /** Returns a test of whether the current bidirectional stream should be closed after a request has failed for lack of a leader. */
@@ -66,9 +71,9 @@ public final class ReconnectInterceptor implements ServerInterceptor {
 
     private void closeConnection(ServerCall<?, ?> call) {
         Channel connection = Objects.requireNonNull(call.getAttributes().get(ClientConnectionNegotiator.CONNECTION));
-        if (policy.closesConnection(
-                call.getAuthority(), ConnectionAcceptor.slotOf(connection).openedNanos())) {
-            var unused = connection.close(); // gRPC waits for the open calls, without a time limit
+        ConnectionSlot slot = ConnectionAcceptor.slotOf(connection);
+        if (policy.closesConnection(call.getAuthority(), slot.openedNanos())) {
+            TlsDetectionHandler.closeGracefully(connection, slot.age(), tls);
         }
     }
 }

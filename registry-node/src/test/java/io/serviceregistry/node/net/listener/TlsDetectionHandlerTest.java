@@ -3,6 +3,8 @@ package io.serviceregistry.node.net.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -50,6 +52,25 @@ class TlsDetectionHandlerTest {
 
         assertThat(isOpenAfter(server, 3_590)).isTrue();
         assertThat(isOpenAfter(server, 9)).isFalse();
+    }
+
+    @Test
+    void aGracefulCloseKeepsTheMaximumConnectionAge(@TempDir Path directory) throws Exception {
+        NodeTls tls = NodeTlsFiles.issued(directory, new TestCertificateAuthority(), "test", "n1")
+                .open(NodeTlsMode.REQUIRED, new ManualClock());
+        EmbeddedChannel server = new EmbeddedChannel(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
+                // gRPC waits for a watch that never ends.
+            }
+        });
+        server.freezeTime();
+
+        TlsDetectionHandler.closeGracefully(server, tls.connectionAge().minusSeconds(10), tls);
+
+        assertThat(isOpenAfter(server, (int) tls.connectionGrace().toSeconds() + 9))
+                .isTrue();
+        assertThat(isOpenAfter(server, 2)).isFalse();
     }
 
     private static void transfer(EmbeddedChannel from, EmbeddedChannel to) {
