@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The node does nothing if it knows that the other members have no quorum either. If they are silent, it cannot tell a partition from
  * their loss. So it ends no watch or read, and limits the reconnects: they follow the clients' own failures, spare the clients that use the
- * node's own address, and stop after a few seconds.
+ * node's own address, and stop early in the outage.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -28,6 +28,12 @@ public final class ReconnectPolicy {
      * and a load balancer needs two to notice the change. A later connection suggests that no node is ready.
      */
     private static final long DETECTION_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /**
+     * The part of an outage in which connections are closed. Long enough for the next renewal of most clients. A load balancer without a
+     * ready node may accept no new connection, so a client that loses its own also loses its stale reads.
+     */
+    private static final long CLOSING_NANOS = Duration.ofSeconds(30).toNanos();
 
     private record Node(
             Set<String> addresses,
@@ -72,7 +78,9 @@ public final class ReconnectPolicy {
     /** Returns true if a connection should accept no further requests. */
     public boolean closesConnection(@Nullable String authority, long openedNanos) {
         OptionalLong start = findOutageStart(authority);
-        return start.isPresent() && openedNanos - start.getAsLong() < node.electionNanos() + DETECTION_NANOS;
+        return start.isPresent()
+                && nowNanos() - start.getAsLong() < CLOSING_NANOS
+                && openedNanos - start.getAsLong() < node.electionNanos() + DETECTION_NANOS;
     }
 
     long nowNanos() {

@@ -55,10 +55,20 @@ class ReconnectPolicyTest {
         long earlyNanos = clock.monotonicNanos();
         clock.advance(Duration.ofMillis(1));
         long lateNanos = clock.monotonicNanos();
-        clock.advance(Duration.ofHours(1));
+        clock.advance(Duration.ofSeconds(10));
 
         assertThat(policy.closesConnection(BALANCER, earlyNanos)).isTrue();
         assertThat(policy.closesConnection(BALANCER, lateNanos)).isFalse();
+        assertThat(policy.closesStream(BALANCER)).isTrue();
+    }
+
+    @Test
+    void noConnectionIsClosedLateInAnOutage() {
+        clock.advance(Duration.ofMillis(29_999));
+        assertCloses(BALANCER, true);
+
+        clock.advance(Duration.ofMillis(1));
+        assertThat(policy.closesConnection(BALANCER, startNanos)).isFalse();
         assertThat(policy.closesStream(BALANCER)).isTrue();
     }
 
