@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /**
  * Prints results to standard output, and progress and errors to standard error, so that a pipe receives only results. This is the only
@@ -63,6 +64,11 @@ public final class Terminal {
      * such as renewing leases, which must not wait for that reader. Must be called at most once.
      */
     public void neverBlock() {
+        neverBlock(Runtime.getRuntime()::addShutdownHook);
+    }
+
+    void neverBlock(Consumer<Thread> shutdownHooks) {
+        shutdownHooks.accept(new Thread(this::flush, "flush-output")); // SIGTERM does not let the command return
         out = asynchronous(out, "standard output");
         err = asynchronous(err, "standard error");
     }

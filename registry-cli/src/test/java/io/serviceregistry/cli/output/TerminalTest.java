@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -38,6 +41,28 @@ class TerminalTest {
 
         await().until(() ->
                 written.toString(StandardCharsets.UTF_8).contains(" lines because standard error was not read"));
+    }
+
+    @Test
+    void shutdownWaitsForQueuedLines() throws InterruptedException {
+        List<Thread> hooks = new ArrayList<>();
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        PrintStream pipe = new PrintStream(written, true, StandardCharsets.UTF_8);
+        Terminal terminal = new Terminal(pipe, pipe, ColorMode.PLAIN, false);
+        terminal.neverBlock(hooks::add);
+        assertThat(hooks).hasSize(1);
+        Thread hook = hooks.get(0);
+
+        synchronized (written) { // stalls the reader
+            terminal.notice("the last line");
+            hook.start();
+            await().pollInSameThread()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> hook.getState() == Thread.State.TIMED_WAITING);
+        }
+        hook.join();
+
+        assertThat(written.toString(StandardCharsets.UTF_8)).contains("the last line");
     }
 
     @Test
