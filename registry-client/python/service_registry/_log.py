@@ -25,6 +25,13 @@ class _LogQueue(logging.Filter):
         self._after_fork()
         _fork.tracked.add(self)
 
+    def _after_fork(self) -> None:
+        self._changed = threading.Condition()
+        self._thread: threading.Thread | None = None
+        self._records: deque[tuple[int, logging.LogRecord]] = deque()
+        self._bytes = 0
+        self._dropped = 0
+
     def filter(self, record: logging.LogRecord) -> bool:
         size = RECORD_BYTES + len(record.getMessage())
         with self._changed:
@@ -67,13 +74,6 @@ class _LogQueue(logging.Filter):
                     log.handle(record)
                 else:
                     log.warning("Dropped %d log messages because logging was too slow", dropped)
-
-    def _after_fork(self) -> None:
-        self._changed = threading.Condition()
-        self._thread: threading.Thread | None = None
-        self._records: deque[tuple[int, logging.LogRecord]] = deque()
-        self._bytes = 0
-        self._dropped = 0
 
 
 _queue = _LogQueue()
