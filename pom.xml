@@ -724,6 +724,24 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
+    <!-- `mvn -Dincremental test`: after a build, compiles only the Java files that have changed. -->
+    <profile>
+      <id>incremental</id>
+      <activation>
+        <property>
+          <name>incremental</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- Despite its name, "true" recompiles a whole module after any change. -->
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <mdep.skip>true</mdep.skip>
+        <protobuf.skip>true</protobuf.skip>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
     <!-- Adds the shaded client to a quick build: `mvn -Dquick -Pshaded install`. -->
     <profile>
       <id>shaded</id>
