@@ -70,14 +70,14 @@ public final class ClientBacklog {
         } else {
             probeTicks++;
         }
-        int waitedTicks = probeTicks;
+        long waitedTicks = probeTicks;
         for (HandshakePacer pacer : pacers.values()) {
             waitedTicks = Math.max(waitedTicks, pacer.tick());
         }
         behind = waitedTicks >= BEHIND_TICKS;
     }
 
-    /** Returns true if new connections, or the tasks of an event loop or pool, have been waiting for over a second. */
+    /** Returns true if a new connection, or a task of an event loop or pool, has been waiting for over a second. */
     public boolean isBehind() {
         return behind;
     }

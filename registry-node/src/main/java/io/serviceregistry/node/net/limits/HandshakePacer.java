@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Starts the handshakes of one event loop only as fast as the node finishes its other work. It starts a few in each round, and a round ends
@@ -35,9 +35,9 @@ public final class HandshakePacer {
     private final ScheduledExecutorService eventLoop;
     private final ClientBacklog backlog;
     private final Clock clock;
-    private final NavigableMap<Long, Runnable> queue = new TreeMap<>();
-    private final AtomicInteger ticksSinceEmpty = new AtomicInteger();
-
+    private final NavigableMap<Long, Handshake> queue = new TreeMap<>();
+    private final AtomicLong ticks = new AtomicLong();
+    private volatile long oldestTick = Long.MAX_VALUE;
     private volatile int queued;
     private long arrivals;
     private int startedInRound;
@@ -45,6 +45,8 @@ public final class HandshakePacer {
     private boolean roundFull;
     private boolean takeOldest;
     private boolean slowStart;
+
+    private record Handshake(Runnable start, long arrivalTick) {}
 
     HandshakePacer(ScheduledExecutorService eventLoop, ClientBacklog backlog, Clock clock) {
         this.eventLoop = eventLoop;
@@ -63,17 +65,17 @@ public final class HandshakePacer {
     /** Runs a handshake now or in a later round. Returns an action that cancels it. */
     public Runnable submit(Runnable handshake) {
         long arrival = arrivals++;
-        queue.put(arrival, handshake);
+        queue.put(arrival, new Handshake(handshake, ticks.get()));
         startQueued();
         return () -> {
             queue.remove(arrival);
-            publishSize();
+            publishQueue();
         };
     }
 
-    /** Returns the number of calls since the queue was last empty. */
-    int tick() {
-        return queued == 0 ? 0 : ticksSinceEmpty.incrementAndGet();
+    /** Returns the number of calls, including this one, since the oldest waiting connection arrived, or 0 if none waits. */
+    long tick() {
+        return Math.max(0, ticks.incrementAndGet() - oldestTick);
     }
 
     int queued() {
@@ -83,10 +85,10 @@ public final class HandshakePacer {
     private void startQueued() {
         while (!roundFull && !queue.isEmpty()) {
             takeOldest = !takeOldest;
-            Runnable handshake = (takeOldest ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
-            publishSize();
+            Handshake handshake = (takeOldest ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
+            publishQueue();
             long startNanos = clock.monotonicNanos();
-            handshake.run();
+            handshake.start().run();
             handshakeNanosInRound += clock.monotonicNanos() - startNanos;
             if (++startedInRound >= (isSlow() ? MAX_PER_SLOW_ROUND : MAX_PER_ROUND)
                     || handshakeNanosInRound >= MAX_HANDSHAKE_TIME_PER_ROUND.toNanos()) {
@@ -94,7 +96,7 @@ public final class HandshakePacer {
                 scheduleNextRound();
             }
         }
-        publishSize();
+        publishQueue();
     }
 
     private void scheduleNextRound() {
@@ -124,10 +126,8 @@ public final class HandshakePacer {
         startQueued();
     }
 
-    private void publishSize() {
+    private void publishQueue() {
         queued = queue.size();
-        if (queue.isEmpty()) {
-            ticksSinceEmpty.set(0);
-        }
+        oldestTick = queue.isEmpty() ? Long.MAX_VALUE : queue.firstEntry().getValue().arrivalTick();
     }
 }

@@ -156,6 +156,20 @@ class HandshakePacingTest {
     }
 
     @Test
+    void aQueueThatMovesQuicklyIsNoBacklogEvenIfItIsNeverEmpty() {
+        submit(20);
+
+        for (int i = 0; i < 10; i++) {
+            submit(16);
+            catchUp();
+            backlog.tick();
+
+            assertThat(backlog.queuedHandshakes()).isPositive();
+            assertThat(backlog.isBehind()).isFalse();
+        }
+    }
+
+    @Test
     void theNodeIsBehindWhileAPoolIsStuck() {
         for (int i = 0; i < 4; i++) {
             assertThat(backlog.isBehind()).isFalse();
