@@ -44,7 +44,7 @@ final class NodeBackgroundTasks {
                 node.quotas.clients().backlog(),
                 node.raft.consensus(),
                 node.readiness::isStarting,
-                node.replica.writes()::onOverload,
+                node.overloads::onReport,
                 leader -> node.peers.announceOverload(leader, OVERLOAD_REPORT_TIMEOUT));
         long backlogTickNanos = ClientBacklog.TICK.toNanos();
         threads.timer().scheduleWithFixedDelay(overload::tick, 0, backlogTickNanos, TimeUnit.NANOSECONDS);

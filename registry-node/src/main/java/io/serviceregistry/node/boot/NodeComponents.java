@@ -4,6 +4,7 @@ import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.cluster.ClusterEventLog;
 import io.serviceregistry.node.api.cluster.NodeStatusProvider;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.OverloadTracker;
 import io.serviceregistry.node.api.cluster.ReadinessPolicy;
 import io.serviceregistry.node.api.cluster.StaleReadPolicy;
 import io.serviceregistry.node.api.federation.FederationOperations;
@@ -122,6 +123,7 @@ final class NodeComponents {
     final ReadinessPolicy readiness;
     final NodeStatusProvider self;
     final ClusterEventLog eventLog;
+    final OverloadTracker overloads;
     final AdmissionControl admission;
     final ResponseMemoryPool responses;
     final ProtocolServer peerServer;
@@ -271,6 +273,7 @@ final class NodeComponents {
         this.control =
                 new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
         this.finalizer = new UpgradeFinalizer(hooks.supportedLevel(), raft.consensus(), peers, replica.writes(), views);
+        this.overloads = new OverloadTracker(raft.consensus(), raft::isInContact, replica.writes()::onOverload, clock);
         this.peerServer = new PeerServer(
                 origin,
                 ListenerSettings.forPeers(config, tls, quotas),
@@ -284,7 +287,7 @@ final class NodeComponents {
                                 state.digests()::at,
                                 self::status,
                                 eventLog::onStopping,
-                                replica.writes()::onOverload),
+                                overloads::onReport),
                         new HealthCheckGrpcService(roster, checks),
                         new PeerConsumerGrpcService(origin, auth.consumers(), threads.rpc()),
                         new DiskReplacementGrpcService(

@@ -69,7 +69,7 @@ final class SimFaultInjector {
         cluster.record("overload of " + (overloaded.size() == 1 ? chosen.id() : "all") + " for "
                 + durationNanos / SimWorld.MILLI);
         overloaded.forEach(node -> node.overload(durationNanos));
-        cluster.checker().leases().onOverload(chosen, durationNanos);
+        cluster.checker().leases().onOverload(chosen, overloaded.size() == 1, durationNanos);
         if (!cluster.isOneFaultAtATime()) {
             long delayNanos = durationNanos / (2 + world.below(4));
             world.after(delayNanos, () -> {

@@ -59,6 +59,7 @@ final class SimLeaseChecker {
     private final Map<Long, Long> termStartMillis = new HashMap<>();
     private final Map<Long, Long> lastTermStartMillis = new HashMap<>();
     private final List<Long> overloadStartNanos = new ArrayList<>();
+    private long suspendedNanos;
     private long newestLeaseId;
     private int expiries;
     private int expiriesWhileRenewing;
@@ -317,11 +318,17 @@ final class SimLeaseChecker {
         });
     }
 
-    /** Checks in every second of an overload that the leader, also a new one, has suspended expiry. */
-    void onOverload(SimNode node, long durationNanos) {
+    /** Checks in every second of an overload that the leader, also a new one, has suspended expiry for as long as it must. */
+    void onOverload(SimNode node, boolean alone, long durationNanos) {
         overloadStartNanos.add(cluster.world().nowNanos());
+        long allowanceNanos = 2 * graceMillis * SimWorld.MILLI - suspendedNanos;
+        suspendedNanos += durationNanos + graceMillis * SimWorld.MILLI;
         for (long nanos = SUSPEND_WITHIN_NANOS; nanos < durationNanos; nanos += SECOND_NANOS) {
-            cluster.world().after(nanos, () -> cluster.leader().ifPresent(leader -> checkSuspension(node, leader)));
+            boolean protectsFollower = !alone || nanos < allowanceNanos;
+            cluster.world()
+                    .after(nanos, () -> cluster.leader()
+                            .filter(leader -> protectsFollower || leader == node)
+                            .ifPresent(leader -> checkSuspension(node, leader)));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.api.cluster.OverloadReporter;
+import io.serviceregistry.node.api.cluster.OverloadTracker;
 import io.serviceregistry.node.codec.CommittedEntryReader;
 import io.serviceregistry.node.codec.LogEntryCodec;
 import io.serviceregistry.node.consistency.LocalStateVerifier;
@@ -34,6 +35,7 @@ import io.serviceregistry.node.watch.WatchStartPoint;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
@@ -76,6 +78,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
     private @Nullable ReplicaState replicaState;
     private @Nullable Replica replica;
     private @Nullable SimReadBarrier reads;
+    private @Nullable OverloadTracker overloads;
 
     SimNode(SimCluster cluster, String id) {
         this.cluster = cluster;
@@ -135,6 +138,11 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
         world.after(world.between(0, 5), this, () -> propose(whole.writes()));
         world.after(world.between(0, 50), this, () -> tickRenewals(whole.renewals()));
         world.after(world.between(0, 50), this, this::stepDownIfDiverged);
+        overloads = new OverloadTracker(
+                raft,
+                id -> other(id).isRunning() && cluster.network().connects(this, other(id)),
+                writes()::onOverload,
+                this);
         ClientBacklog backlog = new ClientBacklog(this);
         backlog.attach(List.of(this::executeClientCall), () -> false);
         OverloadReporter overload = new OverloadReporter(
@@ -153,7 +161,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
 
     private void onOverload(SimNode member) {
         if (!hooks.ignoresOverload(this, member)) {
-            writes().onOverload(member.id());
+            var unused = Objects.requireNonNull(overloads).onReport(member.id());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.replication.write;
 
 import java.time.Duration;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,11 +14,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class ExpirySuspension {
 
-    /** Maximum total suspension for overloaded nodes. Enough for cold nodes to accept the largest supported fleet. */
+    /** Maximum total suspension while the leader or a majority is overloaded. Enough for cold nodes to accept the largest supported fleet. */
     static final Duration MAX_FOR_OVERLOAD = Duration.ofMinutes(5);
 
-    /** Maximum total suspension for stalls, in grace periods. Low, because every commit of a slow disk is a stall. */
-    static final int MAX_STALL_GRACE_PERIODS = 3;
+    /**
+     * Maximum total suspension for stalls, and for an overloaded minority, in grace periods. Low, because every commit of a slow disk is a
+     * stall, and because the clients of a minority need only the time to move to another node.
+     */
+    static final int MAX_GRACE_PERIODS = 3;
 
     /** Limits {@code lease.grace}, because a suspension delays every lease, and not only those that are due. */
     static final Duration MAX_GRACE = Duration.ofSeconds(5);
@@ -29,19 +33,26 @@ public final class ExpirySuspension {
     private final long graceNanos;
     private final Cause stall;
     private final Cause overload;
+    private final Cause minorityOverload;
+
+    /** A cause uses up its allowance only for the time that no earlier one covers. */
+    private final List<Cause> causes;
+
 
     private volatile String reason = "";
     private long totalNanos;
 
     ExpirySuspension(Duration grace) {
         this.graceNanos = Math.min(grace.toNanos(), MAX_GRACE.toNanos());
-        this.stall = new Cause(MAX_STALL_GRACE_PERIODS * graceNanos);
+        this.stall = new Cause(MAX_GRACE_PERIODS * graceNanos);
         this.overload = new Cause(MAX_FOR_OVERLOAD.toNanos());
+        this.minorityOverload = new Cause(MAX_GRACE_PERIODS * graceNanos);
+        this.causes = List.of(overload, stall, minorityOverload);
     }
 
-    /** Records that a member is behind with its client connections. */
-    synchronized void onOverload(String nodeId) {
-        overload.start("node " + nodeId + " is behind with its client connections");
+    /** Records that members are behind with their client connections. */
+    synchronized void onOverload(MemberOverload members) {
+        (members.minority() ? minorityOverload : overload).start(members.describe());
     }
 
     /** Records that the leader commits again after a stall. */
@@ -51,17 +62,21 @@ public final class ExpirySuspension {
 
     /** Ends the suspension when this node loses leadership. Does not restore the allowances. */
     synchronized void end() {
-        stall.remainingNanos = 0;
-        overload.remainingNanos = 0;
+        causes.forEach(cause -> cause.remainingNanos = 0);
         reason = "";
     }
 
     /** Returns the part of an elapsed interval by which registry time advances. */
     synchronized long elapse(long nanos) {
-        long suspendedNanos = Math.max(stall.elapse(nanos), overload.elapse(nanos));
+        long suspendedNanos = 0;
+        String current = "";
+        for (Cause cause : causes) {
+            suspendedNanos += cause.elapse(nanos, suspendedNanos);
+            if (current.isEmpty() && cause.remainingNanos > 0) {
+                current = cause.description;
+            }
+        }
         totalNanos += suspendedNanos;
-        String current =
-                overload.remainingNanos > 0 ? overload.description : stall.remainingNanos > 0 ? stall.description : "";
         if (reason.isEmpty() && !current.isEmpty()) {
             LOG.info("Lease expiry is suspended: {}", current);
         } else if (!reason.isEmpty() && current.isEmpty()) {
@@ -99,12 +114,13 @@ public final class ExpirySuspension {
             }
         }
 
-        /** Returns the suspended part of an elapsed interval. */
-        long elapse(long nanos) {
+        /** Returns the suspended part of an elapsed interval, beyond the part that other causes have covered. */
+        long elapse(long nanos, long coveredNanos) {
             long suspendedNanos = Math.min(nanos, remainingNanos);
+            long addedNanos = Math.max(0, suspendedNanos - coveredNanos);
             remainingNanos -= suspendedNanos;
-            usedNanos = Math.max(0, usedNanos + suspendedNanos - (nanos - suspendedNanos) / RESTORE_DIVISOR);
-            return suspendedNanos;
+            usedNanos = Math.max(0, usedNanos + addedNanos - (nanos - suspendedNanos) / RESTORE_DIVISOR);
+            return addedNanos;
         }
     }
 }

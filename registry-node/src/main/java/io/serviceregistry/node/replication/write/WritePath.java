@@ -99,10 +99,10 @@ public final class WritePath implements CommandSubmitter {
                 .handle((result, failure) -> outcome(result, failure));
     }
 
-    /** Suspends lease expiry if this node is the leader, because a member is behind with its client connections. */
-    public void onOverload(String nodeId) {
+    /** Suspends lease expiry if this node is the leader, because members are behind with their client connections. */
+    public void onOverload(MemberOverload members) {
         if (consensus.isLeaderReady()) {
-            proposer.suspension().onOverload(nodeId);
+            proposer.suspension().onOverload(members);
         }
     }
 

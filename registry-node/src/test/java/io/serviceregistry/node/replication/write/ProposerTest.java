@@ -162,7 +162,7 @@ class ProposerTest {
         @Test
         void aSuspensionOfExpiryEndsWithTheTerm() {
             consensus.becomeLeader(4);
-            proposer.suspension().onOverload("n2");
+            proposer.suspension().onOverload(new MemberOverload(List.of("n2"), false));
             runRound();
             assertThat(proposer.suspension().reason()).contains("n2");
 

@@ -7,6 +7,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -101,7 +102,7 @@ class RegistryClockTest {
         ExpirySuspension suspension = new ExpirySuspension(Duration.ofSeconds(5));
         RegistryClock suspended = new RegistryClock(TICK_NANOS, suspension);
         suspended.start(registry.timeMillis(), 0);
-        suspension.onOverload("n2");
+        suspension.onOverload(new MemberOverload(List.of("n2"), false));
 
         var killed = registry.registerMany("pay", 8, 15_000, 60_000);
         for (int tick = 1; tick <= 20; tick++) {

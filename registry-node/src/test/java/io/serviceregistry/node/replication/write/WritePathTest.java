@@ -254,12 +254,12 @@ class WritePathTest {
 
         @Test
         void anOverloadedMemberSuspendsExpiryOnlyWhileThisNodeLeads() {
-            writes.onOverload("n3");
+            writes.onOverload(new MemberOverload(List.of("n3"), false));
             consensus.becomeLeader(1);
             work();
             assertThat(writes.suspension().reason()).isEmpty();
 
-            writes.onOverload("n2");
+            writes.onOverload(new MemberOverload(List.of("n2"), false));
             work();
             assertThat(writes.suspension().reason()).contains("n2");
 

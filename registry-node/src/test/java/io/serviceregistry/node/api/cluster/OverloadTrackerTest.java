@@ -1,0 +1,72 @@
+package io.serviceregistry.node.api.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.replication.write.MemberOverload;
+import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ManualConsensus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OverloadTrackerTest {
+    private final ManualClock clock = new ManualClock();
+    private final ManualConsensus consensus = new ManualConsensus("n1", "n1", "n2", "n3").becomeLeader(1);
+    private final List<MemberOverload> suspensions = new ArrayList<>();
+    private final OverloadTracker tracker = new OverloadTracker(consensus, id -> true, suspensions::add, clock);
+
+    @ParameterizedTest
+    @CsvSource({
+        "n1 n2 n3,       n2,       '',    true",
+        "n1 n2 n3,       n1,       '',    false",
+        "n1 n2 n3,       n1 n2,    '',    false",
+        "n1 n2 n3,       n2 n3,    '',    false",
+        "n1 n2 n3,       n2,       n2,    true",
+        "n1 n2 n3,       n2,       n3,    false",
+        "n1 n2,          n2,       '',    false",
+        "n1 n2 n3 n4 n5, n2 n3,    '',    true",
+        "n1 n2 n3 n4 n5, n2,       n3,    true",
+        "n1 n2 n3 n4 n5, n1 n2,    '',    false",
+        "n1 n2 n3 n4 n5, n2 n3 n4, '',    false",
+        "n1 n2 n3 n4 n5, n2,       n3 n4, false"
+    })
+    void anOverloadIsOfAMinorityIfTheLeaderAndAMajorityKeepUp(
+            String voters, String behind, String down, boolean minority) {
+        ManualConsensus leader = new ManualConsensus("n1", voters.split(" ")).becomeLeader(1);
+        OverloadTracker members = new OverloadTracker(leader, id -> !down.contains(id), suspensions::add, clock);
+        List<String> reporters = List.of(behind.split(" "));
+
+        assertThat(reporters.stream().map(members::onReport).toList()).endsWith(minority);
+        assertThat(suspensions).endsWith(new MemberOverload(reporters, minority));
+    }
+
+    @Test
+    void aMemberCountsAsBehindForFiveSecondsAfterItsLastReport() {
+        tracker.onReport("n3");
+        clock.advance(Duration.ofSeconds(5));
+        assertThat(tracker.onReport("n2")).isFalse();
+
+        clock.advance(Duration.ofMillis(1));
+
+        assertThat(tracker.onReport("n2")).isTrue();
+    }
+
+    @Test
+    void oneFollowerIsAMinorityDuringAMembershipChange() {
+        consensus.startMembershipChange();
+
+        assertThat(tracker.onReport("n2")).isTrue();
+        assertThat(tracker.onReport("n3")).isFalse();
+    }
+
+    @Test
+    void aFormerLeaderIgnoresReports() {
+        consensus.becomeFollower("n3", 2);
+
+        assertThat(tracker.onReport("n2")).isFalse();
+        assertThat(suspensions).isEmpty();
+    }
+}
