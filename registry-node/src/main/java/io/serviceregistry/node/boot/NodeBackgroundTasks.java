@@ -42,6 +42,7 @@ final class NodeBackgroundTasks {
         threads.timer().scheduleWithFixedDelay(node.addresses, 0, ADDRESSES_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         OverloadReporter overload = new OverloadReporter(
                 node.quotas.clients().backlog(),
+                node.quotas.clients().reconnects().shedding(),
                 node.raft.consensus(),
                 node.readiness::isStarting,
                 node.overloads::onReport,

@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.api.cluster.NodeStatusProvider;
 import io.serviceregistry.node.api.cluster.ReadinessPolicy;
 import io.serviceregistry.node.consistency.DigestMismatch;
+import io.serviceregistry.node.net.limits.ClientShedding;
 import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.raft.ThreadWatchdog;
 import io.serviceregistry.node.replica.Replica;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Provides the facts that a node's readiness and status are derived from. */
-record NodeConditions(RatisNode raft, DiskMonitor diskMonitor, ThreadWatchdog stalls, Replica replica)
+record NodeConditions(RatisNode raft, DiskMonitor diskMonitor, ThreadWatchdog stalls, ClientShedding shedding, Replica replica)
         implements ReadinessPolicy.Conditions, NodeStatusProvider.StorageStatus {
     @Override
     public boolean isAlive() {
@@ -37,6 +38,11 @@ record NodeConditions(RatisNode raft, DiskMonitor diskMonitor, ThreadWatchdog st
     @Override
     public Optional<String> stall() {
         return stalls.stall();
+    }
+
+    @Override
+    public boolean shedsClients() {
+        return shedding.sinceNanos().isPresent();
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.serviceregistry.proto.peer.v1.Origin;
 import io.serviceregistry.proto.peer.v1.PeerConsumerServiceGrpc;
 import io.serviceregistry.proto.peer.v1.PeerServiceGrpc;
 import io.serviceregistry.proto.peer.v1.PeerStatusRequest;
+import io.serviceregistry.proto.peer.v1.PeerStatusResponse;
 import io.serviceregistry.proto.peer.v1.ReadIndexRequest;
 import io.serviceregistry.proto.peer.v1.StateDigestRequest;
 import java.time.Duration;
@@ -145,13 +146,13 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
                 .handle((response, failure) -> null);
     }
 
-    /** Notifies the leader that this node is behind with its client connections. Ignores failures, because the caller repeats it. */
-    public void announceOverload(String leaderId, Duration timeout) {
+    /** Notifies the leader that this node is behind with its client connections. Completes with true if a majority keeps up. */
+    public CompletableFuture<Boolean> announceOverload(String leaderId, Duration timeout) {
         PeerStatusRequest request = PeerStatusRequest.newBuilder()
                 .setOrigin(origin.to(leaderId))
                 .setOverloaded(true)
                 .build();
-        var unused = call(leaderId, PeerServiceGrpc.getPeerStatusMethod(), request, timeout);
+        return call(leaderId, PeerServiceGrpc.getPeerStatusMethod(), request, timeout).thenApply(PeerStatusResponse::getMajorityKeepsUp);
     }
 
     @Override

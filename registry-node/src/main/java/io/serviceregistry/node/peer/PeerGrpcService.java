@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +63,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     private final LongFunction<OptionalLong> digests;
     private final Supplier<NodeStatusReport> ownStatus;
     private final Consumer<String> onPeerStopping;
-    private final Consumer<String> onPeerOverloaded;
+    private final Predicate<String> onPeerOverloaded;
     private final ResponseHeaderMapper headers;
 
     public PeerGrpcService(
@@ -73,7 +74,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
             LongFunction<OptionalLong> digests,
             Supplier<NodeStatusReport> ownStatus,
             Consumer<String> onPeerStopping,
-            Consumer<String> onPeerOverloaded) {
+            Predicate<String> onPeerOverloaded) {
         this.cluster = cluster;
         this.consensus = consensus;
         this.writes = writes;
@@ -127,12 +128,10 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
             if (request.getStopping()) {
                 onPeerStopping.accept(request.getOrigin().getNodeId());
             }
-            if (request.getOverloaded()) {
-                onPeerOverloaded.accept(request.getOrigin().getNodeId());
-            }
+            boolean majorityKeepsUp = request.getOverloaded() && onPeerOverloaded.test(request.getOrigin().getNodeId());
             var status = NodeStatusMapper.toSchema(ownStatus.get(), headers);
             PeerResponses.send(
-                    observer, PeerStatusResponse.newBuilder().setStatus(status).build());
+                    observer, PeerStatusResponse.newBuilder().setStatus(status).setMajorityKeepsUp(majorityKeepsUp).build());
         }
     }
 

@@ -2,20 +2,25 @@ package io.serviceregistry.node.boot;
 
 import static io.serviceregistry.node.testkit.NodeProcessSteps.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
+import io.serviceregistry.proto.v1.KeepAliveRequest;
+import io.serviceregistry.proto.v1.KeepAliveResponse;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,7 +48,7 @@ class OverloadedMemberClusterTest {
     };
 
     @Test
-    void aLeaseExpiresOnlyAfterTheFollowerHasCaughtUp(@TempDir Path directory) throws Exception {
+    void expiryIsSuspendedUntilTheFollowerHasSentItsClientsAway(@TempDir Path directory) throws Exception {
         try (InProcessCluster cluster = new InProcessCluster(3, directory, InProcessCluster.QUICK_STOP, id -> hooks)) {
             String leader = await().atMost(TIMEOUT)
                     .until(
@@ -53,6 +58,10 @@ class OverloadedMemberClusterTest {
                     .getHeader()
                     .getLeaderId();
             String follower = cluster.others(leader).get(0);
+            var earlier = RegistrationServiceGrpc.newBlockingV2Stub(cluster.channel(follower)).keepAlive();
+            await().atMost(TIMEOUT).until(() -> isReady(cluster, follower));
+            assertThat(renew(earlier)).isEqualTo(ErrorReason.ERROR_REASON_UNSPECIFIED);
+
             eventLoop.execute(unblocked::join);
             quotas.get(follower).clients().backlog().pacerOf(eventLoop);
             await().atMost(TIMEOUT)
@@ -61,10 +70,13 @@ class OverloadedMemberClusterTest {
             RegisterRequest.Builder request = RegisterRequest.newBuilder();
             request.getInstanceBuilder().setKey(KEY).getLeaseBuilder().setTtlMillis(1_000);
             RegistrationServiceGrpc.newBlockingStub(cluster.channel("n1")).register(request.build());
-            await().atMost(TIMEOUT)
-                    .during(Duration.ofSeconds(3))
-                    .untilAsserted(
-                            () -> assertThat(instance(cluster).getLapses()).isZero());
+            await().atMost(TIMEOUT).until(() -> !isReady(cluster, follower));
+            assertThat(instance(cluster).getLapses()).isZero();
+            assertThat(renew(earlier)).isEqualTo(ErrorReason.ERROR_REASON_NOT_READY);
+            assertThatThrownBy(earlier::read).hasMessageContaining("behind with its clients");
+            assertThat(renew(RegistrationServiceGrpc.newBlockingV2Stub(cluster.channel(follower)).keepAlive()))
+                    .as("a client that has no other node")
+                    .isEqualTo(ErrorReason.ERROR_REASON_UNSPECIFIED);
 
             unblocked.complete(true);
 
@@ -73,10 +85,21 @@ class OverloadedMemberClusterTest {
                             () -> assertThat(instance(cluster).getLapses()).isOne());
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(reasons(cluster)).isEmpty());
+            await().atMost(TIMEOUT).until(() -> isReady(cluster, follower));
         } finally {
             unblocked.complete(true);
             eventLoop.shutdown();
         }
+    }
+
+    private static ErrorReason renew(BlockingClientCall<KeepAliveRequest, KeepAliveResponse> stream)
+            throws InterruptedException, StatusException {
+        stream.write(KeepAliveRequest.newBuilder().addLeaseIds(1).build());
+        return stream.read().getError();
+    }
+
+    private static boolean isReady(InProcessCluster cluster, String id) {
+        return cluster.admin(id).status(StatusRequest.getDefaultInstance()).getReady();
     }
 
     private static String reasons(InProcessCluster cluster) {

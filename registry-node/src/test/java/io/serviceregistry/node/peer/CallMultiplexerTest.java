@@ -194,7 +194,7 @@ class CallMultiplexerTest {
                             throw new UnsupportedOperationException();
                         },
                         stopping -> {},
-                        overloaded -> {})
+                        overloaded -> false)
                 .bindService();
     }
 

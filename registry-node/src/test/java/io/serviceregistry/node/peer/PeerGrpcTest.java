@@ -183,10 +183,8 @@ class PeerGrpcTest {
         client.announceStop("n1", TIMEOUT).join();
         assertThat(server.announcements()).containsExactly("n2 is stopping");
 
-        client.announceOverload("n1", TIMEOUT);
-
-        await().untilAsserted(
-                        () -> assertThat(server.announcements()).containsExactly("n2 is stopping", "n2 is overloaded"));
+        assertThat(client.announceOverload("n1", TIMEOUT).join()).isTrue();
+        assertThat(server.announcements()).containsExactly("n2 is stopping", "n2 is overloaded");
     }
 
     @Test
@@ -273,7 +271,7 @@ class PeerGrpcTest {
                         index -> OptionalLong.empty(),
                         server::status,
                         stopping -> {},
-                        overloaded -> {})));
+                        overloaded -> false)));
         try {
             restarted.start();
             awaitAdvancingClock(

@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.lease.RenewalBatcher;
 import io.serviceregistry.node.net.limits.ClientBacklog;
+import io.serviceregistry.node.net.limits.ClientShedding;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replica.ReplicaSettings;
 import io.serviceregistry.node.replica.ReplicaState;
@@ -146,7 +147,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
         ClientBacklog backlog = new ClientBacklog(this);
         backlog.attach(List.of(this::executeClientCall), () -> false);
         OverloadReporter overload = new OverloadReporter(
-                backlog, raft, () -> false, id -> onOverload(this), id -> notifyOfOverload(other(id)));
+                backlog, new ClientShedding(this), raft, () -> false, id -> onOverload(this), id -> notifyOfOverload(other(id)));
         world.after(world.between(0, 500), this, () -> tickOverload(overload));
     }
 
@@ -155,8 +156,10 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
         reporter.tick();
     }
 
-    private void notifyOfOverload(SimNode leader) {
+    /** The response is not simulated, because simulated clients leave a node only after a timeout. */
+    private CompletableFuture<Boolean> notifyOfOverload(SimNode leader) {
         cluster.network().send(this, leader, () -> leader.onOverload(this));
+        return new CompletableFuture<>();
     }
 
     private void onOverload(SimNode member) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.cluster;
 
 import io.serviceregistry.node.consistency.DigestMismatch;
 import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.net.limits.ClientShedding;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,6 +38,9 @@ public final class ReadinessPolicy implements NodeReadiness {
 
         /** Returns a description of a stalled thread that writes need, or empty if there is none. */
         Optional<String> stall();
+
+        /** Returns true while this node stays behind, and sends its clients to other nodes. */
+        boolean shedsClients();
 
         /** Returns the monotonic time at which the last read barrier succeeded, or empty if none has since this node started. */
         OptionalLong lastBarrierNanos();
@@ -106,6 +110,9 @@ public final class ReadinessPolicy implements NodeReadiness {
         Optional<String> problem = divergence().or(this::notReadyReason).or(node::stall);
         if (problem.isPresent()) {
             return notReady(problem.get());
+        }
+        if (node.shedsClients()) {
+            return notReady(ClientShedding.REASON);
         }
         if (!listening) {
             return notReady("the node is still opening its ports");

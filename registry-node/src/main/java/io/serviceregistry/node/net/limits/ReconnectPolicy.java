@@ -9,10 +9,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node without a leader makes a client reconnect after a failed request. A client that knows only a load balancer may
- * retry on the same connection or stream, which never reaches another node.
+ * Decides whether a node makes a client reconnect, because the node has no leader or {@link ClientShedding stays behind}. A client that knows
+ * only a load balancer may retry on the same connection or stream, which never reaches another node.
  *
- * <p>The node does nothing if it knows that the other members have no quorum either. If they are silent, it cannot tell a partition from
+ * <p>A node without a leader does nothing if it knows that the other members have no quorum either. If they are silent, it cannot tell a partition from
  * their loss. So it ends no watch or read, and limits the reconnects: they follow the clients' own failures, spare the clients that use the
  * node's own address, and stop early in the outage.
  *
@@ -42,10 +42,16 @@ public final class ReconnectPolicy {
             BooleanSupplier othersMayHaveQuorum) {}
 
     private final Clock clock;
+    private final ClientShedding shedding;
     private volatile Node node = new Node(Set.of(), 0, OptionalLong::empty, () -> false);
 
     public ReconnectPolicy(Clock clock) {
         this.clock = clock;
+        this.shedding = new ClientShedding(clock);
+    }
+
+    public ClientShedding shedding() {
+        return shedding;
     }
 
     /**
@@ -83,14 +89,31 @@ public final class ReconnectPolicy {
                 && openedNanos - start.getAsLong() < node.electionNanos() + DETECTION_NANOS;
     }
 
-    long nowNanos() {
+    /**
+     * Returns true if a renewal stream should be closed because the node stays behind. A later stream stays open, because its client may
+     * have no other node.
+     */
+    public boolean shedsStream(long openedNanos) {
+        OptionalLong start = shedding.sinceNanos();
+        return start.isPresent() && openedNanos - start.getAsLong() < 0;
+    }
+
+    /** Returns true if a connection should accept no further requests because the node stays behind. */
+    public boolean shedsConnection(@Nullable String authority, long openedNanos) {
+        return shedsStream(openedNanos - DETECTION_NANOS) && !isDirect(authority);
+    }
+
+    public long nowNanos() {
         return clock.monotonicNanos();
     }
 
     private OptionalLong findOutageStart(@Nullable String authority) {
         OptionalLong start = node.leaderlessSince().get();
         boolean lasting = start.isPresent() && nowNanos() - start.getAsLong() >= node.electionNanos();
-        boolean direct = authority != null && node.addresses().contains(authority);
-        return lasting && !direct && node.othersMayHaveQuorum().getAsBoolean() ? start : OptionalLong.empty();
+        return lasting && !isDirect(authority) && node.othersMayHaveQuorum().getAsBoolean() ? start : OptionalLong.empty();
+    }
+
+    private boolean isDirect(@Nullable String authority) {
+        return authority != null && node.addresses().contains(authority);
     }
 }

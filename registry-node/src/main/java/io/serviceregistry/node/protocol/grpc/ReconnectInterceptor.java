@@ -20,13 +20,21 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /**
- * Sends GOAWAY after a call has failed for lack of a leader, if the {@link ReconnectPolicy} requires it. The open calls of the connection
- * continue, and the client makes its next call on a new one.
+ * Sends GOAWAY at the end of a call, if the {@link ReconnectPolicy} requires it. The open calls of the connection continue, and the client
+ * makes its next call on a new one.
  */
 public final class ReconnectInterceptor implements ServerInterceptor {
 
-    private static final Context.Key<BooleanSupplier> CLOSES_STREAM =
-            Context.keyWithDefault("closes-stream", () -> false);
+    private static final Context.Key<StreamClosing> CLOSING =
+            Context.keyWithDefault("stream-closing", new StreamClosing(() -> false, () -> false));
+
+    /**
+     * The tests of whether a bidirectional stream should be closed.
+     *
+     * @param withoutLeader applies after a request has failed for lack of a leader
+     * @param behind applies after any request
+     */
+    public record StreamClosing(BooleanSupplier withoutLeader, BooleanSupplier behind) {}
 
     private final ReconnectPolicy policy;
     private final NodeTls tls;
@@ -36,9 +44,8 @@ public final class ReconnectInterceptor implements ServerInterceptor {
         this.tls = tls;
     }
 
-    /** Returns a test of whether the current bidirectional stream should be closed after a request has failed for lack of a leader. */
-    public static BooleanSupplier closesCurrentStream() {
-        return CLOSES_STREAM.get();
+    public static StreamClosing ofCurrentStream() {
+        return CLOSING.get();
     }
 
     @Override
@@ -47,8 +54,9 @@ public final class ReconnectInterceptor implements ServerInterceptor {
         ServerCall<Q, A> observed = new SimpleForwardingServerCall<>(call) {
             @Override
             public void close(Status status, Metadata trailers) {
-                if (lacksLeader(status)) {
-                    closeConnection(call);
+                boolean lacksLeader = lacksLeader(status);
+                if (lacksLeader || policy.shedding().sinceNanos().isPresent()) {
+                    closeConnection(call, lacksLeader);
                 }
                 super.close(status, trailers);
             }
@@ -56,8 +64,10 @@ public final class ReconnectInterceptor implements ServerInterceptor {
         if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
             return next.startCall(observed, headers);
         }
-        Context context = Context.current().withValue(CLOSES_STREAM, () -> policy.closesStream(call.getAuthority()));
-        return Contexts.interceptCall(context, observed, headers, next);
+        long openedNanos = policy.nowNanos();
+        StreamClosing closing =
+                new StreamClosing(() -> policy.closesStream(call.getAuthority()), () -> policy.shedsStream(openedNanos));
+        return Contexts.interceptCall(Context.current().withValue(CLOSING, closing), observed, headers, next);
     }
 
     private static boolean lacksLeader(Status status) {
@@ -69,10 +79,11 @@ public final class ReconnectInterceptor implements ServerInterceptor {
         return reason == ErrorReason.ERROR_REASON_NO_LEADER || reason == ErrorReason.ERROR_REASON_NO_QUORUM;
     }
 
-    private void closeConnection(ServerCall<?, ?> call) {
+    private void closeConnection(ServerCall<?, ?> call, boolean lacksLeader) {
         Channel connection = Objects.requireNonNull(call.getAttributes().get(ClientConnectionNegotiator.CONNECTION));
         ConnectionSlot slot = ConnectionAcceptor.slotOf(connection);
-        if (policy.closesConnection(call.getAuthority(), slot.openedNanos())) {
+        if ((lacksLeader && policy.closesConnection(call.getAuthority(), slot.openedNanos()))
+ || policy.shedsConnection(call.getAuthority(), slot.openedNanos())) {
             TlsDetectionHandler.closeGracefully(connection, slot.age(), tls);
         }
     }

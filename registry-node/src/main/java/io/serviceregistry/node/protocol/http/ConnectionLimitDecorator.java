@@ -19,8 +19,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Rejects requests on connections that exceed the connection limit, and limits HTTP/1 pipelining to the HTTP/2 stream limit. Also closes an
- * HTTP/1 connection after a server error, if the {@link ReconnectPolicy} requires it.
+ * Rejects requests on connections that exceed the connection limit, and limits HTTP/1 pipelining to the HTTP/2 stream limit. Also closes a
+ * connection after a response, if the {@link ReconnectPolicy} requires it.
  */
 final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
     /** Paths that are served even under overload, so that an overloaded node stays observable and is not restarted. */
@@ -49,11 +49,11 @@ final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
             return overloaded(reason);
         }
         Optional<String> rejection = slot.findRejection();
-        if (rejection.isPresent()) {
+        if (rejection.isPresent() || reconnects.shedsConnection(request.authority(), slot.openedNanos())) {
             ctx.setAdditionalResponseHeader(HttpHeaderNames.CONNECTION, "close");
-            if (!EXEMPT_PATHS.contains(ctx.path())) {
-                return overloaded(rejection.get());
-            }
+        }
+        if (rejection.isPresent() && !EXEMPT_PATHS.contains(ctx.path())) {
+            return overloaded(rejection.get());
         }
         HttpResponse response = unwrap().serve(ctx, request);
         if (ctx.sessionProtocol().isMultiplex() || !reconnects.isLeaderless()) {

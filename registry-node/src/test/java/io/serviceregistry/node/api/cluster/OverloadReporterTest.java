@@ -3,6 +3,7 @@ package io.serviceregistry.node.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.net.limits.ClientBacklog;
+import io.serviceregistry.node.net.limits.ClientShedding;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class OverloadReporterTest {
@@ -18,12 +20,18 @@ class OverloadReporterTest {
     private final Queue<Runnable> pool = new ArrayDeque<>();
     private final ManualConsensus consensus = new ManualConsensus("n1", "n1", "n2", "n3");
     private final List<String> reports = new ArrayList<>();
+    private final ClientShedding shedding = new ClientShedding(clock);
     private final OverloadReporter reporter = new OverloadReporter(
             backlog,
+            shedding,
             consensus,
             () -> this.starting,
             id -> reports.add("suspend for " + id),
-            id -> reports.add("notify " + id));
+            id -> {
+                reports.add("notify " + id);
+                return this.response;
+            });
+    private CompletableFuture<Boolean> response = CompletableFuture.completedFuture(true);
     private boolean starting;
 
     OverloadReporterTest() {
@@ -64,6 +72,54 @@ class OverloadReporterTest {
         tick(ClientBacklog.TICK);
 
         assertThat(reports).containsExactly("suspend for n1");
+    }
+
+    @Test
+    void aFollowerShedsClientsFromItsTenthReportUntilTenSecondsAfterItsLastOne() {
+        consensus.becomeFollower("n2", 1);
+        tick(Duration.ofSeconds(6));
+        assertThat(reports).hasSize(9);
+        assertThat(shedding.sinceNanos()).isEmpty();
+
+        tick(ClientBacklog.TICK);
+        long startNanos = clock.monotonicNanos();
+        tick(Duration.ofMinutes(1));
+        response = new CompletableFuture<>();
+        tick(Duration.ofMillis(9_500));
+        assertThat(shedding.sinceNanos()).hasValue(startNanos);
+
+        tick(ClientBacklog.TICK);
+        assertThat(shedding.sinceNanos()).isEmpty();
+    }
+
+    @Test
+    void aFollowerKeepsItsClientsWhileNoMajorityKeepsUp() {
+        consensus.becomeFollower("n2", 1);
+        tick(Duration.ofSeconds(10));
+
+        response = CompletableFuture.completedFuture(false);
+        tick(ClientBacklog.TICK);
+        assertThat(shedding.sinceNanos()).isEmpty();
+
+        response = CompletableFuture.completedFuture(true);
+        tick(Duration.ofMillis(4_500));
+        assertThat(shedding.sinceNanos()).isEmpty();
+        tick(ClientBacklog.TICK);
+        assertThat(shedding.sinceNanos()).isPresent();
+    }
+
+    @Test
+    void aFollowerKeepsItsClientsOnceItsLeaderIsLostEvenIfResponsesStillArrive() {
+        consensus.becomeFollower("n2", 1);
+        tick(Duration.ofSeconds(10));
+        response = new CompletableFuture<>();
+        tick(Duration.ofSeconds(6));
+
+        consensus.becomeFollower(null, 2);
+        tick(ClientBacklog.TICK);
+        response.complete(true);
+
+        assertThat(shedding.sinceNanos()).isEmpty();
     }
 
     private void tick(Duration duration) {

@@ -71,6 +71,17 @@ class ReadinessPolicyTest {
     }
 
     @Test
+    void aNodeThatShedsClientsIsNotReadyButStillAcceptsRequests() {
+        readiness.onListening();
+        completeBarrier();
+
+        node.shedsClients = true;
+
+        assertNotReady(LEADER, "behind with its clients");
+        assertThat(readiness.notReadyReason()).isEmpty();
+    }
+
+    @Test
     void aNodeIsNotReadyUntilAllOfItsPortsListen() {
         completeBarrier();
         assertNotReady(LEADER, "opening its ports");
@@ -216,6 +227,7 @@ class ReadinessPolicyTest {
         private boolean alive = true;
         private boolean repairing;
         private boolean restoring;
+        private boolean shedsClients;
         private Optional<String> stall = Optional.empty();
         private Optional<DigestMismatch> divergence = Optional.empty();
         private OptionalLong lastBarrierNanos = OptionalLong.empty();
@@ -243,6 +255,11 @@ class ReadinessPolicyTest {
         @Override
         public Optional<String> stall() {
             return stall;
+        }
+
+        @Override
+        public boolean shedsClients() {
+            return shedsClients;
         }
 
         @Override

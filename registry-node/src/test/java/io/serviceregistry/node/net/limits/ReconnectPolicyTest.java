@@ -72,6 +72,24 @@ class ReconnectPolicyTest {
         assertThat(policy.closesStream(BALANCER)).isTrue();
     }
 
+    @Test
+    void aNodeThatStaysBehindShedsEarlierStreamsAndTheConnectionsOfLoadBalancers() {
+        assertThat(policy.shedsStream(startNanos)).isFalse();
+        assertThat(policy.shedsConnection(BALANCER, startNanos)).isFalse();
+
+        policy.shedding().tick("n2");
+        for (int i = 0; i < 10; i++) {
+            policy.shedding().onResponse("n2", true);
+        }
+
+        long detectedNanos = startNanos + Duration.ofSeconds(5).toNanos();
+        assertThat(policy.shedsStream(startNanos - 1)).isTrue();
+        assertThat(policy.shedsStream(startNanos)).isFalse();
+        assertThat(policy.shedsConnection(BALANCER, detectedNanos - 1)).isTrue();
+        assertThat(policy.shedsConnection(BALANCER, detectedNanos)).isFalse();
+        assertThat(policy.shedsConnection("n1:7401", startNanos)).isFalse();
+    }
+
     private void assertCloses(String authority, boolean expected) {
         assertThat(policy.closesStream(authority)).isEqualTo(expected);
         assertThat(policy.closesConnection(authority, startNanos)).isEqualTo(expected);

@@ -9,6 +9,7 @@ import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.operation.RegistrationOperations.Renewed;
 import io.serviceregistry.node.mapper.ResponseHeaderMapper;
+import io.serviceregistry.node.net.limits.ClientShedding;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.grpc.CallerContext;
@@ -22,15 +23,14 @@ import io.serviceregistry.proto.v1.KeepAliveResponse;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One bidirectional stream of lease renewals. Each request gets one response, in request order.
  *
  * <p>At most {@link #MAX_OUTSTANDING} requests are pending, and no more are read while the client is not reading responses. A failed
- * renewal is reported in its response, and the stream stays open. An invalid request, a credential failure, a node shutdown or a lasting
- * lack of a leader ({@link ReconnectInterceptor}) closes the stream after the pending responses.
+ * renewal is reported in its response, and the stream stays open. An invalid request, a credential failure, a node shutdown, or a lasting
+ * overload or lack of a leader ({@link ReconnectInterceptor}) closes the stream after the pending responses.
  *
  * <p>Each response is sent as soon as it is complete, even if the client is not reading. Once encoded, it counts as response memory
  * ({@link ResponseMemoryInterceptor}); queued here as an object, it would be several times larger and not counted.
@@ -50,7 +50,7 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     private final RegistrationOperations registrations;
     private final ResponseHeaderMapper headers;
     private final OpenKeepAliveStreams all;
-    private final BooleanSupplier closesWithoutLeader = ReconnectInterceptor.closesCurrentStream();
+    private final ReconnectInterceptor.StreamClosing closing = ReconnectInterceptor.ofCurrentStream();
     private final Queue<CompletableFuture<KeepAliveResponse>> pending = new ArrayDeque<>();
     private @Nullable RuntimeException closeCause; // if set, new requests are ignored
     private int responsesSent; // since messages were last requested
@@ -180,10 +180,15 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     private KeepAliveResponse response(
             long correlationId, long[] leaseIds, @Nullable Renewed renewed, @Nullable Throwable failure) {
         KeepAliveResponse.Builder response = KeepAliveResponse.newBuilder().setCorrelationId(correlationId);
+        if (closing.behind().getAsBoolean()) {
+            // Only an error makes a client try its next node. The renewal was submitted anyway, in case it has none.
+            setCloseCause(new NotServingException(NotServingException.Reason.NOT_READY, ClientShedding.REASON));
+            return response.setError(ErrorReason.ERROR_REASON_NOT_READY).build();
+        }
         if (renewed == null) {
             Throwable thrown = failure == null ? new IllegalStateException("neither renewed nor failed") : failure;
             ErrorReason reason = UnaryResponder.reason(thrown);
-            boolean leaves = reason == ErrorReason.ERROR_REASON_NO_LEADER && closesWithoutLeader.getAsBoolean();
+            boolean leaves = reason == ErrorReason.ERROR_REASON_NO_LEADER && closing.withoutLeader().getAsBoolean();
             if (ApiErrors.cause(thrown) instanceof RuntimeException cause && (leaves || isCredentialFailure(cause))) {
                 setCloseCause(cause);
             }
