@@ -19,21 +19,26 @@ ASSIGNED = r"(?im)^(?:export |set |\$env:)?(?:\w+[_.])?token[ \t]*(?:=|: )(.*?)(
 
 
 class Reloaded(Generic[T]):
-    """A value that is loaded again if its files change. If that fails, the previous value stays in use."""
+    """A value that is loaded again if its files change. Until that succeeds, the previous value stays in use.
 
-    def __init__(self, load: Callable[[], T], *paths: str) -> None:
-        self._load = load
+    `kind` returns anything else on which the value depends.
+    """
+
+    def __init__(self, load: Callable[[], T], *paths: str, kind: Callable[[], object] = lambda: None) -> None:
+        self._load, self._kind = load, kind
         self._paths = [path for path in paths if os.path.isfile(path)]  # a pipe can be read only once
-        self._version = self._read_version()
+        self._version = self._reported = self._kind(), self._read_version()
         self._value = load()
 
     def get(self) -> T:
-        if (version := self._read_version()) != self._version:
-            self._version = version
+        if (version := (self._kind(), self._read_version())) != self._version:
             try:
                 self._value = self._load()
+                self._version = version
             except ValueError as error:
-                log.warning("%s; keeping the previous credentials", error)
+                if version != self._reported:
+                    log.warning("%s; keeping the previous credentials", error)
+            self._reported = version
         return self._value
 
     def _read_version(self) -> object:
