@@ -12,7 +12,16 @@ from collections import Counter, defaultdict
 from typing import Any
 from urllib.request import urlopen
 
-from service_registry import Client, InstanceSpec
+import anyio
+import httpx
+import requests
+from service_registry import Client, Instance, InstanceSpec
+from service_registry.httpx import AsyncTransport
+from service_registry.requests import Adapter
+
+
+def content(body: str, stream: bool) -> Any:
+    return iter([body.encode()]) if stream else body.encode() or None
 
 
 class Session:
@@ -52,8 +61,33 @@ class Session:
                 choice.succeeded()
         return counts
 
-    def call(self, body: str = "") -> str:
-        with self.view.call(lambda instance: urlopen(f"{instance.uri}/", body.encode() or None, 30)) as response:
+    def call(self, body: str = "", stream: bool = False, header: str = "", timeout: float = 0) -> str:
+        method, headers = "POST" if body else "GET", {"note": header} if header else {}
+        if timeout:
+            return asyncio.run(self._call_with_httpx(method, body, headers, timeout))
+        with requests.Session() as http:
+            http.mount("http://orders/", Adapter(self.view))
+            response = http.request(method, "http://orders/", data=content(body, stream), headers=headers, timeout=30)
+        response.raise_for_status()
+        return str(response.text)
+
+    async def _call_with_httpx(self, method: str, body: str, headers: dict[str, str], timeout: float) -> str:
+        await anyio.sleep(0)  # imports what HTTPX would otherwise import within the deadline
+        base = httpx.AsyncHTTPTransport(verify=False)  # loading the CAs is slow
+        async with httpx.AsyncClient(transport=AsyncTransport(self.view, base), timeout=None) as http:
+            request = http.request(method, "http://orders/", content=body, headers=headers)
+            response = await asyncio.wait_for(request, timeout)
+        response.raise_for_status()
+        return str(response.text)
+
+    def call_function(self, body: str = "", stream: bool = False, once: bool = False, throw: bool = False) -> str:
+        def send(instance: Instance) -> Any:
+            if throw:
+                raise RuntimeError("unknown")
+            return urlopen(f"{instance.uri}/", data, 30)
+
+        data = content(body, stream)
+        with self.view.call(send, repeat=not once) as response:
             return str(response.read().decode())
 
     def measure(self, count: int) -> float:

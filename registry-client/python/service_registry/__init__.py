@@ -2,7 +2,7 @@
 
 from ._balancer import Choice
 from ._client import Client
-from ._model import Endpoint, Instance, InstanceSpec, NoInstanceError, RegistryError, Status
+from ._model import Endpoint, Instance, InstanceSpec, NoInstanceError, RegistryError, Status, host_port
 from ._registration import Registration, RegistrationState
 from ._view import View
 
@@ -18,4 +18,5 @@ __all__ = [
     "RegistryError",
     "Status",
     "View",
+    "host_port",
 ]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import os
 import re
+import ssl
 import threading
 import time
 import weakref
@@ -41,6 +42,7 @@ class Client(Resource):
         cert_file: str | os.PathLike[str] | None = None,
         key_file: str | os.PathLike[str] | None = None,
     ) -> None:
+        _fork.check()
         self.namespace = namespace or _variable("NAMESPACE") or "default"
         require_name("namespace", self.namespace)
         token_path = _absolute(token_file or ("" if token else _variable("TOKEN_FILE")))
@@ -61,8 +63,11 @@ class Client(Resource):
                 return extract_token(f"token_file: {token_path}", read_text("token_file", token_path))
             return text and extract_token("token", text)
 
-        secure = any(node.scheme == "https" for node in nodes)
-        tls = Reloaded(lambda: tls_context(ca, cert, key) if secure else None, ca, cert, key)
+        def load_tls() -> ssl.SSLContext | None:
+            return tls_context(ca, cert, key) if any(node.scheme == "https" for node in nodes) else None
+
+        # gevent replaces the class, after which an earlier context cannot wrap a socket.
+        tls = Reloaded(load_tls, ca, cert, key, kind=lambda: ssl.SSLContext)
         self._transport = Transport(nodes, Reloaded(load_token, token_path).get, tls.get)
         self._lock = threading.RLock()
         self._open: weakref.WeakSet[Resource] = weakref.WeakSet()  # their threads refer to them until they are closed
@@ -77,6 +82,8 @@ class Client(Resource):
         `on_change` is called after each change of state. It must not block, because that would delay renewals.
         """
         require(isinstance(spec, InstanceSpec), "spec", spec, "an InstanceSpec")
+        _fork.check()
+        _fork.require_threads()
         with self._lock:
             self._check(spec.service, "")
             self._open.add(registration := Registration(self._transport, self._path(spec.service), spec, on_change))
@@ -88,6 +95,8 @@ class Client(Resource):
         """Starts to watch a service, and returns at once. Choices prefer `zone`. `on_change` must not block."""
         require_name("zone", zone, 0, 64)
         query = urlencode({"namespace": self.namespace, "services": service, "filter": "all", "selector": selector})
+        _fork.check()
+        _fork.require_threads()
         with self._lock:
             self._check(service, selector)
             self._open.add(view := View(self._transport, service, f"/v1/watch?{query}", zone, on_change))
@@ -95,6 +104,7 @@ class Client(Resource):
 
     def lookup(self, service: str, *, selector: str = "", timeout: float = 10) -> list[Instance]:
         """Returns the instances that should get traffic, or raises RegistryError. Needs a quorum, unlike a view."""
+        _fork.check()
         self._check(service, selector)
         require(isinstance(timeout, (int, float)) and timeout > 0, "timeout", timeout, "a positive number of seconds")
         retry, deadline = Retry(self._transport, f"The lookup of {service}"), time.monotonic() + timeout
@@ -116,6 +126,7 @@ class Client(Resource):
 
     def close(self) -> None:
         """Drains and deregisters all instances, and then closes all views."""
+        _fork.check()
         with self._lock:
             self._closed, resources = True, list(self._open)
         # Each step starts for all registrations before the next one, so that their waiting times overlap.

@@ -33,26 +33,31 @@ class _LogQueue(logging.Filter):
         self._dropped = 0
 
     def filter(self, record: logging.LogRecord) -> bool:
+        _fork.check()
+        if threading.current_thread() is self._thread or _fork.is_uwsgi_master():
+            return True
         size = RECORD_BYTES + len(record.getMessage())
         with self._changed:
-            if threading.current_thread() is self._thread:
-                return True
-            if not self._thread:
-                thread = threading.Thread(target=self._write, name="service-registry-log", daemon=True)
-                try:
-                    thread.start()
-                except RuntimeError:  # the interpreter is exiting, or has no more threads
-                    return True
-                self._thread = thread
             if self._dropped or self._bytes > MAX_QUEUED_BYTES:
                 self._dropped += 1
             else:
                 self._records.append((size, record))
                 self._bytes += size
+            if self._thread:
+                return False
+            thread = self._thread = threading.Thread(target=self._write, name="service-registry-log", daemon=True)
+        try:
+            thread.start()  # without the lock, which may be older than gevent's patch, and then excludes no greenlet
+        except RuntimeError:  # the interpreter is exiting, or has no more threads
+            with self._changed:
+                self._records.clear()
+                self._thread, self._bytes, self._dropped = None, 0, 0
+            return True
         return False
 
     def flush(self) -> None:
         """Waits briefly until the queued records are handled."""
+        _fork.check()
         with self._changed:
             self._changed.wait_for(lambda: not self._thread, FLUSH_TIMEOUT)
 

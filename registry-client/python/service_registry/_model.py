@@ -56,7 +56,13 @@ def parse_url(name: str, value: str) -> SplitResult:
             return url
     except ValueError:
         pass
-    raise ValueError(f"{name}: {value!r} (expected: SCHEME://HOST:PORT)")
+    raise ValueError(f"{name}: {value!r} (expected: SCHEME://HOST:PORT, with an IPv6 address in brackets)")
+
+
+def host_port(host: str, port: int | str) -> str:
+    """Returns HOST:PORT for a URI or a server's address. An IPv6 address may be given with or without brackets."""
+    host = host.strip("[]")
+    return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
 
 
 @dataclass(frozen=True)

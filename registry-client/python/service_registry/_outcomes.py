@@ -1,12 +1,23 @@
-"""Classifies the responses and exceptions of the common HTTP clients, without importing them."""
+"""Determines what happened to a call from its response or exception, without importing the HTTP clients."""
 
 from __future__ import annotations
 
-import asyncio
 import errno
+import re
 import socket
-from http.client import HTTPException
+import ssl
+from collections.abc import Iterator, Mapping
+from http.client import BadStatusLine, IncompleteRead, LineTooLong
+from traceback import walk_tb
+from types import FrameType
+from typing import Literal
 
+Outcome = Literal["success", "failure", "none"]
+
+MIN_DEADLINE_WAIT = 0.005  # a deadline that ends a call sooner had passed before the call
+MIN_CANCEL_WAIT = 0.1  # asyncio does not tell a deadline from another cancellation, so only the time can
+
+FAILURE_STATUSES = (502, 503, 504)
 CONNECT_ERRORS = {
     "aiohttp.ClientConnectorError",
     "aiohttp.ConnectionTimeoutError",
@@ -14,7 +25,35 @@ CONNECT_ERRORS = {
     "httpx.ConnectTimeout",
     "urllib3.ConnectTimeoutError",  # also the cause of the connection errors of requests
 }
-NETWORK_ERRORS = {"aiohttp.ClientConnectionError", "httpx.TransportError", "urllib3.HTTPError"}
+NETWORK_ERRORS = {
+    "aiohttp.ClientConnectionError",
+    "aiohttp.ClientPayloadError",
+    "httpx.NetworkError",
+    "httpx.RemoteProtocolError",
+    "httpx.TimeoutException",
+    "urllib3.MaxRetryError",
+    "urllib3.ProtocolError",
+    "urllib3.SSLError",
+    "urllib3.TimeoutError",
+}
+NETWORK_TYPES = (ConnectionError, socket.gaierror, ssl.SSLError, BadStatusLine, IncompleteRead, LineTooLong)
+NO_ROUTE = (errno.EHOSTUNREACH, errno.ENETUNREACH, errno.EHOSTDOWN)
+STATUS_ERRORS = {"aiohttp.ClientResponseError", "urllib.HTTPError"}  # they have the status, but no response
+
+# The HTTP clients wrap these in their network errors.
+CALLER_ERRORS = {"httpx.PoolTimeout", "urllib3.ClosedPoolError", "urllib3.EmptyPoolError"}
+CALLER_ERRNOS = (errno.EMFILE, errno.ENFILE, errno.ENOMEM, errno.ENOBUFS, errno.ENOENT, errno.EIO, errno.EISDIR)
+# The functions in which urllib3, HTTPX and aiohttp wait for a pooled connection, and any code for a semaphore.
+QUEUE_FUNCTIONS = {"_get_conn", "wait_for_connection", "_wait_for_available_connection", "acquire"}
+SOCKET_MODULES = re.compile(r"socket|ssl|gevent\._?(socket|ssl)\w*|httpcore\._backends\.\w+")
+
+# Few errors refer to their request, so the body or the request is taken from an argument in the traceback.
+BODY_ARGUMENTS = {
+    ("aiohttp.client", "_request"): "data",
+    ("http.client", "request"): "body",
+    ("requests.adapters", "send"): "request",
+    ("urllib3.connectionpool", "urlopen"): "body",
+}
 
 
 def causes(error: BaseException | None, outer: BaseException | None) -> list[BaseException]:
@@ -26,21 +65,95 @@ def causes(error: BaseException | None, outer: BaseException | None) -> list[Bas
     return chain
 
 
+def judge_result(result: object) -> Outcome:
+    status = _status(result) or _status(_attribute(result, "response"))
+    return "failure" if status in FAILURE_STATUSES else "success"
+
+
+def judge_error(chain: list[BaseException], waited: float) -> Outcome:
+    """Returns the outcome of a call that has raised an error with these causes after `waited` seconds."""
+    if any(map(_is_callers_fault, chain)):
+        return "none"
+    responses = [each if _is_any(each, STATUS_ERRORS) else _attribute(each, "response") for each in chain]
+    if any(_status(each) in FAILURE_STATUSES for each in (*responses, *chain)):
+        return "failure"
+    if any(_is_network_error(each) or _is_interruption(each, waited) for each in chain):
+        return "failure"
+    return "success" if any(map(_status, responses)) else "none"
+
+
 def is_connect_failure(error: BaseException) -> bool:
     # urllib sets `reason` only if the request could not be sent.
-    no_route = getattr(getattr(error, "reason", None), "errno", None) in (errno.EHOSTUNREACH, errno.ENETUNREACH)
+    no_route = _attribute(_attribute(error, "reason"), "errno") in NO_ROUTE
     return no_route or isinstance(error, (ConnectionRefusedError, socket.gaierror)) or _is_any(error, CONNECT_ERRORS)
 
 
-def is_failure(outcome: object) -> bool:
-    """Returns true if a response or an exception counts toward the ejection of the instance."""
-    response = getattr(outcome, "response", outcome)
-    status = getattr(response, "status_code", None) or getattr(response, "status", None)
-    if isinstance(status, int):
-        return status in (502, 503, 504)
-    if _is_any(outcome, {"requests.InvalidJSONError"}):  # an OSError, although the instance has responded
-        return False
-    return isinstance(outcome, (OSError, HTTPException, asyncio.TimeoutError)) or _is_any(outcome, NETWORK_ERRORS)
+def had_stream(error: BaseException) -> bool:
+    """Returns true if the failed request had a stream or a multipart body. Building either may consume its source."""
+    if _is_any(request := _attribute(error, "request"), {"httpx.Request"}):
+        return _is_stream(_attribute(request, "stream"), _attribute(request, "headers"))
+    for frame in _frames(error):
+        name = BODY_ARGUMENTS.get((frame.f_globals.get("__name__", ""), frame.f_code.co_name))
+        if name and _is_stream(frame.f_locals.get(name), frame.f_locals.get("headers")):
+            return True
+    return False
+
+
+def _is_stream(body: object, headers: object) -> bool:
+    if _is_any(body, {"requests.PreparedRequest"}):
+        body, headers = _attribute(body, "body"), _attribute(body, "headers")
+    for name, value in headers.items() if isinstance(headers, Mapping) else ():
+        if str(name).lower() == "content-type" and "multipart/" in str(value).lower():
+            return True
+    return not _is_plain(body)
+
+
+def _is_plain(body: object) -> bool:
+    if isinstance(body, (Mapping, list, tuple)):  # the fields of a form, or chunks
+        return all(map(_is_plain, body.values() if isinstance(body, Mapping) else body))
+    if _is_any(body, {"aiohttp.FormData"}):
+        return not _attribute(body, "is_multipart")
+    if _is_any(body, {"aiohttp.BytesPayload", "httpx.ByteStream"}):
+        return not _is_any(body, {"aiohttp.StringIOPayload"})
+    return body is None or isinstance(body, (str, bytes, bytearray, memoryview, int, float))
+
+
+def _is_callers_fault(error: BaseException) -> bool:
+    if isinstance(error, (KeyboardInterrupt, SystemExit, GeneratorExit)) or _is_any(error, CALLER_ERRORS):
+        return True
+    if isinstance(error, OSError) and not isinstance(error, (ssl.SSLError, socket.gaierror)):  # their codes differ
+        if error.errno in CALLER_ERRNOS and not _is_any(error, NETWORK_ERRORS):  # aiohttp copies the code of its cause
+            return True
+    return any(frame.f_code.co_name in QUEUE_FUNCTIONS for frame in _frames(error))
+
+
+def _is_network_error(error: BaseException) -> bool:
+    no_route = isinstance(error, OSError) and error.errno in NO_ROUTE
+    return no_route or isinstance(error, NETWORK_TYPES) or _is_any(error, CONNECT_ERRORS | NETWORK_ERRORS)
+
+
+def _is_interruption(error: BaseException, waited: float) -> bool:
+    """Returns true if something ended the wait for the instance: a timeout, a signal handler or a cancellation."""
+    named = any(re.search("(?i)timeout|timelimit|deadline", each.__name__) for each in type(error).__mro__)
+    if named or any(SOCKET_MODULES.fullmatch(frame.f_globals.get("__name__", "")) for frame in _frames(error)):
+        return waited >= MIN_DEADLINE_WAIT
+    return not isinstance(error, Exception) and waited >= MIN_CANCEL_WAIT
+
+
+def _status(response: object) -> int:
+    status = _attribute(response, "status_code") or _attribute(response, "status")
+    return status if isinstance(status, int) else 0
+
+
+def _attribute(value: object, name: str) -> object:
+    try:
+        return getattr(value, name, None)
+    except Exception:  # a property, such as the request of an HTTPX error that has none
+        return None
+
+
+def _frames(error: BaseException) -> Iterator[FrameType]:
+    return (frame for frame, _ in walk_tb(error.__traceback__))
 
 
 def _is_any(value: object, names: set[str]) -> bool:

@@ -65,6 +65,7 @@ class Registration(Resource):
         def done() -> bool:
             return self.state == "registered" and not self._unconfirmed
 
+        _fork.check()
         with self._changed:
             self._changed.wait_for(
                 lambda: done() or self.state == "closed" or (self.error and not self.error.transient), timeout
@@ -77,6 +78,7 @@ class Registration(Resource):
         self, *, status: Status | None = None, weight: int | None = None, metadata: Mapping[str, str] | None = None
     ) -> None:
         """Changes the given fields in the background. `metadata` replaces all entries."""
+        _fork.check()
         if self.state in ("closed", "rejected"):
             raise RuntimeError(f"{self._name} is {self.state} in this process")
         given = {"status": status, "weight": weight, "metadata": metadata}
@@ -84,6 +86,7 @@ class Registration(Resource):
 
     def drain(self) -> None:
         """Sets the status DRAINING, and blocks until callers have had time to notice: two to five seconds."""
+        _fork.check()
         with self._changed:
             self._change({"status": "DRAINING"})
             while self.state == "registered" and 0 < (left := self._drained_at - time.monotonic()) < math.inf:
@@ -98,6 +101,11 @@ class Registration(Resource):
                 log.warning("%s was not removed, and will expire: %s", self._name, self.error or "no response")
                 flush_log()  # a server's worker may exit without running atexit
         self._transition("closed")
+
+    def _abandon(self) -> None:
+        """Stops the renewals, but leaves the instance registered. Waits, so that no request follows."""
+        self._transition("closed")
+        self._thread.join(MAX_CLOSE_TIME)
 
     def _change(self, changes: Json) -> None:
         with self._changed:

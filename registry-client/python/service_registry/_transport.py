@@ -66,14 +66,19 @@ class Transport:
         self._sockets: weakref.WeakSet[socket.socket] = weakref.WeakSet()
         _fork.tracked.add(self)
 
+    def credentials(self) -> Json:
+        """Returns the header with the token. It is read before connecting, which may take the last file descriptor."""
+        return {"Authorization": f"Bearer {token}"} if (token := self._token()) else {}
+
     def request(self, node: SplitResult, timeout: float, method: str, path: str, body: Json | None) -> Json:
+        headers = self.credentials()
         try:
             connection = self._idle[node].pop()
         except IndexError:
             connection = self.connect(node, timeout)
         try:
             connection.sock.settimeout(timeout)
-            with self.send(connection, node, method, path, body, {}) as response:
+            with self.send(connection, node, method, path, body, headers) as response:
                 result: Json = json.loads(read_body(response))
         except BaseException:
             connection.close()
@@ -97,8 +102,6 @@ class Transport:
     def send(
         self, connection: HTTPConnection, node: SplitResult, method: str, path: str, body: Json | None, headers: Json
     ) -> HTTPResponse:
-        if token := self._token():
-            headers["Authorization"] = f"Bearer {token}"
         if body:
             headers["Content-Type"] = "application/json"
         connection.request(method, node.path + path, json.dumps(body).encode() if body else None, headers)
@@ -170,6 +173,8 @@ class Retry:
         if not self.failures:
             self._failing_since = now
         self.failures += 1
+        if not error.transient:
+            self._transport.close_idle()  # a denial may be part of a successful response; the certificate may be new
         lasting = not error.transient or now - self._failing_since >= WARN_AFTER
         if lasting and now - self._warned_at >= WARN_INTERVAL:
             log.warning("%s is failing, and is being retried: %s", self._task, error)

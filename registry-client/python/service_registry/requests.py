@@ -1,0 +1,97 @@
+"""Lets a session of requests call a service by its name, as in http://payments/price."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+from urllib.parse import urlsplit
+
+import requests
+from requests.adapters import HTTPAdapter
+from requests.utils import should_bypass_proxies
+
+from . import RegistryError, View
+
+MAX_POOLS = 100  # one for each instance; with the default of 10, a larger service would reuse no connection
+CHUNK_BYTES = 1 << 16
+
+
+class Adapter(HTTPAdapter):
+    """Sends the requests for the view's service to a chosen instance, and others unchanged. Thread-safe.
+
+    Mount it with `session.mount("http://payments/", Adapter(view))`. The options are those of `HTTPAdapter`. If no
+    connection was made and the body is unread, up to two other instances are tried. If there is no instance, it raises
+    `requests.ConnectionError`, whose cause is the RegistryError.
+    """
+
+    def __init__(self, view: View, **options: Any) -> None:
+        super().__init__(**{"pool_connections": MAX_POOLS, **options})
+        self._view = view
+
+    def send(
+        self,
+        request: requests.PreparedRequest,
+        stream: bool = False,
+        timeout: Any = None,
+        verify: Any = True,
+        cert: Any = None,
+        proxies: Any = None,
+    ) -> requests.Response:
+        url = urlsplit(request.url or "")
+        if url.hostname != self._view.service.lower():
+            return super().send(request, stream, timeout, verify, cert, proxies)
+        try:
+            call = self._view._begin()
+        except RegistryError as error:
+            raise requests.ConnectionError(error, request=request) from error
+        attempt, upload = request.copy(), _Upload(request.body)
+        if not (request.body is None or isinstance(request.body, (str, bytes, bytearray, memoryview))):
+            attempt.body = upload
+        while True:
+            attempt.url = call.url(url.scheme, request.path_url)
+            # The session has selected the proxies for the name of the service, which no_proxy may not list.
+            direct = proxies and should_bypass_proxies(attempt.url, proxies.get("no_proxy"))
+            try:
+                response = super().send(attempt, stream, timeout, verify, cert, None if direct else proxies)
+                if not stream:
+                    _ = response.content  # an instance may also hang after the headers
+            except BaseException as error:
+                if not upload.failed:
+                    call.raised(error)
+                if upload.started or not call.fail_over(error):
+                    if isinstance(error, requests.RequestException):
+                        error.request = request
+                    raise
+            else:
+                call.returned(response)
+                # Relative redirects and authentication continue with the service.
+                response.url, response.request = request.url, request
+                return response
+
+
+class _Upload:
+    """A file or an iterable as a body. Records whether it has been read, and whether that has failed."""
+
+    def __init__(self, source: Any) -> None:
+        self.started = self.failed = False
+        self._source = source
+
+    def __getattr__(self, name: str) -> Any:
+        if name in ("seek", "tell"):  # urllib3 rewinds the body for the retries of max_retries
+            return getattr(self._source, name)
+        raise AttributeError(name)
+
+    def __iter__(self) -> Iterator[bytes]:
+        try:
+            if self.started and not isinstance(self._source, (list, tuple)) and not hasattr(self._source, "seek"):
+                raise requests.exceptions.UnrewindableBodyError("the body of the request can be read only once")
+            self.started = True
+            for chunk in self._read() if hasattr(self._source, "read") else self._source:
+                yield chunk.encode() if isinstance(chunk, str) else chunk
+        except Exception:
+            self.failed = True
+            raise
+
+    def _read(self) -> Iterator[Any]:
+        while chunk := self._source.read(CHUNK_BYTES):
+            yield chunk

@@ -1,0 +1,199 @@
+"""Failover and outcomes with urllib, urllib3, requests and HTTPX."""
+
+import asyncio
+import io
+import signal
+import socket
+from urllib.request import urlopen
+
+import httpx
+import requests
+import urllib3
+from fixtures import RegistryTest
+from service_registry import NoInstanceError
+from service_registry.httpx import AsyncTransport, Transport
+from service_registry.requests import Adapter
+
+DATA = bytes(100_000)
+WHOLE, ONE_FAILS = ["100000", "100000"], ["100000", "failed"]
+SERVICE = "http://payments"
+
+
+def session(view, **options):
+    http = requests.Session()
+    http.mount("http://", Adapter(view, **options))
+    return http
+
+
+def client(view, **options):
+    return httpx.Client(transport=Transport(view, httpx.HTTPTransport(verify=False, **options)))
+
+
+def async_client(view, **options):
+    return httpx.AsyncClient(transport=AsyncTransport(view, httpx.AsyncHTTPTransport(verify=False, **options)))
+
+
+def calling(request, **options):
+    return lambda view: view.call(lambda it: request(it.uri), **options)
+
+
+def broken_source():
+    yield b"a part"
+    raise ConnectionResetError("the caller's own client has gone")
+
+
+class FailoverTest(RegistryTest):
+    def test_a_function_with_a_plain_body_is_repeated(self):
+        for name, request in {
+            "urllib": lambda uri: urlopen(uri, DATA).read().decode(),
+            "urllib3": lambda uri: urllib3.PoolManager().request("POST", uri, body=DATA).data.decode(),
+            "requests": lambda uri: requests.post(uri, DATA).text,
+            "httpx": lambda uri: httpx.post(uri, content=DATA, verify=False).text,
+        }.items():
+            with self.subTest(name):
+                self.assertEqual(self.uploads(calling(request)), WHOLE)
+                self.assertEqual(self.uploads(calling(request, repeat=False)), ONE_FAILS)
+
+    def test_a_function_with_a_stream_or_a_multipart_body_is_not_repeated(self):
+        pool = urllib3.PoolManager()
+        for name, request in {
+            "urllib": lambda uri: urlopen(uri, io.BytesIO(DATA)).read().decode(),
+            "urllib3": lambda uri: pool.request("POST", uri, fields={"file": ("name", DATA)}).data.decode(),
+            "requests, multipart": lambda uri: requests.post(uri, files={"file": io.BytesIO(DATA)}).text,
+            "requests, generator": lambda uri: requests.post(uri, iter([DATA])).text,
+            "httpx, multipart": lambda uri: httpx.post(uri, files={"file": io.BytesIO(DATA)}, verify=False).text,
+            "httpx, generator": lambda uri: httpx.post(uri, content=iter([DATA]), verify=False).text,
+        }.items():
+            with self.subTest(name):
+                self.assertEqual(self.uploads(calling(request)), ONE_FAILS)
+
+    def test_the_adapters_deliver_every_kind_of_body_whole(self):
+        async def chunks():
+            yield DATA
+
+        for name, upload in {
+            "requests, bytes": lambda view: session(view).post(SERVICE, DATA),
+            "requests, file": lambda view: session(view).post(SERVICE, io.BytesIO(DATA)),
+            "requests, generator": lambda view: session(view).post(SERVICE, iter([DATA])),
+            "requests, multipart": lambda view: session(view).post(SERVICE, files={"file": io.BytesIO(DATA)}),
+            "httpx, bytes": lambda view: client(view).post(SERVICE, content=DATA),
+            "httpx, generator": lambda view: client(view).post(SERVICE, content=iter([DATA])),
+            "httpx, multipart": lambda view: client(view).post(SERVICE, files={"file": io.BytesIO(DATA)}),
+            "httpx, async": lambda view: asyncio.run(async_client(view).post(SERVICE, content=chunks())),
+        }.items():
+            with self.subTest(name):
+                self.assertEqual(self.uploads(lambda view, upload=upload: upload(view).text), WHOLE)
+
+    def test_a_body_that_has_been_read_goes_to_no_other_instance(self):
+        def source():
+            yield b"a part"
+            raise ConnectionRefusedError("the source of the body is another server")
+
+        view = self.view(self.backend.uri, f"{self.backend.uri}/other")
+        self.assertRaises(OSError, session(view).post, SERVICE, source())
+        self.assertRaises(OSError, client(view).post, SERVICE, content=source())
+
+
+class AdapterTest(RegistryTest):
+    def test_only_the_name_of_the_service_is_replaced(self):
+        view, host = self.view(f"{self.backend.uri}/base/"), self.backend.uri.removeprefix("http://")
+        for http in session(view), client(view):
+            response = http.get("http://Payments/a%2Fb?c=d")
+            self.assertEqual((response.text, str(response.url)), (f"{host}/base/a%2Fb?c=d", f"{SERVICE}/a%2Fb?c=d"))
+            self.assertEqual(http.get(SERVICE, headers={"host": "shop"}).text, "shop/base/")
+            self.assertEqual(http.get(f"{self.backend.uri}/direct").text, f"{host}/direct")
+
+    def test_a_relative_redirect_stays_with_the_service(self):
+        view = self.view(self.backend.uri)
+        self.assertEqual(session(view).get(f"{SERVICE}/redirect").url, f"{SERVICE}/target")
+        self.assertEqual(client(view).get(f"{SERVICE}/redirect", follow_redirects=True).url, f"{SERVICE}/target")
+
+    def test_https_is_never_downgraded(self):
+        view = self.view(self.backend.uri)
+        (http := requests.Session()).mount("https://payments/", Adapter(view))
+        self.assertRaises(requests.ConnectionError, http.get, "https://payments/", timeout=0.2)
+        self.assertRaises(httpx.TransportError, client(view).get, "https://payments/", timeout=0.2)
+
+    def test_no_proxy_applies_to_the_instance(self):
+        view = self.view_with_a_dead_instance()
+        proxies = {"http": view.instances[1].uri, "no_proxy": "127.0.0.1"}
+        self.assertEqual(session(view).get(SERVICE, proxies=proxies).status_code, 200)
+
+    def test_a_missing_instance_is_a_connection_error(self):
+        view = self.view()
+        for http, expected in (session(view), requests.ConnectionError), (client(view), httpx.ConnectError):
+            with self.assertRaises(expected) as raised:
+                http.get(SERVICE)
+            self.assertIsInstance(raised.exception.__cause__, NoInstanceError)
+
+
+class OutcomeTest(RegistryTest):
+    def test_a_response_is_a_success(self):
+        self.assert_outcomes(
+            "success",
+            urllib=calling(lambda uri: urlopen(f"{uri}/404")),
+            raised=calling(lambda uri: requests.get(f"{uri}/500").raise_for_status()),
+            adapter=lambda view: session(view).get(f"{SERVICE}/500"),
+            transport=lambda view: client(view).get(f"{SERVICE}/500"),
+        )
+
+    def test_the_status_503_is_a_failure(self):
+        self.assert_outcomes(
+            "failure",
+            urllib=calling(lambda uri: urlopen(f"{uri}/503")),
+            returned=calling(lambda uri: requests.get(f"{uri}/503")),
+            adapter=lambda view: session(view).get(f"{SERVICE}/503"),
+            transport=lambda view: client(view).get(f"{SERVICE}/503"),
+            asynchronous=lambda view: asyncio.run(async_client(view).get(f"{SERVICE}/503")),
+        )
+
+    def test_a_deadline_is_a_failure_whichever_mechanism_sets_it(self):
+        def with_alarm(uri):
+            def interrupt(*_):
+                raise RuntimeError("an error of an unknown framework")
+
+            self.addCleanup(signal.signal, signal.SIGALRM, signal.signal(signal.SIGALRM, interrupt))
+            with socket.create_connection(self.backend.server_address) as connection:
+                signal.setitimer(signal.ITIMER_REAL, 0.2)
+                connection.makefile().readline()
+
+        def with_wait_for(path):
+            return lambda view: asyncio.run(asyncio.wait_for(async_client(view).get(SERVICE + path), 0.5))
+
+        self.assert_outcomes(
+            "failure",
+            urllib=calling(lambda uri: urlopen(f"{uri}/hang", timeout=0.02)),
+            requests=calling(lambda uri: requests.get(f"{uri}/hang", timeout=0.02)),
+            httpx=calling(lambda uri: httpx.get(f"{uri}/hang", timeout=0.02, verify=False)),
+            alarm=calling(with_alarm),
+            wait_for=with_wait_for("/hang"),
+            adapter_in_the_body=lambda view: session(view).get(f"{SERVICE}/stall", timeout=0.1),
+            transport_in_the_body=lambda view: client(view).get(f"{SERVICE}/stall", timeout=0.1),
+            wait_for_in_the_body=with_wait_for("/stall"),
+        )
+
+    def test_an_error_of_the_caller_is_not_counted(self):
+        def with_a_full_pool(view):
+            http = client(view, limits=httpx.Limits(max_connections=1))
+            with http.stream("GET", f"{self.backend.uri}/stall"):
+                http.get(SERVICE, timeout=0.02)
+
+        async def with_a_deadline_in_a_full_pool(view):
+            http = async_client(view, limits=httpx.Limits(max_connections=1))
+            async with http.stream("GET", f"{self.backend.uri}/stall"):
+                await asyncio.wait_for(http.get(SERVICE), 0.15)
+
+        self.assert_outcomes(
+            "none",
+            urllib_header=calling(lambda uri: urlopen(f"{uri}/a b")),
+            requests_header=calling(lambda uri: requests.get(uri, headers={"note": "two\nlines"})),
+            httpx_header=lambda view: client(view).get(SERVICE, headers={"note": "two\nlines"}),
+            missing_file=calling(lambda uri: open("/no/such/file")),
+            pool=with_a_full_pool,
+            deadline_in_the_pool=lambda view: asyncio.run(with_a_deadline_in_a_full_pool(view)),
+            adapter_body=lambda view: session(view).post(SERVICE, broken_source()),
+            transport_body=lambda view: client(view).post(SERVICE, content=broken_source()),
+        )
+
+    def test_an_unknown_error_is_no_success(self):
+        self.assert_outcomes("none", unknown=calling(lambda uri: {}[uri]))
