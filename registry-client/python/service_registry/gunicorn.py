@@ -5,63 +5,118 @@ from __future__ import annotations
 import mmap
 import os
 import signal
+import sys
 import threading
+import time
 from collections.abc import Callable
 from typing import Any
 
-from . import Client, InstanceSpec, Registration
+from . import Client, InstanceSpec
+from ._server import POLL_INTERVAL, ServerRegistration
 
 Hook = Callable[[Any], None]
 
-# A byte that the workers share with the master. It is global, because SIGHUP replaces the hooks.
-_worker_loaded = mmap.mmap(-1, 1)
+# These are global, because SIGHUP runs the configuration file again, which replaces the hooks.
+_declared: list[tuple[Client, InstanceSpec]] = []
+_masters: list[_Master] = []
 
 
 def hooks(client: Client, spec: InstanceSpec) -> tuple[Hook, Hook, Hook]:
     """Returns `when_ready`, `post_worker_init` and `on_exit` for gunicorn.conf.py."""
+    index = len(_declared)
+    _declared.append((client, spec))
 
     def when_ready(arbiter: Any) -> None:
-        arbiter.service_registry = _Master(arbiter, client, spec)
+        _masters.append(_Master(arbiter, index, _Generation(client, spec)))
 
     def post_worker_init(worker: Any) -> None:
-        _worker_loaded[0] = 1
+        if not _masters:
+            worker.log.warning("%s is not registered: set the hook when_ready, and restart gunicorn", spec.service)
+        heartbeat = worker.notify
+
+        # Every type of worker sends its first heartbeat once it accepts requests, and thus after a lifespan start.
+        def first_heartbeat() -> None:
+            worker.notify = heartbeat
+            heartbeat()
+            for master in _masters:
+                master.generation.started[0] = 1
+
+        worker.notify = first_heartbeat
 
     def on_exit(arbiter: Any) -> None:
-        if master := getattr(arbiter, "service_registry", None):
+        for master in _masters:
             master.close()
 
     return when_ready, post_worker_init, on_exit
 
 
-class _Master:
-    """Registers once a worker has loaded the application. After SIGTERM, drains before the server stops."""
+class _Generation:
+    """The configuration between two reloads."""
 
-    def __init__(self, arbiter: Any, client: Client, spec: InstanceSpec) -> None:
-        self._arbiter, self._handle_term = arbiter, arbiter.handle_term
-        self._registration: Registration | None = None
-        self._stopping = threading.Event()
-        self._starter = threading.Thread(target=self._register, args=(client, spec), daemon=True)
-        self._starter.start()
-        # gunicorn has no hook before it closes its sockets. With a thread, it still replaces workers during the drain.
-        arbiter.handle_term = lambda: threading.Thread(target=self._drain_and_stop, daemon=True).start()
+    def __init__(self, client: Client, spec: InstanceSpec) -> None:
+        self.client, self.spec = client, spec
+        self.started = mmap.mmap(-1, 1)  # a byte that the workers of this generation share with the master
+
+
+class _Master:
+    """Registers once a worker has started. After SIGTERM, drains before the server stops.
+
+    One thread does all of that. It shares only plain fields with gunicorn's thread, because gevent may have replaced
+    the locks.
+    """
+
+    def __init__(self, arbiter: Any, index: int, generation: _Generation) -> None:
+        self.generation = generation
+        self._arbiter, self._index = arbiter, index
+        self._draining = self._exiting = self._finished = False
+        # gunicorn has no hook before it closes its sockets, and `hooks` does not return the one for a reload.
+        self._handle_term, arbiter.handle_term = arbiter.handle_term, self._on_term
+        self._load_configuration, arbiter.app.reload = arbiter.app.reload, self._on_reload
+        _start_native_thread(self._run)
 
     def close(self) -> None:
-        if registration := self._stop_registering():
-            registration.close()
+        self._exiting = True
+        while not self._finished:
+            time.sleep(POLL_INTERVAL)
 
-    def _register(self, client: Client, spec: InstanceSpec) -> None:
-        # With gevent, a thread survives a fork.
-        while not self._registration and not self._stopping.wait(0.05) and os.getpid() == self._arbiter.pid:
-            if _worker_loaded[0]:
-                self._registration = client.register(spec)
+    def _on_term(self) -> None:
+        self._draining = True  # gunicorn still replaces workers during the drain
+        if self._finished:
+            self._handle_term()
 
-    def _stop_registering(self) -> Registration | None:
-        self._stopping.set()
-        self._starter.join()
-        return self._registration
+    def _on_reload(self) -> None:
+        _declared.clear()
+        self._load_configuration()
+        unchanged = self.generation.client, self.generation.spec  # a configuration in a module is not run again
+        self.generation = _Generation(*(_declared[self._index] if self._index < len(_declared) else unchanged))
 
-    def _drain_and_stop(self) -> None:
-        if registration := self._stop_registering():
-            registration.drain()
-        self._arbiter.handle_term = self._handle_term
-        os.kill(self._arbiter.pid, signal.SIGTERM)
+    def _run(self) -> None:
+        generation = self.generation
+        server = ServerRegistration(generation.client, generation.spec)
+        try:
+            while not self._draining and not self._exiting:
+                if generation is not self.generation:
+                    generation = self.generation
+                    server.reload(generation.client, generation.spec)
+                server.poll(bool(generation.started[0]))
+                time.sleep(POLL_INTERVAL)
+            server.drain()
+            if not self._exiting:
+                self._arbiter.handle_term = self._handle_term
+                os.kill(self._arbiter.pid, signal.SIGTERM)
+            while not self._exiting:
+                time.sleep(POLL_INTERVAL)
+            server.close()
+        finally:
+            self._finished = True
+
+
+def _start_native_thread(run: Callable[[], None]) -> None:
+    """After gevent's patch, a Thread is a greenlet. It would not run while the master waits, and would survive a fork.
+
+    A native thread has its own event loop, which also runs the greenlets that it starts.
+    """
+    if monkey := sys.modules.get("gevent.monkey"):
+        monkey.get_original("_thread", "start_new_thread")(run, ())
+    else:
+        threading.Thread(target=run, name="registry-gunicorn", daemon=True).start()

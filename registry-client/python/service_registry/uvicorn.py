@@ -12,13 +12,20 @@ import uvicorn
 
 from . import Client, InstanceSpec, Registration
 from ._model import require
+from ._server import MAX_SHUTDOWN_TIME
 
 
 class Server(uvicorn.Server):
-    """A server that registers once it listens, and drains before it stops."""
+    """A server that registers once it listens, and drains before it stops.
+
+    It then waits for open requests for 30 seconds, unless the configuration sets `timeout_graceful_shutdown`.
+    """
 
     def __init__(self, config: uvicorn.Config, client: Client, spec: InstanceSpec) -> None:
         require(config.workers == 1, "workers", config.workers, "1; for more, use gunicorn with uvicorn workers")
+        config.host = config.host.strip("[]")
+        if getattr(config, "timeout_graceful_shutdown", None) is None:
+            config.timeout_graceful_shutdown = MAX_SHUTDOWN_TIME
         super().__init__(config)
         self.registration: Registration | None = None
         self._client, self._spec = client, spec
