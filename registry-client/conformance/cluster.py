@@ -1,4 +1,4 @@
-"""Three real nodes with TLS and access control, and a TCP proxy that injects faults."""
+"""Real nodes with TLS and access control, and a TCP proxy that injects faults."""
 
 from __future__ import annotations
 
@@ -33,13 +33,13 @@ def new_token(name: str) -> tuple[Path, str]:
 
 
 class Cluster:
-    def __init__(self) -> None:
+    def __init__(self, size: int = len(NODES)) -> None:
         ctl = CHECKOUT / "registry-cli/bin/registryctl"
         execute(ctl, "certs", "init", CERTS, "--cluster", "test", *(f"{node}=127.0.0.1" for node in NODES))
         execute(ctl, "certs", "client", CERTS, "app")
         self.token_file, digest = new_token("root")
         (WORK / "operators").write_text(f"root {digest}\n")
-        self.ports = {node: {name: free_port() for name in ("grpc", "http", "raft", "peer")} for node in NODES}
+        self.ports = {node: {name: free_port() for name in ("grpc", "http", "raft", "peer")} for node in NODES[:size]}
         self.urls = [f"https://127.0.0.1:{ports['http']}" for ports in self.ports.values()]
         self.addresses = [f"127.0.0.1:{ports['grpc']}" for ports in self.ports.values()]
         self.running: dict[str, Process] = {}
@@ -49,8 +49,9 @@ class Cluster:
 
     def start(self) -> None:
         """Starts the nodes that are not running, and waits until each one serves a lookup."""
-        members = [{"id": n, **{name: f"127.0.0.1:{port}" for name, port in self.ports[n].items()}} for n in NODES]
-        for node in set(NODES) - set(self.running):
+        nodes = list(self.ports)
+        members = [{"id": n, **{name: f"127.0.0.1:{port}" for name, port in self.ports[n].items()}} for n in nodes]
+        for node in set(nodes) - set(self.running):
             files = {"cert": CERTS / node / "node.pem", "key": CERTS / node / "node.key", "ca": CA}
             config = {
                 "cluster": {"id": "test", "members": members},
@@ -62,7 +63,7 @@ class Cluster:
             command = [CHECKOUT / "registry-node/bin/registry-node", "--config", file]
             self.running[node] = Process(node, command, {"JDK_JAVA_OPTIONS": "-Xmx256m -XX:TieredStopAtLevel=1"})
         lookup = "/v1/namespaces/default/services/none/instances"
-        eventually(lambda: all(self._send(node, "GET", lookup, {})[0] == 200 for node in NODES), seconds=300)
+        eventually(lambda: all(self._send(node, "GET", lookup, {})[0] == 200 for node in nodes), seconds=300)
 
     def leader(self) -> str:
         return str(self.api("GET", "/v1/namespaces")["header"]["leader_id"])
