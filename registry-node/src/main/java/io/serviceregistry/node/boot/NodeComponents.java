@@ -273,7 +273,7 @@ final class NodeComponents {
         this.control =
                 new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
         this.finalizer = new UpgradeFinalizer(hooks.supportedLevel(), raft.consensus(), peers, replica.writes(), views);
-        this.overloads = new OverloadTracker(raft.consensus(), raft::isInContact, replica.writes()::onOverload, clock);
+        this.overloads = new OverloadTracker(raft.consensus(), eventLog::isReady, replica.writes()::onOverload, clock);
         this.peerServer = new PeerServer(
                 origin,
                 ListenerSettings.forPeers(config, tls, quotas),

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * Records the cluster events that this node observes, for diagnosis after an incident: node restarts and outages, leader changes, and
  * self-preservation of services.
  *
- * <p>Polls the status of the other nodes once a second, or only every {@link #TICKS_IN_CONTACT} seconds if a node responds and Raft is in
+ * <p>Polls the status of the other nodes once a second, or only every {@link #TICKS_IN_CONTACT} seconds if a node is ready and Raft is in
  * contact with it. The last {@link #MAX_EVENTS} events are kept in memory, so they differ between nodes and are lost on restart.
  * Thread-safe and non-blocking.
  */
@@ -40,6 +40,7 @@ public final class ClusterEventLog {
         private boolean lost;
         private boolean known;
         private boolean stopped;
+        private boolean ready; // at the last poll
         private boolean outsideQuorum; // the last poll found no leader there, or no process
         private long stoppedAtNanos;
         private int failedPolls;
@@ -117,6 +118,12 @@ public final class ClusterEventLog {
     /** Returns false if the latest polls show that the other members have no quorum. A member that is silent may be part of one. */
     public synchronized boolean othersMayHaveQuorum() {
         return 2 * peers.values().stream().filter(peer -> !peer.outsideQuorum).count() > peers.size() + 1;
+    }
+
+    /** Returns true if another member was ready at the latest poll, and has not announced its shutdown. */
+    public synchronized boolean isReady(String nodeId) {
+        PeerState peer = peers.get(nodeId);
+        return peer != null && peer.ready && !peer.stopped;
     }
 
     /** Returns the current time of the wall clock that timestamps the events. */
@@ -205,13 +212,15 @@ public final class ClusterEventLog {
         peer.known = true;
         peer.lost = false;
         peer.failedPolls = 0;
-        peer.ticksUntilPoll = TICKS_IN_CONTACT;
+        peer.ready = status.ready();
+        peer.ticksUntilPoll = peer.ready ? TICKS_IN_CONTACT : 0;
         peer.uptimeMillis = status.uptimeMillis();
     }
 
     private synchronized void onFailure(
             String nodeId, PeerState peer, boolean refused, long polledAtMillis, long registryTimeMillis) {
         peer.polling = false;
+        peer.ready = false;
         peer.outsideQuorum = refused;
         peer.failedPolls++;
         if (peer.failedPolls == 1) {

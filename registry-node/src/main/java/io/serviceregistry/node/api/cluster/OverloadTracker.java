@@ -16,19 +16,19 @@ public final class OverloadTracker {
     private static final long REPORT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final ConsensusView consensus;
-    private final Predicate<String> isInContact;
+    private final Predicate<String> isReady;
     private final Consumer<MemberOverload> suspendExpiry;
     private final Clock clock;
     private final SortedMap<String, Long> reportedAtNanos = new TreeMap<>();
 
-    /** @param isInContact returns true if a follower responds to this leader */
+    /** @param isReady returns true if a follower runs and serves clients */
     public OverloadTracker(
             ConsensusView consensus,
-            Predicate<String> isInContact,
+            Predicate<String> isReady,
             Consumer<MemberOverload> suspendExpiry,
             Clock clock) {
         this.consensus = consensus;
-        this.isInContact = isInContact;
+        this.isReady = isReady;
         this.suspendExpiry = suspendExpiry;
         this.clock = clock;
     }
@@ -55,6 +55,6 @@ public final class OverloadTracker {
     }
 
     private boolean keepsUp(String voter) {
-        return voter.equals(consensus.nodeId()) || (!reportedAtNanos.containsKey(voter) && isInContact.test(voter));
+        return voter.equals(consensus.nodeId()) || (!reportedAtNanos.containsKey(voter) && isReady.test(voter));
     }
 }

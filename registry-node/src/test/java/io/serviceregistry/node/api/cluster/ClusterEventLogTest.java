@@ -146,6 +146,26 @@ class ClusterEventLogTest {
     }
 
     @Test
+    void aNodeCountsAsReadyUntilAPollOrItsShutdownSaysOtherwise() {
+        assertThat(eventLog.isReady("n3")).isTrue();
+        uptimes.remove("n3");
+        advanceSeconds(1);
+        assertThat(eventLog.isReady("n3")).isFalse();
+
+        inContact.add("n3");
+        uptimes.put("n3", 200L);
+        ready = false;
+        advanceSeconds(1);
+        assertThat(eventLog.isReady("n3")).isFalse();
+        ready = true;
+        advanceSeconds(1);
+        assertThat(eventLog.isReady("n3")).isTrue();
+
+        eventLog.onStopping("n3");
+        assertThat(eventLog.isReady("n3")).isFalse();
+    }
+
+    @Test
     void recordsLeaderLossAndElection() {
         leader = "";
         advanceSeconds(3);
