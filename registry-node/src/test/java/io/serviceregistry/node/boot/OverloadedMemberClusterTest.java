@@ -20,6 +20,11 @@ import io.serviceregistry.proto.v1.KeepAliveResponse;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +45,7 @@ class OverloadedMemberClusterTest {
     private final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor();
     private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
 
+    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final NodeTestHooks hooks = new NodeTestHooks() {
         @Override
         public PortQuotas quotas(NodeConfig config, Clock clock) {
@@ -61,6 +67,7 @@ class OverloadedMemberClusterTest {
             var earlier = RegistrationServiceGrpc.newBlockingV2Stub(cluster.channel(follower)).keepAlive();
             await().atMost(TIMEOUT).until(() -> isReady(cluster, follower));
             assertThat(renew(earlier)).isEqualTo(ErrorReason.ERROR_REASON_UNSPECIFIED);
+            assertThat(renewOverHttp(cluster.http(follower))).isEqualTo(200);
 
             eventLoop.execute(unblocked::join);
             quotas.get(follower).clients().backlog().pacerOf(eventLoop);
@@ -77,6 +84,8 @@ class OverloadedMemberClusterTest {
             assertThat(renew(RegistrationServiceGrpc.newBlockingV2Stub(cluster.channel(follower)).keepAlive()))
                     .as("a client that has no other node")
                     .isEqualTo(ErrorReason.ERROR_REASON_UNSPECIFIED);
+            assertThat(renewOverHttp(cluster.http(follower))).isEqualTo(503);
+            assertThat(renewOverHttp(cluster.http(follower))).isEqualTo(200);
 
             unblocked.complete(true);
 
@@ -96,6 +105,13 @@ class OverloadedMemberClusterTest {
             throws InterruptedException, StatusException {
         stream.write(KeepAliveRequest.newBuilder().addLeaseIds(1).build());
         return stream.read().getError();
+    }
+
+    private int renewOverHttp(String url) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/v1/leases:renew"))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"lease_ids\": [1]}"))
+                .build();
+        return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 
     private static boolean isReady(InProcessCluster cluster, String id) {

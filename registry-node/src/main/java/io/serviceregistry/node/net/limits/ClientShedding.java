@@ -12,8 +12,11 @@ public final class ClientShedding {
     /** The reason that the node gives to its clients and in its status. */
     public static final String REASON = "the node is behind with its clients, and other nodes keep up";
 
-    /** Five seconds of reports. With the default TTL, every client then renews before the leader resumes expiry. */
-    private static final int CONFIRMATIONS = 10;
+    /**
+     * The time for which a node must be behind, and the longest gap between its reports in that time. With the default TTL and grace
+     * period, every client then renews before the leader resumes expiry.
+     */
+    private static final long LASTING_NANOS = Duration.ofSeconds(5).toNanos();
 
     /** The time after the last confirmation for which clients are sent away, because their departure ends the overload. */
     private static final long KEEP_NANOS = Duration.ofSeconds(10).toNanos();
@@ -21,7 +24,7 @@ public final class ClientShedding {
     private final Clock clock;
     private volatile OptionalLong sinceNanos = OptionalLong.empty();
     private String leaderId = "";
-    private long confirmations;
+    private OptionalLong firstConfirmedNanos = OptionalLong.empty();
     private long confirmedAtNanos;
 
     public ClientShedding(Clock clock) {
@@ -30,7 +33,8 @@ public final class ClientShedding {
 
     /** Ends the shedding if the leader has changed, or has not confirmed it recently. The id is empty if no leader is known. */
     public synchronized void tick(String currentLeaderId) {
-        if (!currentLeaderId.equals(leaderId) || clock.monotonicNanos() - confirmedAtNanos >= KEEP_NANOS) {
+        long maxGapNanos = sinceNanos.isPresent() ? KEEP_NANOS : LASTING_NANOS;
+        if (!currentLeaderId.equals(leaderId) || clock.monotonicNanos() - confirmedAtNanos >= maxGapNanos) {
             end();
         }
         leaderId = currentLeaderId;
@@ -42,7 +46,9 @@ public final class ClientShedding {
             end();
         } else if (fromId.equals(leaderId)) {
             confirmedAtNanos = clock.monotonicNanos();
-            if (++confirmations == CONFIRMATIONS) {
+            if (firstConfirmedNanos.isEmpty()) {
+                firstConfirmedNanos = OptionalLong.of(confirmedAtNanos);
+            } else if (sinceNanos.isEmpty() && confirmedAtNanos - firstConfirmedNanos.getAsLong() >= LASTING_NANOS) {
                 sinceNanos = OptionalLong.of(confirmedAtNanos);
             }
         }
@@ -54,7 +60,7 @@ public final class ClientShedding {
     }
 
     private void end() {
-        confirmations = 0;
+        firstConfirmedNanos = OptionalLong.empty();
         sinceNanos = OptionalLong.empty();
     }
 }

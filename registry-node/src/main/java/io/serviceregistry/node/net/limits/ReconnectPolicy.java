@@ -90,17 +90,17 @@ public final class ReconnectPolicy {
     }
 
     /**
-     * Returns true if a renewal stream should be closed because the node stays behind. A later stream stays open, because its client may
-     * have no other node.
+     * Returns true if a stream or connection should be closed with an error at its next renewal, because the node stays behind. One that was
+     * opened later stays open, because its client may have no other node.
      */
-    public boolean shedsStream(long openedNanos) {
+    public boolean shedsRenewals(long openedNanos) {
         OptionalLong start = shedding.sinceNanos();
         return start.isPresent() && openedNanos - start.getAsLong() < 0;
     }
 
     /** Returns true if a connection should accept no further requests because the node stays behind. */
     public boolean shedsConnection(@Nullable String authority, long openedNanos) {
-        return shedsStream(openedNanos - DETECTION_NANOS) && !isDirect(authority);
+        return shedsRenewals(openedNanos - DETECTION_NANOS) && !isDirect(authority);
     }
 
     public long nowNanos() {

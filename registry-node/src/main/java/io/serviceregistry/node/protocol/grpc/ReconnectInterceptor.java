@@ -66,7 +66,7 @@ public final class ReconnectInterceptor implements ServerInterceptor {
         }
         long openedNanos = policy.nowNanos();
         StreamClosing closing =
-                new StreamClosing(() -> policy.closesStream(call.getAuthority()), () -> policy.shedsStream(openedNanos));
+                new StreamClosing(() -> policy.closesStream(call.getAuthority()), () -> policy.shedsRenewals(openedNanos));
         return Contexts.interceptCall(Context.current().withValue(CLOSING, closing), observed, headers, next);
     }
 

@@ -9,6 +9,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
+import io.serviceregistry.node.net.limits.ClientShedding;
 import io.serviceregistry.node.net.limits.ConnectionSlot;
 import io.serviceregistry.node.net.limits.PortLimitKind;
 import io.serviceregistry.node.net.limits.ReconnectPolicy;
@@ -25,6 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
     /** Paths that are served even under overload, so that an overloaded node stays observable and is not restarted. */
     static final Set<String> EXEMPT_PATHS = Set.of("/livez", "/readyz", "/health", "/metrics");
+
+    private static final String RENEW_PATH = "/v1/leases:renew";
 
     private static final AttributeKey<AtomicInteger> PIPELINED =
             AttributeKey.valueOf(ConnectionLimitDecorator.class, "PIPELINED");
@@ -49,13 +52,20 @@ final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
             return overloaded(reason);
         }
         Optional<String> rejection = slot.findRejection();
-        if (rejection.isPresent() || reconnects.shedsConnection(request.authority(), slot.openedNanos())) {
+        boolean shedsRenewal = reconnects.shedsRenewals(slot.openedNanos()) && ctx.path().equals(RENEW_PATH);
+        if (rejection.isPresent() || shedsRenewal || reconnects.shedsConnection(request.authority(), slot.openedNanos())) {
             ctx.setAdditionalResponseHeader(HttpHeaderNames.CONNECTION, "close");
         }
         if (rejection.isPresent() && !EXEMPT_PATHS.contains(ctx.path())) {
             return overloaded(rejection.get());
         }
         HttpResponse response = unwrap().serve(ctx, request);
+        if (shedsRenewal) {
+            // Only an error makes a client try its next node. The renewal proceeds, in case it has none.
+            return HttpResponse.of(response.aggregate()
+                    .thenApply(renewed -> ProblemDetails.of(HttpStatus.SERVICE_UNAVAILABLE, "NOT_READY", ClientShedding.REASON)
+                            .toHttpResponse()));
+        }
         if (ctx.sessionProtocol().isMultiplex() || !reconnects.isLeaderless()) {
             return response;
         }

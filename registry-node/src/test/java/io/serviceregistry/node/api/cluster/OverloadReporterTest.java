@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OverloadReporterTest {
     private final ManualClock clock = new ManualClock();
@@ -75,10 +77,10 @@ class OverloadReporterTest {
     }
 
     @Test
-    void aFollowerShedsClientsFromItsTenthReportUntilTenSecondsAfterItsLastOne() {
+    void aFollowerShedsClientsFromFiveSecondsAfterItsFirstReportUntilTenSecondsAfterItsLastOne() {
         consensus.becomeFollower("n2", 1);
-        tick(Duration.ofSeconds(6));
-        assertThat(reports).hasSize(9);
+        tick(Duration.ofMillis(6_500));
+        assertThat(reports).hasSize(10);
         assertThat(shedding.sinceNanos()).isEmpty();
 
         tick(ClientBacklog.TICK);
@@ -92,6 +94,18 @@ class OverloadReporterTest {
         assertThat(shedding.sinceNanos()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"2000, true", "4500, true", "5000, false"})
+    void occasionalReportsCountIfTheyKeepExpirySuspended(long gapMillis, boolean sheds) {
+        for (int i = 0; i < 4; i++) {
+            shedding.tick("n2");
+            shedding.onResponse("n2", true);
+            clock.advance(Duration.ofMillis(gapMillis));
+        }
+
+        assertThat(shedding.sinceNanos().isPresent()).isEqualTo(sheds);
+    }
+
     @Test
     void aFollowerKeepsItsClientsWhileNoMajorityKeepsUp() {
         consensus.becomeFollower("n2", 1);
@@ -102,7 +116,7 @@ class OverloadReporterTest {
         assertThat(shedding.sinceNanos()).isEmpty();
 
         response = CompletableFuture.completedFuture(true);
-        tick(Duration.ofMillis(4_500));
+        tick(Duration.ofSeconds(5));
         assertThat(shedding.sinceNanos()).isEmpty();
         tick(ClientBacklog.TICK);
         assertThat(shedding.sinceNanos()).isPresent();

@@ -74,17 +74,18 @@ class ReconnectPolicyTest {
 
     @Test
     void aNodeThatStaysBehindShedsEarlierStreamsAndTheConnectionsOfLoadBalancers() {
-        assertThat(policy.shedsStream(startNanos)).isFalse();
+        assertThat(policy.shedsRenewals(startNanos)).isFalse();
         assertThat(policy.shedsConnection(BALANCER, startNanos)).isFalse();
 
         policy.shedding().tick("n2");
-        for (int i = 0; i < 10; i++) {
-            policy.shedding().onResponse("n2", true);
-        }
+        policy.shedding().onResponse("n2", true);
+        clock.advance(Duration.ofSeconds(5));
+        policy.shedding().onResponse("n2", true);
 
-        long detectedNanos = startNanos + Duration.ofSeconds(5).toNanos();
-        assertThat(policy.shedsStream(startNanos - 1)).isTrue();
-        assertThat(policy.shedsStream(startNanos)).isFalse();
+        long sinceNanos = clock.monotonicNanos();
+        long detectedNanos = sinceNanos + Duration.ofSeconds(5).toNanos();
+        assertThat(policy.shedsRenewals(sinceNanos - 1)).isTrue();
+        assertThat(policy.shedsRenewals(sinceNanos)).isFalse();
         assertThat(policy.shedsConnection(BALANCER, detectedNanos - 1)).isTrue();
         assertThat(policy.shedsConnection(BALANCER, detectedNanos)).isFalse();
         assertThat(policy.shedsConnection("n1:7401", startNanos)).isFalse();

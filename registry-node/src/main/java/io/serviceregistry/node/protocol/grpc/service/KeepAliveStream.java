@@ -96,6 +96,11 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
             }
             try {
                 renewed = registrations.renew(CallerContext.current(), leaseIds);
+                if (closing.behind().getAsBoolean()) {
+                    // Only an error makes a client try its next node. The renewal proceeds, in case it has none.
+                    closeCause = new NotServingException(NotServingException.Reason.NOT_READY, ClientShedding.REASON);
+                    renewed = CompletableFuture.failedFuture(closeCause);
+                }
             } catch (FieldValidationException e) {
                 closeCause = e;
                 renewed = null;
@@ -180,11 +185,6 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     private KeepAliveResponse response(
             long correlationId, long[] leaseIds, @Nullable Renewed renewed, @Nullable Throwable failure) {
         KeepAliveResponse.Builder response = KeepAliveResponse.newBuilder().setCorrelationId(correlationId);
-        if (closing.behind().getAsBoolean()) {
-            // Only an error makes a client try its next node. The renewal was submitted anyway, in case it has none.
-            setCloseCause(new NotServingException(NotServingException.Reason.NOT_READY, ClientShedding.REASON));
-            return response.setError(ErrorReason.ERROR_REASON_NOT_READY).build();
-        }
         if (renewed == null) {
             Throwable thrown = failure == null ? new IllegalStateException("neither renewed nor failed") : failure;
             ErrorReason reason = UnaryResponder.reason(thrown);
