@@ -223,8 +223,9 @@ class View(Resource):
                     with self._changed:
                         self._changed.wait_for(lambda: self._closed, delay)
         except BaseException as error:
-            if self._watcher is watcher:
-                self._set_state(stale=True, error=RegistryError("UNREACHABLE", f"the thread has died: {error!r}"))
+            if self._watcher is not watcher:
+                return  # such as a greenlet in the child of a fork, whose socket has been closed
+            self._set_state(stale=True, error=RegistryError("UNREACHABLE", f"the thread has died: {error!r}"))
             pause = MIN_RESTART_INTERVAL
             raise
         finally:
