@@ -43,8 +43,15 @@ STATUS_ERRORS = {"aiohttp.ClientResponseError", "urllib.HTTPError"}  # they have
 # The HTTP clients wrap these in their network errors.
 CALLER_ERRORS = {"httpx.PoolTimeout", "urllib3.ClosedPoolError", "urllib3.EmptyPoolError"}
 CALLER_ERRNOS = (errno.EMFILE, errno.ENFILE, errno.ENOMEM, errno.ENOBUFS, errno.ENOENT, errno.EIO, errno.EISDIR)
-# The functions in which urllib3, HTTPX and aiohttp wait for a pooled connection, and any code for a semaphore.
-QUEUE_FUNCTIONS = {"_get_conn", "wait_for_connection", "_wait_for_available_connection", "acquire"}
+# The functions in which a caller waits for a pooled connection, or for a semaphore of its own.
+QUEUE_FUNCTIONS = {
+    ("aiohttp", "_wait_for_available_connection"),
+    ("anyio", "acquire"),
+    ("asyncio", "acquire"),
+    ("httpcore", "wait_for_connection"),
+    ("threading", "acquire"),
+    ("urllib3", "_get_conn"),
+}
 SOCKET_MODULES = re.compile(r"socket|ssl|gevent\._?(socket|ssl)\w*|httpcore\._backends\.\w+")
 
 # Few errors refer to their request, so the body or the request is taken from an argument in the traceback.
@@ -93,7 +100,7 @@ def had_stream(error: BaseException) -> bool:
     if _is_any(request := _attribute(error, "request"), {"httpx.Request"}):
         return _is_stream(_attribute(request, "stream"), _attribute(request, "headers"))
     for frame in _frames(error):
-        name = BODY_ARGUMENTS.get((frame.f_globals.get("__name__", ""), frame.f_code.co_name))
+        name = BODY_ARGUMENTS.get((_module(frame), frame.f_code.co_name))
         if name and _is_stream(frame.f_locals.get(name), frame.f_locals.get("headers")):
             return True
     return False
@@ -124,7 +131,7 @@ def _is_callers_fault(error: BaseException) -> bool:
     if isinstance(error, OSError) and not isinstance(error, (ssl.SSLError, socket.gaierror)):  # their codes differ
         if error.errno in CALLER_ERRNOS and not _is_any(error, NETWORK_ERRORS):  # aiohttp copies the code of its cause
             return True
-    return any(frame.f_code.co_name in QUEUE_FUNCTIONS for frame in _frames(error))
+    return any((_module(each).partition(".")[0], each.f_code.co_name) in QUEUE_FUNCTIONS for each in _frames(error))
 
 
 def _is_network_error(error: BaseException) -> bool:
@@ -135,7 +142,7 @@ def _is_network_error(error: BaseException) -> bool:
 def _is_interruption(error: BaseException, waited: float) -> bool:
     """Returns true if something ended the wait for the instance: a timeout, a signal handler or a cancellation."""
     named = any(re.search("(?i)timeout|timelimit|deadline", each.__name__) for each in type(error).__mro__)
-    if named or any(SOCKET_MODULES.fullmatch(frame.f_globals.get("__name__", "")) for frame in _frames(error)):
+    if named or any(SOCKET_MODULES.fullmatch(_module(frame)) for frame in _frames(error)):
         return waited >= MIN_DEADLINE_WAIT
     return not isinstance(error, Exception) and waited >= MIN_CANCEL_WAIT
 
@@ -154,6 +161,10 @@ def _attribute(value: object, name: str) -> object:
 
 def _frames(error: BaseException) -> Iterator[FrameType]:
     return (frame for frame, _ in walk_tb(error.__traceback__))
+
+
+def _module(frame: FrameType) -> str:
+    return str(frame.f_globals.get("__name__"))
 
 
 def _is_any(value: object, names: set[str]) -> bool:

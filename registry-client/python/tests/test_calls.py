@@ -160,9 +160,12 @@ class OutcomeTest(RegistryTest):
         def with_wait_for(path):
             return lambda view: asyncio.run(asyncio.wait_for(async_client(view).get(SERVICE + path), 0.5))
 
+        def acquire(uri):  # not the function of a semaphore
+            return urlopen(f"{uri}/hang", timeout=0.02)
+
         self.assert_outcomes(
             "failure",
-            urllib=calling(lambda uri: urlopen(f"{uri}/hang", timeout=0.02)),
+            urllib=calling(acquire),
             requests=calling(lambda uri: requests.get(f"{uri}/hang", timeout=0.02)),
             httpx=calling(lambda uri: httpx.get(f"{uri}/hang", timeout=0.02, verify=False)),
             alarm=calling(with_alarm),
@@ -183,8 +186,12 @@ class OutcomeTest(RegistryTest):
             async with http.stream("GET", f"{self.backend.uri}/stall"):
                 await asyncio.wait_for(http.get(SERVICE), 0.15)
 
+        async def with_a_deadline_at_a_semaphore(view):
+            await asyncio.wait_for(view.acall(lambda it: asyncio.Semaphore(0).acquire()), 0.15)
+
         self.assert_outcomes(
             "none",
+            semaphore=lambda view: asyncio.run(with_a_deadline_at_a_semaphore(view)),
             urllib_header=calling(lambda uri: urlopen(f"{uri}/a b")),
             requests_header=calling(lambda uri: requests.get(uri, headers={"note": "two\nlines"})),
             httpx_header=lambda view: client(view).get(SERVICE, headers={"note": "two\nlines"}),
