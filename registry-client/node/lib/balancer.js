@@ -1,7 +1,7 @@
 'use strict';
 
 // Chooses instances by the traffic rule, outlier ejection, zone, weight and warm-up.
-const {randomInt} = require('node:crypto');
+const {randomInt} = require('./builtins').crypto;
 const {INTERNAL} = require('./model');
 
 const MAX_LOAD_FACTOR = 4; // the multiple of its normal load that an instance with a valid lease is expected to carry

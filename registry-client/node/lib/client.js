@@ -1,6 +1,6 @@
 'use strict';
 
-const {once} = require('node:events');
+const {once} = require('./builtins').events;
 const {trafficRule} = require('./balancer');
 const {Condition} = require('./condition');
 const {check, checkKeys, checkName, decodeInstance, parseUrl} = require('./model');

@@ -1,9 +1,9 @@
 'use strict';
 
 // Reads tokens and certificates. Error messages never quote their content.
-const {X509Certificate, createPrivateKey} = require('node:crypto');
-const {readFileSync, statSync} = require('node:fs');
-const {resolve} = require('node:path');
+const {X509Certificate, createPrivateKey} = require('./builtins').crypto;
+const {readFileSync, statSync} = require('./builtins').fs;
+const {resolve} = require('./builtins').path;
 const {isWord} = require('./model');
 
 const IN_JSON = /"(?:access_)?token"\s*:\s*"([^"\\]*)"/g;

@@ -1,7 +1,7 @@
 'use strict';
 
 // The values that the library accepts and returns, and their JSON encoding.
-const {inspect} = require('node:util');
+const {inspect} = require('./builtins').util;
 
 const STATUSES = ['STARTING', 'UP', 'DOWN', 'OUT_OF_SERVICE', 'DRAINING'];
 

@@ -1,7 +1,7 @@
 'use strict';
 
-const {randomUUID} = require('node:crypto');
-const {EventEmitter} = require('node:events');
+const {randomUUID} = require('./builtins').crypto;
+const {EventEmitter} = require('./builtins').events;
 const {Condition, emitChange} = require('./condition');
 const {RegistryError, checkKeys, encodeSpec} = require('./model');
 const {MAX_BACKOFF_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, between, segment} = require('./transport');

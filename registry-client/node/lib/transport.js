@@ -1,8 +1,7 @@
 'use strict';
 
 // HTTP requests to the nodes, and the policy for retrying them. Unlike fetch, node:https can trust a CA for one client only.
-const http = require('node:http');
-const https = require('node:https');
+const {http, https} = require('./builtins');
 const {tlsSource, tokenSource} = require('./credentials');
 const {RegistryError} = require('./model');
 

@@ -1,6 +1,6 @@
 'use strict';
 
-const {EventEmitter} = require('node:events');
+const {EventEmitter} = require('./builtins').events;
 const {Balancer, trafficRule} = require('./balancer');
 const {Condition, emitChange} = require('./condition');
 const {RegistryError, check} = require('./model');
