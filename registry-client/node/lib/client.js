@@ -1,16 +1,17 @@
 'use strict';
 
-const {once} = require('./builtins').events;
 const {trafficRule} = require('./balancer');
+const {cluster, events} = require('./builtins');
 const {Condition} = require('./condition');
-const {check, checkKeys, checkName, decodeInstance, parseUrl} = require('./model');
+const {check, checkKeys, checkName, decodeInstance, encodeSpec, parseUrl} = require('./model');
 const {Registration} = require('./registration');
+const {Connections, uriOf} = require('./server');
 const {Retry, Transport, segment} = require('./transport');
 const {View} = require('./view');
+const {SharedRegistration} = require('./workers');
 
 const LOCAL_CLUSTER = 'http://127.0.0.1:7501,http://127.0.0.1:7502,http://127.0.0.1:7503';
 const MAX_LOOKUP_MS = 10_000;
-const MAX_SHUTDOWN_MS = 30_000;
 
 const variable = (name) => process.env[`REGISTRY_${name}`]?.trim();
 
@@ -25,14 +26,16 @@ function parseNodes(urls, hasTls, hasToken) {
   });
 }
 
-async function closeServer(server) {
-  const timer = setTimeout(() => server.closeAllConnections(), MAX_SHUTDOWN_MS);
-  // close() leaves a busy keep-alive connection open, and lets it send further requests.
-  server.prependListener('request', (request, response) => response.setHeader('connection', 'close'));
-  const sweeper = setInterval(() => server.closeIdleConnections(), 100);
-  await new Promise((resolve) => server.close(resolve));
-  clearInterval(sweeper);
-  clearTimeout(timer);
+/** A logger that throws must not stop the renewals or a watch. */
+function guard(logger) {
+  const guarded = (level) => (message) => {
+    try {
+      logger[level](message);
+    } catch (error) {
+      process.emitWarning(`The logger failed (${error?.message}) to write: ${message}`);
+    }
+  };
+  return {info: guarded('info'), warn: guarded('warn')};
 }
 
 /** @typedef {import('..').Client} DeclaredClient */
@@ -60,7 +63,7 @@ class Client {
     const keyFile = options.keyFile || variable('KEY') || certFile;
     check(certFile || !keyFile, 'certFile', certFile, 'the certificate of keyFile');
     const nodes = parseNodes(urls, ca || certFile, token || tokenFile);
-    this.#transport = new Transport(nodes, {token, tokenFile, caFile: ca === 'system' ? '' : ca, certFile, keyFile, logger});
+    this.#transport = new Transport(nodes, {token, tokenFile, caFile: ca === 'system' ? '' : ca, certFile, keyFile, logger: guard(logger)});
   }
 
   register(spec) {
@@ -74,19 +77,21 @@ class Client {
     check(typeof server?.listening === 'boolean', 'server', typeof server, 'an http.Server, such as the result of app.listen()');
     checkKeys('options', options, ['signal']);
     const {signal} = options;
+    const connections = new Connections(server);
     let registration;
     try {
-      if (!server.listening) await once(server, 'listening', {signal});
+      if (!server.listening) await events.once(server, 'listening', {signal});
       const changed = new Condition();
       server.once('close', () => changed.notify());
-      registration = this.register(spec).on('change', () => changed.notify());
+      const complete = {...spec, uri: spec?.uri ?? uriOf(server)};
+      registration = (cluster.isWorker ? this.#share(complete) : this.register(complete)).on('change', () => changed.notify());
       await changed.until(() => !server.listening || ['rejected', 'closed'].includes(registration.state), Infinity, signal);
       if (registration.state === 'rejected') throw registration.error;
     } catch (error) {
       if (!signal?.aborted) throw error;
     } finally {
       await registration?.drain();
-      await closeServer(server);
+      await connections.close(cluster.isWorker);
       await registration?.close();
     }
   }
@@ -130,6 +135,16 @@ class Client {
     await Promise.all([...this.#registrations].map((registration) => registration.close()));
     for (const view of this.#views) view.close();
     this.#transport.close();
+  }
+
+  #share(spec) {
+    this.#check(spec.service, '');
+    const path = this.#path(spec.service);
+    const key = `${path} ${encodeSpec(spec).key.instance_id}`;
+    const register = (lease) => new Registration(this.#transport, path, spec, () => {}, lease);
+    const shared = new SharedRegistration(key, register, this.#transport.logger);
+    this.#registrations.add(shared.on('change', () => shared.state === 'closed' && this.#registrations.delete(shared)));
+    return shared;
   }
 
   #check(service, selector) {

@@ -1,5 +1,6 @@
 'use strict';
 
+const {cluster} = require('./builtins');
 const {randomUUID} = require('./builtins').crypto;
 const {EventEmitter} = require('./builtins').events;
 const {Condition, emitChange} = require('./condition');
@@ -10,6 +11,7 @@ const DRAIN_MS = 2000; // for callers to learn of the drain
 const MAX_DRAIN_MS = 5000; // if the registry does not confirm it
 const MAX_CLOSE_MS = 5000;
 const RECLAIM_INTERVAL_MS = 5000;
+const WORKER_HINT = cluster.isWorker ? ' (cluster workers share an id only with serve)' : '';
 
 /**
  * Keeps one instance registered. One loop sends all requests, so they cannot overtake each other.
@@ -38,8 +40,11 @@ class Registration extends EventEmitter {
   #closing = false;
   #finished;
 
-  constructor(transport, servicePath, spec, onFinished) {
+  /** Cluster workers name a lease that this registration replaces (`previous`), or that it renews as its own (`shared`). */
+  constructor(transport, servicePath, spec, onFinished, {previous = '', shared = ''} = {}) {
     super();
+    this.leaseId = previous || shared;
+    if (shared) this.state = 'registered';
     this.#encoded = encodeSpec(spec);
     this.#spec = structuredClone(spec);
     this.#servicePath = servicePath;
@@ -90,6 +95,13 @@ class Registration extends EventEmitter {
     this.#transition('closed');
   }
 
+  /** Stops the renewals, and leaves the instance registered. */
+  release() {
+    this.#closing = true;
+    this.#abandon.abort();
+    this.#changed.notify();
+  }
+
   #change(changes) {
     this.#encoded = encodeSpec({...this.#spec, ...changes});
     Object.assign(this.#spec, structuredClone(changes));
@@ -108,7 +120,7 @@ class Registration extends EventEmitter {
       const registered = this.state === 'registered';
       const hasUpdate = () => registered && this.#unconfirmed && performance.now() < this.#due;
       await this.#changed.until(() => this.#closing || hasUpdate(), this.#due - performance.now());
-      if (this.#closing && !registered) return;
+      if (this.#abandon.signal.aborted || (this.#closing && !registered)) return;
       try {
         if (this.#closing) await this.#deregister();
         else if (hasUpdate()) await this.#sendUpdate();
@@ -130,7 +142,7 @@ class Registration extends EventEmitter {
     if (!error.transient) this.#pending = undefined; // the registry would return the same result for the same request id
     if (error.reason === 'LEASE_REPLACED' || error.reason === 'INSTANCE_EXISTS') {
       this.#succeeded();
-      if (this.state !== 'replaced') this.#logger.warn(`${this.#name} was replaced by another process; waiting until its id is vacant`);
+      if (this.state !== 'replaced') this.#logger.warn(`${this.#name} was replaced by another process; waiting until its id is vacant${WORKER_HINT}`);
       this.#due = performance.now() + RECLAIM_INTERVAL_MS * between(0.8, 1.2);
       this.#transition('replaced');
     } else if (error.reason === 'LEASE_UNKNOWN' || error.reason === 'INSTANCE_NOT_FOUND') {
