@@ -1,6 +1,7 @@
 /// <reference types="node" />
 import type {EventEmitter} from 'node:events';
 import type {Server} from 'node:http';
+import type {Http2SecureServer, Http2Server} from 'node:http2';
 
 /** Files are reloaded if they change. */
 export interface ClientOptions {
@@ -51,6 +52,11 @@ export interface InstanceSpec extends InstanceUpdate {
   warmupMs?: number;
 }
 
+export interface ServerSpec extends Omit<InstanceSpec, 'uri'> {
+  /** Default: the address on which the server listens, which must then not be a wildcard. */
+  uri?: string;
+}
+
 export interface Instance {
   readonly id: string;
   /** The address of the first endpoint, or an empty string if there is none. */
@@ -82,8 +88,9 @@ export class Client {
   /**
    * Keeps a server registered from the time that it listens. After `signal` is aborted, drains the instance, closes the server,
    * waits up to 30 seconds for open requests, deregisters, and resolves. Closes the server and rejects if `spec` is invalid.
+   * The workers of PM2 or `node:cluster` share one registration, which only the last one drains.
    */
-  serve(server: Server, spec: InstanceSpec, options?: Abortable): Promise<void>;
+  serve(server: Server | Http2Server | Http2SecureServer, spec: ServerSpec, options?: Abortable): Promise<void>;
   /** Starts to watch a service. Choices prefer `zone`. */
   view(service: string, options?: {selector?: string; zone?: string}): View;
   /** Returns the instances that should get traffic. Needs a quorum, unlike a view. Fails after ten seconds. */
@@ -116,6 +123,18 @@ export interface Choice {
   failed(): void;
 }
 
+export interface CallOptions {
+  /** If false, the function is called only once. Default: true. */
+  repeat?: boolean;
+}
+
+export interface FetchOptions extends Omit<RequestInit, 'body' | 'dispatcher' | 'duplex'> {
+  body?: RequestInit['body'] | AsyncIterable<Uint8Array>;
+  /** An `Agent` of undici. */
+  dispatcher?: object;
+  duplex?: 'half';
+}
+
 export interface View extends EventEmitter<{change: [instances: Instance[]]}> {
   /** The instances that should get traffic, sorted by id. They stay available during an outage. */
   readonly instances: Instance[];
@@ -129,11 +148,12 @@ export interface View extends EventEmitter<{change: [instances: Instance[]]}> {
   choose(exclude?: readonly string[]): Choice;
   /**
    * Waits up to ten seconds for the first snapshot, calls `request` with a chosen instance, and reports the result. If no
-   * connection was made, up to two other instances are tried. `request` must therefore send only one request.
+   * connection was made, up to two other instances are tried, unless the request had a stream or a multipart body. `request`
+   * must therefore send only one request.
    */
-  call<T>(request: (instance: Instance) => Promise<T>, options?: Abortable): Promise<T>;
-  /** Uses `call` to fetch a path, which starts with a slash. `redirect` defaults to `manual`. */
-  fetch(path: string, init?: RequestInit): Promise<Response>;
+  call<T>(request: (instance: Instance) => Promise<T>, options?: CallOptions & Abortable): Promise<T>;
+  /** Fetches a path, which starts with a slash. Fails over like `call`, but with any body. `redirect` defaults to `manual`. */
+  fetch(path: string, init?: FetchOptions): Promise<Response>;
   /** Stops the updates. The view keeps its last instances. */
   close(): void;
 }

@@ -4,7 +4,9 @@ const {EventEmitter} = require('./builtins').events;
 const {Balancer, trafficRule} = require('./balancer');
 const {Condition, emitChange} = require('./condition');
 const {RegistryError, check} = require('./model');
+const {Attempt, hadStream, isConnectFailure} = require('./outcome');
 const {MIN_TIMEOUT_MS, Retry, between, decodeError} = require('./transport');
+const {Upload} = require('./upload');
 const {Replica, readEvents} = require('./watch');
 
 const MAX_SILENCE_MS = 15_000; // nodes send a message at least every five seconds
@@ -12,33 +14,11 @@ const MAX_AGE_MS = 10_000; // a node whose data is older may be partitioned
 const MAX_FIRST_WAIT_MS = 10_000;
 const MAX_ATTEMPTS = 3;
 
-function isConnectFailure(error, depth = 0) {
-  if (!error || depth > 8) return false;
-  if (['connect', 'getaddrinfo'].includes(error.syscall) || error.code === 'UND_ERR_CONNECT_TIMEOUT') return true;
-  const causes = error instanceof AggregateError && error.errors.length ? error.errors : [error.cause];
-  return causes.every((cause) => isConnectFailure(cause, depth + 1));
-}
-
-function isNetworkFailure(error, depth = 0) {
-  if (!error || depth > 8) return false;
-  if (error.name === 'TimeoutError' || error.message === 'fetch failed') return true;
-  return /^(E[A-Z]+$|EAI_|UND_ERR_|HPE_)/.test(error.code) || isNetworkFailure(error.cause, depth + 1);
-}
-
-/** Reports a response or an error, by its HTTP status if it has one. */
-function report(choice, outcome, thrown) {
-  const response = outcome?.response ?? outcome;
-  const status = response?.status ?? response?.statusCode;
-  if ([502, 503, 504].includes(status) || (thrown && isNetworkFailure(outcome))) choice.failed();
-  else choice.succeeded();
-}
-
 /**
  * A live copy of the instances of one service.
  * @extends {EventEmitter<{change: [import('..').Instance[]]}>}
  */
 class View extends EventEmitter {
-  stale = true;
   error;
   #service;
   #logger;
@@ -48,6 +28,7 @@ class View extends EventEmitter {
   #changed = new Condition();
   #closer = new AbortController();
   #synced = false;
+  #freshUntil = 0;
   #reconnectSpreadMs = 200;
 
   constructor(transport, service, path, zone, onFinished) {
@@ -61,6 +42,11 @@ class View extends EventEmitter {
 
   get instances() {
     return trafficRule(this.#balancer.instances);
+  }
+
+  /** Reads the clock, because the timeout of a watch is late if the process was paused or the event loop was blocked. */
+  get stale() {
+    return performance.now() >= this.#freshUntil;
   }
 
   ready(options) {
@@ -80,19 +66,25 @@ class View extends EventEmitter {
 
   async call(request, options) {
     check(typeof request === 'function', 'request', request, 'a function');
-    return this.#call(request, MAX_ATTEMPTS, options?.signal);
+    const {signal, repeat = true} = options ?? {};
+    check(typeof repeat === 'boolean', 'repeat', repeat, 'true or false');
+    return this.#call(request, (error) => repeat && !hadStream(error), signal);
   }
 
   async fetch(path, init) {
     check(typeof path === 'string' && path.startsWith('/'), 'path', path, 'a string that starts with /');
-    // A stream can be sent only once. After a redirect, a refused connection does not prove that nothing was sent.
-    const repeatable = !init?.body?.[Symbol.asyncIterator] && init?.redirect !== 'follow';
-    const request = ({uri}) => fetch(uri.replace(/^tcp:/, 'http:').replace(/\/$/, '') + path, {...init, redirect: init?.redirect ?? 'manual'});
-    return this.#call(request, repeatable ? MAX_ATTEMPTS : 1, init?.signal);
+    const redirect = init?.redirect ?? 'manual';
+    const upload = Upload.of(init?.body);
+    const request = ({uri}) => {
+      const url = uri.replace(/^tcp:/, 'http:').replace(/\/$/, '') + path;
+      return fetch(url, {...init, redirect, ...(upload && {body: upload.open(), duplex: 'half'})});
+    };
+    // After a redirect, a refused connection does not prove that nothing was sent.
+    return this.#call(request, () => redirect !== 'follow' && (upload?.replayable ?? true), init?.signal, upload);
   }
 
   close() {
-    this.stale = true;
+    this.#freshUntil = 0;
     this.#closer.abort();
     this.#changed.notify();
   }
@@ -101,21 +93,21 @@ class View extends EventEmitter {
     return this.#closer.signal.aborted;
   }
 
-  async #call(request, attempts, signal) {
+  async #call(request, mayRepeat, signal, upload) {
     if (!this.#synced) await this.#awaitSnapshot(MAX_FIRST_WAIT_MS, signal);
     /** @type {string[]} */
     const tried = [];
     for (let choice = this.choose(); ; ) {
       signal?.throwIfAborted();
+      const attempt = new Attempt(choice, signal);
       try {
         const result = await request(choice.instance);
-        report(choice, result, false);
+        attempt.returned(result);
         return result;
       } catch (error) {
-        if (!signal?.aborted && error?.name !== 'AbortError') report(choice, error, true);
-        else if ((signal?.reason ?? error.cause)?.name === 'TimeoutError') choice.failed();
+        if (!upload?.broken) attempt.threw(error);
         tried.push(choice.instance.id);
-        const other = tried.length < attempts && isConnectFailure(error) && this.#balancer.choose(tried);
+        const other = tried.length < MAX_ATTEMPTS && isConnectFailure(error) && mayRepeat(error) && this.#balancer.choose(tried);
         if (!other) throw error;
         choice = other;
       }
@@ -138,9 +130,9 @@ class View extends EventEmitter {
         await this.#retry.attempt('GET', local ? `${path}&read.consistency=local` : path, headers, undefined, this.#follow.bind(this));
       } catch (error) {
         if (this.#closed) return;
-        const spread = this.stale ? 0 : between(0, this.#reconnectSpreadMs);
+        const spread = this.#freshUntil ? between(0, this.#reconnectSpreadMs) : 0;
         if (error.reason === 'REVISION_IN_FUTURE') this.#replica.position = '';
-        this.stale = true;
+        this.#freshUntil = 0;
         this.error = error;
         this.#changed.notify();
         if (error.reason === 'INVALID_FIELD') return this.#logger.warn(`The view of ${this.#service} was rejected: ${error.message}`);
@@ -162,7 +154,7 @@ class View extends EventEmitter {
       this.#reconnectSpreadMs = message.reconnect_spread_millis || this.#reconnectSpreadMs;
       if (!this.#replica.apply(kind, message, id)) continue;
       this.#synced = true;
-      this.stale = Number(message.header?.age_millis) > MAX_AGE_MS;
+      this.#freshUntil = Number(message.header?.age_millis) > MAX_AGE_MS ? 0 : performance.now() + MAX_SILENCE_MS;
       if (this.#replica.expire() || kind !== 'bookmark') this.#publish();
       if (!this.stale) {
         this.error = undefined;

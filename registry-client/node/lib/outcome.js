@@ -1,0 +1,92 @@
+'use strict';
+
+// Decides what the result of a call says about its instance, and whether the call may be repeated.
+const {diagnostics} = require('./builtins');
+
+const MAX_CAUSES = 8; // ends the search in a cyclic chain
+const MIN_CANCELLED_MS = 100; // a later cancellation is taken for a deadline, because a timer that aborts a controller looks the same
+
+// Errors of the caller's machine, such as EMFILE or the ENOENT of an upload, are absent.
+const NETWORK_CODES = [
+  /^E(CONN[A-Z]+|PIPE|TIMEDOUT|(HOST|NET)(UNREACH|DOWN)|NOTFOUND|PROTO)$|^EAI_|^HPE_/,
+  /^UND_ERR_(SOCKET|[A-Z]+_TIMEOUT|HEADERS_OVERFLOW|RES_)|^ERR_HTTP2_((STREAM_|SESSION_)?ERROR|GOAWAY)/,
+  /^ERR_SSL_|CERT|^UNABLE_TO_VERIFY/,
+];
+
+/** The errors of requests whose body may have been consumed. */
+const consumed = new WeakSet();
+
+// Only node:http and undici know the request behind an error. Nearly every HTTP client is built on one of them.
+diagnostics.subscribe('http.client.request.error', (/** @type {any} */ {request, error}) => {
+  const piped = request.listenerCount('unpipe') > 0;
+  if (piped || !request.writableEnded || request.chunkedEncoding || isMultipart(request.getHeader('content-type'))) consumed.add(Object(error));
+});
+diagnostics.subscribe('undici:request:error', (/** @type {any} */ {request, error}) => {
+  // fetch turns every body into a stream. If it has a declared length, undici refuses to send fewer bytes.
+  const streamed = request.body && !Buffer.isBuffer(request.body) && request.contentLength === null;
+  if (streamed || isMultipart(request.contentType)) consumed.add(Object(error));
+});
+
+const isMultipart = (contentType) => /^multipart\//i.test(contentType);
+const isStream = (body) => typeof body?.pipe === 'function' || Boolean(body?.[Symbol.asyncIterator]);
+
+function causes(error, depth = 0) {
+  if (!error || depth > MAX_CAUSES) return [];
+  const nested = error instanceof AggregateError ? error.errors : [error.cause];
+  return [error, ...nested.flatMap((cause) => causes(cause, depth + 1))];
+}
+
+/** Returns true if no connection was made. */
+function isConnectFailure(error, depth = 0) {
+  if (!error || depth > MAX_CAUSES) return false;
+  if (['connect', 'getaddrinfo'].includes(error.syscall) || error.code === 'UND_ERR_CONNECT_TIMEOUT') return true;
+  const nested = error instanceof AggregateError && error.errors.length ? error.errors : [error.cause];
+  return nested.every((cause) => isConnectFailure(cause, depth + 1));
+}
+
+/** Returns true if the failed request had a stream or a multipart body. axios names the body in `config`. */
+const hadStream = (error) => causes(error).some((cause) => consumed.has(cause) || isStream(cause.config?.data));
+
+function isUnavailable(outcome) {
+  const response = outcome?.response ?? outcome;
+  return [502, 503, 504].includes(response?.status ?? response?.statusCode);
+}
+
+/** One attempt of a call, which reports its outcome to the choice. */
+class Attempt {
+  #choice;
+  #signal;
+  #started = performance.now();
+  #inFlight = false;
+
+  constructor(choice, signal) {
+    this.#choice = choice;
+    this.#signal = signal;
+    // A deadline that had already passed ends the call before the event loop turns.
+    setImmediate(() => (this.#inFlight = true));
+  }
+
+  returned(result) {
+    if (isUnavailable(result)) this.#choice.failed();
+    else this.#choice.succeeded();
+  }
+
+  /** Reports nothing for an error of the caller, or an unknown one. */
+  threw(error) {
+    const chain = causes(error);
+    const network = chain.some(({code}) => NETWORK_CODES.some((pattern) => pattern.test(code)));
+    if (network || isUnavailable(error)) this.#choice.failed();
+    else if (error?.response?.status ?? error?.response?.statusCode) this.#choice.succeeded();
+    else if (this.#inFlight && this.#missedDeadline(chain)) this.#choice.failed();
+  }
+
+  #missedDeadline(chain) {
+    const signals = [this.#signal, ...chain.map((cause) => cause.config?.signal)].filter((signal) => signal?.aborted);
+    const reasons = [...chain, ...signals.flatMap((signal) => causes(signal.reason))];
+    if (reasons.some((each) => /timed? ?out|deadline/i.test(`${each.name} ${each.code} ${typeof each === 'string' ? each : each.message}`))) return true;
+    const cancelled = signals.length > 0 || chain.some(({name}) => /^(Abort|Cancel(l?ed)?)Error$/.test(name));
+    return cancelled && performance.now() - this.#started >= MIN_CANCELLED_MS;
+  }
+}
+
+module.exports = {Attempt, hadStream, isConnectFailure};
