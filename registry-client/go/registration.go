@@ -298,6 +298,7 @@ func (r *Registration) renew(ctx context.Context) *Error {
 	case "UNKNOWN", "REPLACED":
 		return &Error{Reason: "LEASE_" + status, Detail: "the lease was not renewed", Status: 400}
 	case "DENIED":
+		r.retry.client.transport.CloseIdleConnections() // as after any other denial
 		return &Error{Reason: "PERMISSION_DENIED", Detail: "the caller lacks the register permission", Status: 403}
 	}
 	r.scheduleRenewal(sent)

@@ -63,7 +63,12 @@ func (r *retry) attempt(ctx context.Context, try func(context.Context, string, *
 	defer timer.Stop()
 	err := try(ctx, r.client.nodes[r.node], timer)
 	var failure *Error
-	if err == nil || errors.As(err, &failure) {
+	if err == nil {
+		return nil
+	} else if errors.As(err, &failure) {
+		if failure.Status == http.StatusUnauthorized || failure.Status == http.StatusForbidden {
+			r.client.transport.CloseIdleConnections() // only a new connection presents a replaced certificate
+		}
 		return failure
 	}
 	if errors.Is(context.Cause(ctx), errTimeout) {
