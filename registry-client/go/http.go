@@ -9,58 +9,16 @@ import (
 	"net/url"
 	"strings"
 	"sync"
-	"time"
 )
 
-const (
-	maxAttempts     = 3
-	maxShutdownTime = 30 * time.Second
-)
-
-// Serve listens on server.Addr, and keeps the instance registered. It uses TLS if server.TLSConfig is set.
-//
-// When ctx ends, it drains the instance, waits up to 30 seconds for open requests, deregisters, and returns nil. It stops
-// with an error if the server fails, or if spec is invalid.
-func (c *Client) Serve(ctx context.Context, server *http.Server, spec Spec) error {
-	address, serve := cmp.Or(server.Addr, ":http"), server.Serve
-	if server.TLSConfig != nil {
-		address, serve = cmp.Or(server.Addr, ":https"), func(l net.Listener) error { return server.ServeTLS(l, "", "") }
-	}
-	listener, err := net.Listen("tcp", address)
-	if err != nil {
-		return err
-	}
-	defer listener.Close()
-	registration, err := c.Register(spec)
-	if err != nil {
-		return err
-	}
-	failed := make(chan error, 1)
-	go func() { failed <- serve(listener) }()
-	select {
-	case <-ctx.Done():
-	case err = <-failed:
-	case <-registration.finished:
-		_, _, err = registration.State()
-	}
-	ctx = context.WithoutCancel(ctx)
-	registration.Drain(ctx)
-	shutdown, cancel := context.WithTimeout(ctx, maxShutdownTime)
-	defer cancel()
-	err = errors.Join(err, server.Shutdown(shutdown), server.Close())
-	if closeErr := registration.Close(ctx); closeErr != nil {
-		registration.retry.logger.Warn("the deregistration failed", "error", closeErr)
-	}
-	registration.retry.client.logs.flush()
-	return err
-}
+const maxAttempts = 3
 
 // Transport returns a RoundTripper that sends requests for the host SERVICE, as in http://payments/charge, to a chosen
 // instance, and reports the results. Other requests pass unchanged. A nil base means [http.DefaultTransport] with a
 // connect timeout of two seconds, which leaves time to fail over from a dead host.
 //
 // A request waits up to ten seconds for the first snapshot. If no connection was made, up to two other instances are
-// tried, unless the request has a body without GetBody.
+// tried, provided that the body is unread or the request has GetBody. This includes the requests of a reverse proxy.
 func (v *View) Transport(base http.RoundTripper) http.RoundTripper {
 	if base == nil {
 		base = defaultTransport()
@@ -94,31 +52,36 @@ func (t *balancedTransport) RoundTrip(req *http.Request) (*http.Response, error)
 	if err != nil {
 		return abort(req, cmp.Or(waitErr, err))
 	}
-	repeatable := req.Body == nil || req.Body == http.NoBody || req.GetBody != nil
-	attempt := req.Clone(req.Context())
+	body := req.Body
 	for tried := []string{choice.ID}; ; tried = append(tried, choice.ID) {
+		attempt := newAttempt(req, body)
 		resp, err := t.send(attempt, choice)
 		var network *net.OpError
-		notSent := errors.As(err, &network) && network.Op == "dial"
-		if !notSent || !repeatable || len(tried) == maxAttempts || req.Context().Err() != nil {
+		repeat := errors.As(err, &network) && network.Op == "dial" && len(tried) < maxAttempts && req.Context().Err() == nil
+		if repeat {
+			choice, repeat = t.view.balancer.choose(tried)
+		}
+		if !attempt.body.finish(repeat) {
 			return resp, err
 		}
-		var ok bool
-		if choice, ok = t.view.balancer.choose(tried); !ok {
-			return nil, err
-		}
-		if attempt = req.Clone(req.Context()); req.GetBody != nil {
-			if attempt.Body, err = req.GetBody(); err != nil {
+		if req.GetBody != nil {
+			if body, err = req.GetBody(); err != nil {
 				return nil, err
 			}
 		}
 	}
 }
 
-func (t *balancedTransport) send(req *http.Request, choice Choice) (*http.Response, error) {
+func (t *balancedTransport) send(attempt *attempt, choice Choice) (*http.Response, error) {
+	req := attempt.request
+	if err := req.Context().Err(); err != nil {
+		return abort(req, err)
+	}
 	target, err := url.Parse(strings.TrimSuffix(choice.URI, "/") + req.URL.RequestURI())
 	if err != nil {
-		choice.Failed()
+		if _, invalid := url.Parse(choice.URI); invalid != nil {
+			choice.Failed()
+		}
 		return abort(req, err)
 	}
 	if target.Scheme != "https" {
@@ -131,7 +94,7 @@ func (t *balancedTransport) send(req *http.Request, choice Choice) (*http.Respon
 	resp, err := t.base.RoundTrip(req)
 	if err == nil && (resp.StatusCode < http.StatusBadGateway || resp.StatusCode > http.StatusGatewayTimeout) {
 		choice.Succeeded()
-	} else if !errors.Is(req.Context().Err(), context.Canceled) {
+	} else if err == nil || attempt.instanceFailed(err) {
 		choice.Failed()
 	}
 	return resp, err

@@ -26,6 +26,7 @@ type View struct {
 	mu                   monitor
 	synced, live, closed bool // written only by the goroutine
 	err                  *Error
+	updated              time.Time
 
 	// Only the goroutine uses the remaining fields.
 	retry           *retry
@@ -55,7 +56,8 @@ func (v *View) Instances() []*Instance { return trafficRule(v.balancer.known()) 
 func (v *View) Stale() (bool, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return !v.live, v.err.orNil()
+	// The timeout of the watch is late after a pause of the process.
+	return !v.live || time.Since(v.updated) > maxSilence, v.err.orNil()
 }
 
 // Changed returns a channel that is closed when the view may have changed. Call it before reading the view.
@@ -166,7 +168,7 @@ func (v *View) handle(e event, opened time.Time) error {
 		v.balancer.replace(v.replica.sorted())
 	}
 	if message.Header.Age.duration() <= maxAge {
-		v.mu.change(func() { v.synced, v.live, v.err = true, true, nil })
+		v.mu.change(func() { v.synced, v.live, v.err, v.updated = true, true, nil, time.Now() })
 		v.retry.timeout = minTimeout
 		v.retry.succeeded()
 		return nil

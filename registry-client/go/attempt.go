@@ -1,0 +1,119 @@
+package registry
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptrace"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// A later cancellation is taken for a deadline. A proxy sees no more than that if the deadline of its client passes.
+const minCancelledTime = 100 * time.Millisecond
+
+// attempt is one try of a request, and records how far it got.
+type attempt struct {
+	request           *http.Request
+	body              *lentBody // nil if there is no body, or GetBody can replay it
+	started           time.Time
+	queued, contacted atomic.Bool // it has asked the pool for a connection; it has started to dial, or has a connection
+}
+
+func newAttempt(req *http.Request, body io.ReadCloser) *attempt {
+	a := &attempt{started: time.Now()}
+	// A shallow copy, because the caller may fill in the trailers while the body is read.
+	a.request = req.WithContext(httptrace.WithClientTrace(req.Context(), &httptrace.ClientTrace{
+		GetConn:      func(string) { a.queued.Store(true) },
+		DNSStart:     func(httptrace.DNSStartInfo) { a.contacted.Store(true) },
+		ConnectStart: func(_, _ string) { a.contacted.Store(true) },
+		GotConn:      func(httptrace.GotConnInfo) { a.contacted.Store(true) },
+	}))
+	a.request.Body = body
+	if body != nil && body != http.NoBody && req.GetBody == nil {
+		a.body = &lentBody{source: body}
+		a.request.Body = a.body
+	}
+	return a
+}
+
+// instanceFailed reports whether an error counts against the instance. An error of the caller, or an unknown one, does not.
+func (a *attempt) instanceFailed(err error) bool {
+	ctx := a.request.Context()
+	cancelled := errors.Is(ctx.Err(), context.Canceled) && !errors.Is(context.Cause(ctx), context.DeadlineExceeded)
+	var network *net.OpError
+	switch {
+	case a.body != nil && a.body.stalled.Load(), isLocal(err), cancelled && time.Since(a.started) < minCancelledTime:
+		return false
+	case a.contacted.Load(), errors.As(err, &network):
+		return true
+	default: // it was invalid, it waited for a full pool, or the base transport reports no events
+		return !a.queued.Load() && (ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded))
+	}
+}
+
+// isLocal recognizes a lack of sockets, and a body that differs from its declared length, for which net/http has no type.
+func isLocal(err error) bool {
+	var network *net.OpError
+	if errors.As(err, &network) && network.Op == "dial" {
+		return strings.HasPrefix(network.Err.Error(), "socket: ")
+	}
+	return strings.Contains(err.Error(), "http: ContentLength=")
+}
+
+// lentBody lends a body that cannot be replayed to one attempt. A transport closes the body even if it could not
+// connect, so Close is delayed until it is known that no other attempt needs it.
+type lentBody struct {
+	source  io.ReadCloser
+	stalled atomic.Bool // a Read is waiting for the caller, or has failed
+
+	mu       sync.Mutex
+	owned    bool // no other attempt will get the source
+	returned bool // another attempt has it
+	closed   bool
+}
+
+func (b *lentBody) Read(p []byte) (int, error) {
+	b.mu.Lock()
+	usable := !b.returned && !b.closed
+	b.owned = b.owned || usable
+	b.mu.Unlock()
+	if !usable {
+		return 0, http.ErrBodyReadAfterClose
+	}
+	b.stalled.Store(true)
+	n, err := b.source.Read(p)
+	b.stalled.Store(err != nil && err != io.EOF)
+	return n, err
+}
+
+func (b *lentBody) Close() error {
+	b.mu.Lock()
+	due := b.owned && !b.closed
+	b.closed = true
+	b.mu.Unlock()
+	if due {
+		return b.source.Close()
+	}
+	return nil
+}
+
+// finish ends the loan, and reports whether the request is repeated: if that is wanted, and the body is unread.
+func (b *lentBody) finish(repeat bool) bool {
+	if b == nil {
+		return repeat
+	}
+	b.mu.Lock()
+	repeat = repeat && !b.owned
+	due := !repeat && !b.owned && b.closed
+	b.returned, b.owned = repeat, !repeat
+	b.mu.Unlock()
+	if due {
+		b.source.Close()
+	}
+	return repeat
+}
