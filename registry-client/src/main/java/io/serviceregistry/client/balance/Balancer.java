@@ -76,13 +76,30 @@ public final class Balancer {
     }
 
     /**
-     * Sends a blocking request to a chosen instance, and reports the result. An I/O error or a timeout counts as a failure of the instance.
-     * If the request {@linkplain ConnectFailures could not connect}, it goes to another instance, so {@code request} must make only one call.
+     * Sends a blocking request to a chosen instance, and reports the result. A {@linkplain ConnectFailures#isTransportFailure network
+     * error or a deadline} counts as a failure of the instance, and any other exception is not counted. If the request could not connect, it
+     * goes to another instance, so {@code request} must make only one call, and must not consume its body before it has a connection.
      *
      * @throws NoInstanceException if no instance is available
      * @throws E the failure of the last attempt
      */
     public <T, E extends Exception> T call(BalancedCall<T, E> request) throws E {
+        return call(request, MAX_ATTEMPTS);
+    }
+
+    /**
+     * Sends a request as {@link #call} does, but never repeats it. Use this method if {@code request} consumes a stream before it connects,
+     * or has another effect.
+     *
+     * @throws NoInstanceException if no instance is available
+     * @throws E the failure of the request
+     */
+    public <T, E extends Exception> T callOnce(BalancedCall<T, E> request) throws E {
+        return call(request, 1);
+    }
+
+    private <T, E extends Exception> T call(BalancedCall<T, E> request, int maxAttempts) throws E {
+        boolean alreadyInterrupted = Thread.currentThread().isInterrupted();
         Choice next = choose();
         for (int attempt = 1; ; attempt++) {
             Choice choice = next;
@@ -91,10 +108,10 @@ public final class Balancer {
                 choice.succeeded();
                 return response;
             } catch (Exception failure) {
-                if (ConnectFailures.isTransportFailure(failure)) {
+                if (!alreadyInterrupted && ConnectFailures.isTransportFailure(failure)) {
                     choice.failed();
                 }
-                if (attempt == MAX_ATTEMPTS || !ConnectFailures.wasNotSent(failure)) {
+                if (attempt == maxAttempts || !ConnectFailures.wasNotSent(failure)) {
                     throw failure;
                 }
                 try {

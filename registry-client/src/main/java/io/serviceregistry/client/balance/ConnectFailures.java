@@ -1,20 +1,31 @@
 package io.serviceregistry.client.balance;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.ConnectException;
+import java.net.MalformedURLException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** Recognizes the failures of calls that could not connect. */
+/** Classifies the failures of calls: whether they could not connect, and whether they count against the instance. */
 public final class ConnectFailures {
     /** Ends the search in a cyclic chain of causes. */
     private static final int MAX_CAUSES = 16;
+
+    /** The exceptions of Apache HttpClient 4 and 5, and of Reactor Netty. */
+    private static final Set<String> POOL_TIMEOUTS = Set.of(
+            "ConnectionPoolTimeoutException", "ConnectionRequestTimeoutException", "PoolAcquireTimeoutException");
 
     private ConnectFailures() {}
 
@@ -36,10 +47,37 @@ public final class ConnectFailures {
         return isConnectFailure(failure) && causes(failure).noneMatch(ConnectFailures::followsLostConnection);
     }
 
-    /** Returns true if the failure or one of its causes is an I/O error or a timeout. */
-    static boolean isTransportFailure(Throwable failure) {
-        return isConnectFailure(failure)
-                || causes(failure).anyMatch(cause -> cause instanceof IOException || cause instanceof TimeoutException);
+    /**
+     * Returns true if a failure counts against the instance: a network error, or a deadline or interrupt that ended the call. Returns false for
+     * an error of the caller, such as a missing file or a full connection pool, and for an unknown one.
+     */
+    public static boolean isTransportFailure(Throwable failure) {
+        Optional<Throwable> root = causes(failure).reduce((outer, inner) -> inner);
+        return root.filter(ConnectFailures::isCallerError).isEmpty()
+                && (isConnectFailure(failure)
+                        || causes(failure).anyMatch(cause -> cause instanceof IOException || endsCallInFlight(cause)));
+    }
+
+    /** Libraries are recognized by name, because they are optional, and their timeouts have no common superclass. */
+    private static boolean endsCallInFlight(Throwable cause) {
+        String message = String.valueOf(cause.getMessage());
+        return cause instanceof TimeoutException
+                || cause instanceof InterruptedException
+                || cause instanceof CancellationException
+                || cause.getClass().getName().endsWith("TimeoutException")
+                || (cause.getClass().getName().contains("io.grpc.Status")
+                        && (message.startsWith("DEADLINE_EXCEEDED") || message.startsWith("UNAVAILABLE")));
+    }
+
+    /** Recognizes the I/O errors and timeouts that arise in the caller's own process. */
+    private static boolean isCallerError(Throwable root) {
+        return root instanceof FileNotFoundException
+                || root instanceof FileSystemException
+                || root instanceof MalformedURLException
+                || root instanceof BindException
+                || root.getClass().getName().contains("com.fasterxml.jackson.")
+                || POOL_TIMEOUTS.contains(root.getClass().getSimpleName())
+                || String.valueOf(root.getMessage()).contains("Too many open files");
     }
 
     /** HttpURLConnection resends a request while it reads the response. OkHttp attaches the earlier failure. */

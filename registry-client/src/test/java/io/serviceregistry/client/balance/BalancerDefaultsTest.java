@@ -6,27 +6,37 @@ import static io.serviceregistry.client.testkit.TestInstances.weighted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Status;
+import io.netty.handler.timeout.ReadTimeoutException;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.Warmup;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.MalformedURLException;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BalancerDefaultsTest {
@@ -67,6 +77,72 @@ class BalancerDefaultsTest {
         assertThat(failuresOf100(balancer, new SocketTimeoutException("Read timed out")))
                 .isEqualTo(5);
         assertThat(called).hasSize(100);
+    }
+
+    static Stream<Exception> deadlines() {
+        return Stream.of(
+                new TimeoutException(),
+                new InterruptedException(),
+                new CancellationException(),
+                new ExecutionException(ReadTimeoutException.INSTANCE),
+                Status.DEADLINE_EXCEEDED.asRuntimeException());
+    }
+
+    @ParameterizedTest
+    @MethodSource("deadlines")
+    void anyDeadlineEjectsAHungInstance(Exception deadline) {
+        snapshot = snapshot(up(2));
+
+        assertThat(failuresOf100(balancer, deadline)).isEqualTo(5);
+    }
+
+    static Stream<Exception> errorsOfTheCaller() {
+        return Stream.of(
+                new UncheckedIOException(new NoSuchFileException("upload")),
+                new FileNotFoundException("upload"),
+                new MalformedURLException(),
+                new SocketException("Too many open files"),
+                new ConnectionRequestTimeoutException(),
+                Status.INVALID_ARGUMENT.asRuntimeException(),
+                new IllegalArgumentException());
+    }
+
+    @ParameterizedTest
+    @MethodSource("errorsOfTheCaller")
+    void anErrorOfTheCallerIsNeitherAFailureNorASuccess(Exception error) {
+        snapshot = snapshot(up(2));
+        count("i-0", 8, () -> {
+            Choice choice = balancer.choose();
+            choice.failed();
+            return choice;
+        });
+
+        assertThat(failuresOf100(balancer, error)).isEqualTo(50);
+        assertThat(failuresOf100(balancer, new IOException())).isEqualTo(1);
+    }
+
+    @Test
+    void anInterruptBeforeTheCallIsNotCounted() {
+        snapshot = snapshot(up(2));
+        Thread.currentThread().interrupt();
+        int failures = failuresOf100(balancer, new InterruptedException());
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(failures).isEqualTo(50);
+    }
+
+    @Test
+    void callOnceReportsAConnectFailureButDoesNotRepeatTheRequest() {
+        for (int i = 0; i < 15; i++) {
+            assertThatThrownBy(() -> balancer.callOnce(choice -> {
+                        called.add(id(choice));
+                        throw new ConnectException();
+                    }))
+                    .isInstanceOf(ConnectException.class);
+        }
+
+        assertThat(called).hasSize(15);
+        assertThat(balancer.candidates()).hasSize(2);
     }
 
     @Test
@@ -155,7 +231,7 @@ class BalancerDefaultsTest {
     }
 
     /** Makes 100 calls, in which instance i-0 throws the given exception, and returns how many of them failed. */
-    private int failuresOf100(Balancer through, IOException failure) {
+    private int failuresOf100(Balancer through, Exception failure) {
         int failures = 0;
         for (int i = 0; i < 100; i++) {
             try {
@@ -166,7 +242,8 @@ class BalancerDefaultsTest {
                     }
                     return "ok";
                 });
-            } catch (IOException e) {
+            } catch (Exception e) {
+                assertThat(e).isSameAs(failure);
                 failures++;
             }
         }
@@ -183,4 +260,8 @@ class BalancerDefaultsTest {
     private static String id(Choice choice) {
         return choice.instance().key().instanceId();
     }
+
+    /** Has the name of Apache HttpClient's exception for a full pool. */
+    @SuppressWarnings("serial")
+    private static final class ConnectionRequestTimeoutException extends IOException {}
 }

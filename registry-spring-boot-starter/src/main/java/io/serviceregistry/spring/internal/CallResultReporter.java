@@ -1,5 +1,6 @@
 package io.serviceregistry.spring.internal;
 
+import io.serviceregistry.client.balance.ConnectFailures;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,7 @@ final class CallResultReporter implements LoadBalancerLifecycle<Object, Object, 
             boolean failed = response instanceof ClientHttpResponse
                     || (response instanceof ResponseData data && HttpFailures.isUnavailable(data.getHttpStatus()));
             services.report(choice.getServer(), failed);
-        } else if (HttpFailures.isTransportFailure(result.getThrowable())) {
+        } else if (ConnectFailures.isTransportFailure(result.getThrowable())) {
             services.report(choice.getServer(), true);
         }
     }

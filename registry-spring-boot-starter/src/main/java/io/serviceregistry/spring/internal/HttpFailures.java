@@ -4,19 +4,13 @@ import io.serviceregistry.client.balance.ConnectFailures;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.http.HttpStatusCode;
 
 /** Classifies the results of calls through the HTTP clients that Spring supports. */
 final class HttpFailures {
-    /** Ends the search in a cyclic chain of causes. */
-    private static final int MAX_CAUSES = 16;
-
     private static final int CONFIRM_TIMEOUT_MILLIS = 1_000;
     private static final Set<Integer> UNAVAILABLE = Set.of(502, 503, 504);
 
@@ -24,13 +18,6 @@ final class HttpFailures {
 
     static boolean isUnavailable(@Nullable HttpStatusCode status) {
         return status != null && UNAVAILABLE.contains(status.value());
-    }
-
-    /** Returns true for an I/O error or a timeout. Netty and Gateway have timeout exceptions without a common superclass. */
-    static boolean isTransportFailure(Throwable failure) {
-        return causes(failure)
-                .anyMatch(cause -> cause instanceof IOException
-                        || cause.getClass().getName().endsWith("TimeoutException"));
     }
 
     /**
@@ -54,13 +41,5 @@ final class HttpFailures {
         } catch (IOException unreachable) {
             return false;
         }
-    }
-
-    private static Stream<Throwable> causes(Throwable failure) {
-        List<Throwable> causes = new ArrayList<>();
-        for (Throwable cause = failure; cause != null && causes.size() < MAX_CAUSES; cause = cause.getCause()) {
-            causes.add(cause);
-        }
-        return causes.stream();
     }
 }

@@ -18,6 +18,7 @@ final class RewindableServletRequest extends HttpServletRequestWrapper {
     private final ServerRequest original;
     private final ServletInputStream source;
     private final BufferedInputStream retained;
+    private volatile boolean broken;
 
     RewindableServletRequest(ServerRequest original) {
         super(original.servletRequest());
@@ -41,6 +42,11 @@ final class RewindableServletRequest extends HttpServletRequestWrapper {
                         : ReflectionUtils.invokeMethod(method, original, arguments));
     }
 
+    /** Returns true if reading the body has failed, as it does if the gateway's own client disconnects. */
+    boolean isBroken() {
+        return broken;
+    }
+
     /** Moves back to the start of the body. Returns false if too much of it has been read. */
     boolean rewind() {
         try {
@@ -56,12 +62,18 @@ final class RewindableServletRequest extends HttpServletRequestWrapper {
         return new ServletInputStream() {
             @Override
             public int read() throws IOException {
-                return retained.read();
+                byte[] single = new byte[1];
+                return read(single, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(single[0]);
             }
 
             @Override
             public int read(byte[] bytes, int offset, int length) throws IOException {
-                return retained.read(bytes, offset, length);
+                try {
+                    return retained.read(bytes, offset, length);
+                } catch (IOException e) {
+                    broken = true;
+                    throw e;
+                }
             }
 
             @Override

@@ -1,5 +1,6 @@
 package io.serviceregistry.spring.internal;
 
+import io.serviceregistry.client.balance.ConnectFailures;
 import java.util.Map;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
@@ -65,7 +66,7 @@ final class ServletGatewayFailover implements LoadBalancerLifecycle<Object, Obje
                 services.report(instance, HttpFailures.isUnavailable(response.statusCode()));
                 return response;
             } catch (RuntimeException failure) {
-                if (HttpFailures.isTransportFailure(failure)) {
+                if (!body.isBroken() && ConnectFailures.isTransportFailure(failure)) {
                     services.report(instance, true);
                 }
                 call.setChosen(instance);
