@@ -18,7 +18,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +44,11 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Mono;
 
 /** Tests where the calls of an application go. The interoperability trial {@code starter} covers OpenFeign and Gateway. */
 @ServiceRegistryTest
@@ -135,6 +139,46 @@ class LoadBalancingClusterTest {
             response.cancel(true);
         }
         assertThat(received).filteredOn("b"::equals).hasSize(5);
+    }
+
+    @Test
+    void aBodyThatAFailedAttemptHasConsumedIsNotSentEmpty() {
+        Stream.of("a", "b").forEach(id -> serve(spec("consumed", id)));
+        servers.get("a").stop(0);
+        WebClient client = application
+                .getBean("reactive", WebClient.Builder.class)
+                .clone()
+                .clientConnector(new JdkClientHttpConnector())
+                .build();
+
+        Stream<String> responses = Stream.generate(() -> client.post()
+                .uri("http://consumed/")
+                .body(Mono.fromSupplier(new ArrayDeque<>(List.of("body"))::poll), String.class)
+                .retrieve()
+                .bodyToMono(String.class)
+                .onErrorReturn("failed")
+                .block(TIMEOUT));
+
+        assertThat(responses.limit(4)).containsOnly("b:body", "failed");
+    }
+
+    @Test
+    void aMissingUploadEjectsNoInstance() {
+        Stream.of("a", "b").forEach(id -> serve(spec("missing", id)));
+        RestClient client = application
+                .getBean("client", RestClient.Builder.class)
+                .clone()
+                .requestInterceptor((request, body, next) -> {
+                    throw new NoSuchFileException("upload");
+                })
+                .build();
+        for (int i = 0; i < 12; i++) {
+            assertThatThrownBy(
+                            () -> client.get().uri("http://missing/").retrieve().body(String.class))
+                    .hasRootCauseInstanceOf(NoSuchFileException.class);
+        }
+
+        assertThat(post("client", "missing", 4)).containsOnly("a:body", "b:body");
     }
 
     @Test
