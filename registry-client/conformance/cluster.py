@@ -36,7 +36,8 @@ class Cluster:
     def __init__(self, size: int = len(NODES)) -> None:
         ctl = CHECKOUT / "registry-cli/bin/registryctl"
         execute(ctl, "certs", "init", CERTS, "--cluster", "test", *(f"{node}=127.0.0.1" for node in NODES))
-        execute(ctl, "certs", "client", CERTS, "app")
+        for workload in "app", "stranger":
+            execute(ctl, "certs", "client", CERTS, workload)
         self.token_file, digest = new_token("root")
         (WORK / "operators").write_text(f"root {digest}\n")
         self.ports = {node: {name: free_port() for name in ("grpc", "http", "raft", "peer")} for node in NODES[:size]}

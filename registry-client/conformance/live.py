@@ -18,6 +18,11 @@ def scenario(function: Scenario) -> Scenario:
     return function
 
 
+def authorize_the_certificate(space: Namespace) -> None:
+    rules = [{"verbs": ["discover", "register"], "namespace": "*", "service": "*"}]
+    space.cluster.api("POST", "/v1/grants", who="spiffe://test/workload/app", rules=rules)
+
+
 @scenario
 def an_instance_is_registered_updated_restored_and_removed(space: Namespace) -> None:
     name, owner, reader = "a/b?+%", space.connect(), space.connect()
@@ -131,13 +136,29 @@ def a_client_recovers_from_a_denial(space: Namespace) -> None:
 
 @scenario
 def both_sides_verify_certificates(space: Namespace) -> None:
-    rules = [{"verbs": ["discover"], "namespace": "*", "service": "*"}]
-    space.cluster.api("POST", "/v1/grants", who="spiffe://test/workload/app", rules=rules)
+    authorize_the_certificate(space)
     space.add("a")
     cert, key = CERTS / "app/client.pem", CERTS / "app/client.key"
     equal(space.connect(token_file=None, cert_file=cert, key_file=key)("lookup", service="orders"), ["a"])
     assert space.connect(token_file=None).error("lookup", service="orders")
     assert "certificate" in space.connect(ca_file=cert).error("lookup", service="orders")
+
+
+@scenario
+def a_denied_certificate_can_be_replaced(space: Namespace) -> None:
+    def install(workload: str) -> None:
+        parts = [(CERTS / workload / name).read_text() for name in ("client.pem", "client.key")]
+        (staged := file.with_suffix(".new")).write_text("".join(parts))
+        staged.replace(file)
+
+    file = WORK / f"{space.name}.pem"
+    authorize_the_certificate(space)
+    install("stranger")
+    client = space.connect(space.proxies()[:1], token_file=None, cert_file=file, key_file=file)
+    client.register(id=space.name)
+    eventually(lambda: space.driver.process.printed(space.name, "workload/stranger"))
+    install("app")
+    client.await_state("registered")
 
 
 @scenario

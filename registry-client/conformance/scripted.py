@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import contextlib
 import os
+import resource
+import signal
 import time
 from collections.abc import Callable
 
-from harness import PATIENCE, WORK, Json, equal, eventually, free_port, throughout
+from harness import PATIENCE, WORK, Json, equal, eventually, throughout
 from scripted_nodes import HEADER, LEASE, Request, ScriptedNodes, instance
 from sessions import URI, Driver, Session
 
@@ -69,6 +71,22 @@ def token_files_are_reread_in_any_encoding(client: Session, nodes: ScriptedNodes
         lookup = client.start("lookup", service="orders")
         (request := nodes.expect("GET")).respond(instances=[])
         equal((request.headers["authorization"], lookup.result(PATIENCE)), (f"Bearer {token}", []))
+
+
+@fast
+def a_token_file_is_read_again_after_a_failed_read(client: Session, nodes: ScriptedNodes) -> None:
+    (file := WORK / client.name).write_text("old")
+    driver = Driver(client.driver.language, client.driver.command)
+    Session(driver, urls=nodes.urls, token_file=file).register(ttl=1)
+    request = nodes.expect("POST")
+    limits = resource.prlimit(driver.process.pid, resource.RLIMIT_NOFILE)
+    resource.prlimit(driver.process.pid, resource.RLIMIT_NOFILE, (3, limits[1]))
+    file.write_text("rotated")
+    request.respond(lease_id=LEASE, ttl_millis="1000")
+    eventually(lambda: driver.process.printed(str(file), "previous"))
+    resource.prlimit(driver.process.pid, resource.RLIMIT_NOFILE, limits)
+    eventually(lambda: nodes.expect("POST").headers["authorization"], "Bearer rotated")
+    driver.process.kill()
 
 
 @fast
@@ -291,35 +309,6 @@ def five_failures_eject_at_most_half(client: Session, nodes: ScriptedNodes) -> N
 
 
 @fast
-def a_call_is_repeated_only_if_it_was_not_sent(client: Session, nodes: ScriptedNodes) -> None:
-    servers = ScriptedNodes(2)
-    uris = [*servers.urls, f"http://127.0.0.1:{free_port()}"]
-    stream = watch(client, nodes, *(instance(str(number), uri=uri) for number, uri in enumerate(uris)))
-    for _ in uris:
-        call = client.start("call", body="42")
-        (request := servers.expect("POST")).send(200, "done")
-        equal((request.body, call.result(PATIENCE)), (42, "done"))
-    for _ in uris:
-        call = client.start("call", body="42")
-        servers.expect("POST").close()
-        assert call.exception(PATIENCE) and servers.requests.empty()
-    stream.close()
-
-
-@fast
-def calls_eject_an_instance_that_fails_but_not_one_that_responds(client: Session, nodes: ScriptedNodes) -> None:
-    servers = ScriptedNodes(4)
-    watch(client, nodes, *(instance(str(number), uri=uri) for number, uri in enumerate(servers.urls)))
-    for _ in range(30):
-        call = client.start("call", body="42")
-        if (request := servers.expect("POST")).node:
-            request.send({1: 503, 2: 404, 3: 500}[request.node], "")
-        request.close()
-        assert call.exception(PATIENCE)
-    equal(client("choose", count=4), {"2": 2, "3": 2})
-
-
-@fast
 def python_fork_restarts_views_and_leaves_registrations(client: Session, nodes: ScriptedNodes) -> None:
     register(client, nodes, ttl=600)
     parent = watch(client, nodes, instance("a"))
@@ -357,6 +346,18 @@ def a_view_leaves_a_silent_node(client: Session, nodes: ScriptedNodes) -> None:
     first = watch(client, nodes, instance("a"))
     second = nodes.expect("GET")
     assert second.node != first.node and second.time - first.time > 14
+
+
+@slow
+def a_view_is_stale_as_soon_as_a_pause_ends(client: Session, nodes: ScriptedNodes) -> None:
+    driver = Driver(client.driver.language, client.driver.command)
+    watch(paused := Session(driver, urls=nodes.urls), nodes, instance("a"))
+    driver.process.send_signal(signal.SIGSTOP)
+    throughout(16, nodes.requests.empty)
+    stale = paused.start("stale")
+    driver.process.send_signal(signal.SIGCONT)
+    equal(stale.result(PATIENCE), True)
+    driver.process.kill()
 
 
 @slow

@@ -9,10 +9,11 @@ import socket
 import threading
 import time
 from collections.abc import Callable
+from concurrent.futures import Future
 from http.client import parse_headers
 from typing import Any
 
-from harness import PATIENCE, Json, cleanup, equal
+from harness import PATIENCE, Json, cleanup, equal, eventually
 from sessions import URI
 
 LEASE = str(2**53 + 1)  # not representable as a double
@@ -44,7 +45,13 @@ class Request:
         with connection.makefile("rb") as stream:
             self.method, self.path, _ = stream.readline().decode().split()
             self.headers = parse_headers(stream)
-            self.body = json.loads(stream.read(int(self.headers.get("content-length", 0))) or "{}")
+            content = stream.read(int(self.headers.get("content-length", 0)))
+            while "transfer-encoding" in self.headers and (chunk := stream.read(int(stream.readline(), 16) + 2)[:-2]):
+                content += chunk
+        try:
+            self.body = json.loads(content or "{}")
+        except ValueError:  # a truncated upload
+            self.body = content
 
     def send(self, status: int, text: str) -> None:
         close = "" if self.after_response else "connection: close\r\n"
@@ -105,6 +112,11 @@ class ScriptedNodes:
             raise AssertionError(f"expected a {method} request, but got none") from None
         equal(request.method, method or request.method)
         return request
+
+    def expect_before(self, call: Future[Any]) -> Request | None:
+        """Returns the next request, or None if the call ends without one."""
+        eventually(lambda: call.done() or not self.requests.empty())
+        return None if self.requests.empty() else self.expect()
 
     def keep_alive(self, request: Request) -> Request:
         """Keeps the connection of a request open after its response, and accepts another request on it."""

@@ -13,7 +13,11 @@ with at most one registration and one view. Times are in seconds.
     stale      returns true if the view is not connected
     lookup     service, selector; returns ids
     choose     count, failing (ids whose calls fail), hanging (an id without results); returns the count for each id
-    call       body; sends an HTTP request to the watched service "orders", and returns the response (not for Java)
+    call       sends an HTTP request to the watched service "orders" in the way of the guide, and returns the response
+               body; stream (sends the body as a stream that can be read once); header (the value of a header);
+               timeout (a deadline around the call, such as a context or a signal)
+    call_function  the same with a function that is passed to the library's `call` (not for Go)
+               body; stream; once (forbids repeating the function); throw (it throws an error with the text "unknown")
     measure    count; returns the nanoseconds per choice (not for Java)
     close
 """

@@ -1,6 +1,7 @@
 import com.google.gson.FieldNamingPolicy;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.google.gson.annotations.SerializedName;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
@@ -13,9 +14,18 @@ import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.balance.BalancedCall;
 import io.serviceregistry.client.balance.Balancer;
 import io.serviceregistry.client.balance.Choice;
 import io.serviceregistry.client.balance.PanicRule;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,6 +34,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Scanner;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /** Drives the Java client. ../sessions.py describes the commands. Each object is one session. */
 public final class ConformanceDriver {
@@ -31,16 +42,23 @@ public final class ConformanceDriver {
             .setFieldNamingPolicy(FieldNamingPolicy.LOWER_CASE_WITH_UNDERSCORES)
             .create();
 
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
     record Command(int number, String session, String name, Arguments args) {}
 
     static final class Arguments {
         List<String> addresses;
         String namespace, tokenFile, caFile, certFile, keyFile, service, uri, id, hanging;
-        String zone = "", selector = "", failing = "";
+        String zone = "", selector = "", failing = "", body = "", header = "";
         Set<String> tags = Set.of();
         Map<String, String> metadata = Map.of();
         ReportedStatus status;
-        int ttl = 15, weight, warmup, count;
+        int ttl = 15, weight, warmup, count, timeout = 60;
+        boolean stream, once;
+
+        @SerializedName("throw")
+        boolean throwsUnknown;
     }
 
     private volatile String namespace;
@@ -62,12 +80,12 @@ public final class ConformanceDriver {
     private Map<String, Object> reply(Command command) {
         try {
             return Map.of("number", command.number(), "result", execute(command.name(), command.args()));
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             return Map.of("number", command.number(), "error", e.toString());
         }
     }
 
-    private Object execute(String name, Arguments a) {
+    private Object execute(String name, Arguments a) throws Exception {
         switch (name) {
             case "connect" -> connect(a);
             case "register" -> register(a);
@@ -84,7 +102,7 @@ public final class ConformanceDriver {
         return "";
     }
 
-    private Object query(String name, Arguments a) {
+    private Object query(String name, Arguments a) throws Exception {
         return switch (name) {
             case "state" -> state();
             case "instances" -> ids(view.current().all());
@@ -93,6 +111,7 @@ public final class ConformanceDriver {
                 ids(client.discover(ServiceQuery.of(a.service).inNamespace(namespace).withSelector(a.selector))
                         .instances());
             case "choose" -> choose(a);
+            case "call", "call_function" -> call(a);
             default -> throw new IllegalArgumentException(name);
         };
     }
@@ -150,6 +169,23 @@ public final class ConformanceDriver {
             }
         }
         return counts;
+    }
+
+    private String call(Arguments a) throws Exception {
+        InputStream stream = new ByteArrayInputStream(a.body.getBytes(StandardCharsets.UTF_8));
+        BalancedCall<String, Exception> send = choice -> {
+            if (a.throwsUnknown) {
+                throw new IllegalStateException("unknown");
+            }
+            HttpRequest request = HttpRequest.newBuilder(URI.create(choice.endpoint().uri()))
+                    .header("note", a.header)
+                    .POST(a.stream ? BodyPublishers.ofInputStream(() -> stream) : BodyPublishers.ofString(a.body))
+                    .build();
+            return HTTP.sendAsync(request, BodyHandlers.ofString())
+                    .get(a.timeout, TimeUnit.SECONDS)
+                    .body();
+        };
+        return a.once ? balancer.callOnce(send) : balancer.call(send);
     }
 
     private static List<String> ids(List<Instance> instances) {

@@ -24,6 +24,9 @@ type arguments struct {
 	CertFile      string `json:"cert_file"`
 	KeyFile       string `json:"key_file"`
 	Status        registry.Status
+	Header        string
+	Stream        bool
+	Timeout       time.Duration // in seconds
 	Metadata      map[string]string
 	Weight, Count int
 	TTL, Warmup   time.Duration // in seconds
@@ -90,7 +93,7 @@ func (s *session) execute(ctx context.Context, name string, a arguments) (result
 	case "choose":
 		return s.choose(a)
 	case "call":
-		return s.call(a.Body)
+		return s.call(a)
 	case "measure":
 		start := time.Now()
 		for range a.Count {
@@ -121,14 +124,19 @@ func (s *session) choose(a arguments) (map[string]int, error) {
 	return counts, nil
 }
 
-func (s *session) call(body string) (text string, err error) {
-	client := &http.Client{Transport: s.view.Transport(nil)}
-	var resp *http.Response
-	if body == "" {
-		resp, err = client.Get("http://orders/")
-	} else {
-		resp, err = client.Post("http://orders/", "text/plain", strings.NewReader(body))
+func (s *session) call(a arguments) (string, error) {
+	method, body := "POST", io.Reader(strings.NewReader(a.Body))
+	if a.Body == "" {
+		method = "GET"
+	} else if a.Stream {
+		body = io.MultiReader(body)
 	}
+	req, err := http.NewRequest(method, "http://orders/", body)
+	if err != nil {
+		return "", err
+	}
+	req.Header.Set("Note", a.Header)
+	resp, err := (&http.Client{Transport: s.view.Transport(nil), Timeout: a.Timeout * time.Second}).Do(req)
 	if err != nil {
 		return "", err
 	}

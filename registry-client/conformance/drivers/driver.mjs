@@ -1,8 +1,16 @@
 // Drives the Node.js library. ../sessions.py describes the commands.
+import {once} from 'node:events';
+import {request as httpRequest} from 'node:http';
 import {createInterface} from 'node:readline';
+import {Readable} from 'node:stream';
+import {text} from 'node:stream/consumers';
 import {Client} from '../../node/index.js';
 
 const logger = {info() {}, warn: console.warn};
+
+async function* chunks(body) {
+  for (let start = 0; start < body.length; start += 1000) yield Buffer.from(body.slice(start, start + 1000));
+}
 
 class Session {
   /** @type {Client} */ client = Object();
@@ -39,10 +47,23 @@ class Session {
     return counts;
   }
 
-  async call({body}) {
-    const response = await this.view.fetch('/', {method: body ? 'POST' : 'GET', body});
+  async call({body, stream, header = '', timeout}) {
+    const init = {method: body ? 'POST' : 'GET', body: stream ? chunks(body) : body, headers: {note: header}};
+    const response = await this.view.fetch('/', {...init, signal: timeout && AbortSignal.timeout(timeout * 1000)});
     if (!response.ok) throw new Error(`HTTP ${response.status}: ${await response.text()}`);
     return response.text();
+  }
+
+  async call_function({body, stream, once: onlyOnce, throw: throws}) {
+    const source = stream && Readable.from(chunks(body));
+    const send = async ({uri}) => {
+      if (throws) throw new Error('unknown');
+      const request = httpRequest(uri, {method: 'POST'});
+      if (source) source.pipe(request);
+      else request.end(body);
+      return (await once(request, 'response'))[0];
+    };
+    return text(await this.view.call(send, {repeat: !onlyOnce}));
   }
 
   measure({count}) {
