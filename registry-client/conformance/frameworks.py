@@ -48,6 +48,7 @@ from harness import (
     concurrently,
     equal,
     eventually,
+    execute,
     free_port,
     report,
     results,
@@ -73,10 +74,29 @@ def hang_up(process: Process) -> None:
     process.send_signal(signal.SIGHUP)
 
 
+def npm_install(*packages: str) -> Callable[[Path], object]:
+    options = ["--install-links", "--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"]
+    return lambda directory: execute("npm", "install", "--prefix", directory, *options, LIBRARIES / "node", *packages)
+
+
+def reload_pm2(process: Process) -> None:
+    execute("./pm2", process.pid, cwd=WORK / "pm2")
+
+
+def go_build(directory: Path) -> None:
+    execute("go", "build", "-o", directory / "proxy", cwd=LIBRARIES / "conformance/applications/go")
+
+
+NEST = [f"@nestjs/{name}" for name in ("common@11", "core@11", "platform-express@11", "axios@4")]
+
 APPLICATIONS = [
     Application("django-uwsgi", "django", [sys.executable, "serve.py"], reload=hang_up),
     Application("django-gevent", "django", ["gunicorn", "--worker-class=gevent", "--preload", "patched:application"]),
     Application("fastapi", "fastapi", ["gunicorn", "--worker-class=uvicorn.workers.UvicornWorker", "relay:app"]),
+    Application("fastify", "node", ["node", "fastify.mjs"], npm_install("fastify@5")),
+    Application("nestjs", "node", ["node", "nest.mjs"], npm_install(*NEST, "axios@1", "reflect-metadata", "rxjs@7")),
+    Application("pm2", "node", ["./pm2"], npm_install("express@5", "pm2@7"), reload_pm2),
+    Application("go-proxy", "go", ["./proxy"], go_build),
 ]
 
 
