@@ -22,6 +22,12 @@ public final class HealthCheckEngine implements AutoCloseable {
     /** Maximum number of concurrent probes, each using a socket. Further probes are queued, and their timeout starts when they run. */
     public static final int MAX_CONCURRENT_PROBES = 2_048;
 
+    /**
+     * Maximum time for which a check relies on a result that cannot be renewed, because of a failure of the checker or of DNS. Longer than
+     * most such failures, which say nothing about the service.
+     */
+    public static final Duration MAX_RESULT_AGE = Duration.ofMinutes(10);
+
     private final EventLoopGroup loops;
     private final ProbeHostResolver resolver;
     private final ProbeConnector connector;

@@ -1,21 +1,25 @@
 package io.serviceregistry.checks;
 
 import io.netty.util.NetUtil;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * Resolves host names with the system resolver, including its hosts file and search domains. Each blocking lookup runs on its own thread,
- * so an unresponsive name server does not delay other names.
+ * so an unresponsive name server does not delay other names. Thread-safe.
  */
 final class ProbeHostResolver {
     /** A blocking name lookup, like {@link InetAddress#getAllByName}. */
@@ -23,54 +27,58 @@ final class ProbeHostResolver {
         InetAddress[] resolve(String host) throws UnknownHostException;
     }
 
-    private static final long SLOW_MILLIS = 250;
+    /** How long a probe waits for a lookup before it uses the last addresses. */
+    private static final Duration SLOW_AFTER = Duration.ofMillis(250);
+
     private static final int MAX_THREADS = 128; // beyond this, a probe is skipped and has no result
 
+    /**
+     * The shortest timeout that resolv.conf can set. A lookup that took this long may have reached no name server even if it reports an
+     * unknown name, because glibc reports the error of the last source in nsswitch.conf, such as {@code myhostname}.
+     */
+    private static final long MIN_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The English texts of {@code EAI_NONAME} and {@code EAI_NODATA} in glibc and musl. */
+    private static final List<String> NO_ADDRESS_TEXTS = List.of(
+            "Name or service not known",
+            "No address associated with hostname",
+            "Name does not resolve",
+            "Name has no usable address");
+
+    /** Makes each malformed name unique in this JVM, whose cache would otherwise answer without the text of the error. */
+    private static final AtomicLong MALFORMED_NAMES = new AtomicLong();
+
     private final Resolver resolver;
+    private final LongSupplier nanos;
+    private final Duration slowAfter;
     private final ExecutorService threads;
-    private final Map<String, CompletableFuture<List<InetAddress>>> inFlight = new ConcurrentHashMap<>();
+
+    /** The hosts that are in use, keyed by their own {@code name} object. */
+    private final Map<String, WeakReference<Host>> hosts = new WeakHashMap<>();
 
     ProbeHostResolver(ThreadFactory factory, Resolver resolver) {
+        this(factory, resolver, System::nanoTime, SLOW_AFTER);
+    }
+
+    ProbeHostResolver(ThreadFactory factory, Resolver resolver, LongSupplier nanos, Duration slowAfter) {
+        this.slowAfter = slowAfter;
         this.resolver = resolver;
+        this.nanos = nanos;
         threads = new ThreadPoolExecutor(0, MAX_THREADS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     }
 
-    Host host(String name) {
-        return new Host(name);
-    }
-
-    /** The target host of a health check. Reuses its last addresses if a lookup is slow or fails, to survive a DNS outage. */
-    final class Host {
-        private final String name;
-        private volatile List<InetAddress> last = List.of();
-
-        private Host(String name) {
-            this.name = name;
-        }
-
-        CompletableFuture<List<InetAddress>> addresses() {
-            CompletableFuture<List<InetAddress>> lookup = addressesOf(name).thenApply(found -> {
-                if (!found.isEmpty()) {
-                    last = found;
-                }
-                return last;
-            });
-            return last.isEmpty() ? lookup : lookup.copy().completeOnTimeout(last, SLOW_MILLIS, TimeUnit.MILLISECONDS);
-        }
-    }
-
     /**
-     * Returns the addresses of a host, or an empty list if it is unknown.
-     *
-     * @throws RejectedExecutionException if too many lookups are in progress
+     * Returns the host that all checks of a name share. The JVM caches a failure without its cause, so only one of their lookups may learn
+     * that the name no longer exists.
      */
-    private CompletableFuture<List<InetAddress>> addressesOf(String host) {
-        if (isAddress(host)) {
-            return CompletableFuture.completedFuture(resolve(host)); // an IP literal is parsed without blocking
+    synchronized Host host(String name) {
+        WeakReference<Host> known = hosts.remove(name);
+        Host host = known == null ? null : known.get();
+        if (host == null) {
+            host = new Host(name);
         }
-        CompletableFuture<List<InetAddress>> lookup =
-                inFlight.computeIfAbsent(host, name -> CompletableFuture.supplyAsync(() -> resolve(name), threads));
-        return lookup.whenComplete((addresses, failure) -> inFlight.remove(host, lookup));
+        hosts.put(host.name, new WeakReference<>(host));
+        return host;
     }
 
     static boolean isAddress(String host) {
@@ -81,11 +89,84 @@ final class ProbeHostResolver {
         threads.shutdownNow();
     }
 
-    private List<InetAddress> resolve(String host) {
+    /**
+     * Returns true if the resolver has answered that a name has no address, and false if it has failed or the cause is unknown. The JDK
+     * reports the cause only as the text of {@code gai_strerror}, which depends on the C library and the locale. A name with an empty label
+     * yields the local text for an unknown name, without a query to a name server.
+     */
+    private boolean isNegativeAnswer(String host, UnknownHostException failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (NO_ADDRESS_TEXTS.stream().anyMatch(message::endsWith)) {
+            return true;
+        }
+        String malformed = "unknown.." + MALFORMED_NAMES.incrementAndGet() + ".invalid";
         try {
-            return List.of(resolver.resolve(host));
-        } catch (UnknownHostException e) {
-            return List.of();
+            var unused = resolver.resolve(malformed);
+            return false;
+        } catch (UnknownHostException unknown) {
+            return message.equals(String.valueOf(unknown.getMessage()).replace(malformed, host));
+        }
+    }
+
+    /**
+     * The target host of health checks. To survive a DNS outage, it reuses its last addresses while lookups are slow or fail, for at most
+     * {@link HealthCheckEngine#MAX_RESULT_AGE}. It forgets them if the name no longer exists, because another service may get them.
+     */
+    final class Host {
+        private final String name;
+        private List<InetAddress> last = List.of();
+        private CompletableFuture<List<InetAddress>> lookup = CompletableFuture.completedFuture(List.of());
+
+        /** True if no lookup has started since the last successful one. Otherwise the first started at {@link #unconfirmedSinceNanos}. */
+        private boolean confirmed;
+
+        private long unconfirmedSinceNanos;
+
+        private Host(String name) {
+            this.name = name;
+        }
+
+        /**
+         * Returns the addresses of the host, or an empty list if it is unknown.
+         *
+         * @throws java.util.concurrent.RejectedExecutionException if too many lookups are in progress
+         */
+        synchronized CompletableFuture<List<InetAddress>> addresses() {
+            if (isAddress(name)) {
+                return CompletableFuture.completedFuture(resolve()); // an IP literal is parsed without blocking
+            }
+            if (confirmed) {
+                confirmed = false;
+                unconfirmedSinceNanos = nanos.getAsLong();
+            } else if (nanos.getAsLong() - unconfirmedSinceNanos >= HealthCheckEngine.MAX_RESULT_AGE.toNanos()) {
+                last = List.of();
+            }
+            if (lookup.isDone()) {
+                lookup = CompletableFuture.supplyAsync(this::resolve, threads);
+            }
+            return last.isEmpty()
+                    ? lookup.copy()
+                    : lookup.copy().completeOnTimeout(last, slowAfter.toMillis(), TimeUnit.MILLISECONDS);
+        }
+
+        private List<InetAddress> resolve() {
+            long startNanos = nanos.getAsLong();
+            try {
+                return onAnswer(List.of(resolver.resolve(name)));
+            } catch (UnknownHostException e) {
+                boolean quick = nanos.getAsLong() - startNanos < MIN_TIMEOUT_NANOS;
+                return quick && !last().isEmpty() && isNegativeAnswer(name, e) ? onAnswer(List.of()) : last();
+            }
+        }
+
+        private synchronized List<InetAddress> onAnswer(List<InetAddress> addresses) {
+            last = addresses;
+            confirmed = true;
+            return addresses;
+        }
+
+        private synchronized List<InetAddress> last() {
+            return last;
         }
     }
 }

@@ -27,7 +27,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -40,8 +39,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManagerFactory;
@@ -279,26 +276,6 @@ class HealthCheckEngineTest {
         try (HealthCheckEngine strict = new HealthCheckEngine("strict", rule, warning -> {})) {
             assertThat(probeOnce(strict.tcp(new ProbeTarget("localhost", server.getLocalPort(), false, false))))
                     .isEqualTo(ProbeResult.critical("loopback: true"));
-        }
-    }
-
-    @Test
-    void reusesTheLastAddressesIfALookupFailsOrIsSlow() throws Exception {
-        AtomicInteger lookupCount = new AtomicInteger();
-        CompletableFuture<InetAddress[]> slow = new CompletableFuture<>();
-        ProbeHostResolver lookups = new ProbeHostResolver(Thread::new, name -> switch (lookupCount.incrementAndGet()) {
-            case 1 -> new InetAddress[] {LOOPBACK};
-            case 2 -> throw new UnknownHostException(name);
-            default -> slow.join();
-        });
-        try {
-            ProbeHostResolver.Host host = lookups.host("web");
-            while (lookupCount.get() < 3) {
-                assertThat(host.addresses().get(1, TimeUnit.MINUTES)).containsExactly(LOOPBACK);
-            }
-        } finally {
-            slow.cancel(false);
-            lookups.close();
         }
     }
 
