@@ -13,4 +13,9 @@ public interface HealthProber {
      *     that local resources prevented the attempt
      */
     CompletableFuture<ProbeResult> probe();
+
+    /** Returns true if the check keeps its status while probes are skipped, even beyond {@link HealthCheckEngine#MAX_RESULT_AGE}. */
+    default boolean keepsStatusIfSkipped() {
+        return false;
+    }
 }

@@ -18,6 +18,10 @@ public final class PeriodicHealthCheck implements AutoCloseable {
     /** Duration from which a failed probe is a miss even without a timeout. An unreachable host in the same subnet takes three seconds. */
     private static final long SLOW_NANOS = Duration.ofSeconds(1).toNanos();
 
+    private static final ProbeResult SKIPPED =
+            ProbeResult.critical("the checker has lacked the resources for a probe for "
+                    + HealthCheckEngine.MAX_RESULT_AGE.toMinutes() + " minutes");
+
     private final ProbeScheduler scheduler;
     private final HealthProber prober;
     private final ProbeGroup group;
@@ -33,6 +37,9 @@ public final class PeriodicHealthCheck implements AutoCloseable {
 
     private long startedNanos;
     private boolean first = true;
+
+    /** The time of the first of the consecutive probes that were skipped, or null if the last probe had a result. */
+    private @Nullable Long skippedSinceNanos;
     /** The timer of the next probe, or the probe in progress. */
     private @Nullable Future<?> pending;
 
@@ -92,7 +99,10 @@ public final class PeriodicHealthCheck implements AutoCloseable {
             if (closed || probe.isCancelled()) {
                 return;
             }
-            if (result != null) {
+            if (result == null) {
+                onSkipped();
+            } else {
+                skippedSinceNanos = null;
                 boolean report = meetsThreshold(result);
                 updateBackoff(result);
                 if (report) {
@@ -101,6 +111,18 @@ public final class PeriodicHealthCheck implements AutoCloseable {
             }
             probeAt(startedNanos + (!critical && consecutive > 0 ? retryGapNanos : gapNanos));
         });
+    }
+
+    /** Makes the check critical if it has had no result for too long. */
+    private void onSkipped() {
+        if (skippedSinceNanos == null) {
+            skippedSinceNanos = scheduler.nowNanos();
+        } else if (scheduler.nowNanos() - skippedSinceNanos >= HealthCheckEngine.MAX_RESULT_AGE.toNanos()
+                && !prober.keepsStatusIfSkipped()) {
+            critical = true;
+            consecutive = 0;
+            notifyListener(SKIPPED);
+        }
     }
 
     private CompletableFuture<ProbeResult> startProbe() {

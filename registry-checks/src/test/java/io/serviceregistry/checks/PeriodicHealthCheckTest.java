@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,41 @@ class PeriodicHealthCheckTest {
         start(results(GOOD, BAD, ProbeResult.warning("busy"), GOOD), ProbeStatus.CRITICAL);
         advance(INTERVAL.multipliedBy(10));
         assertThat(reported).containsExactly(BAD, GOOD);
+    }
+
+    @Test
+    void aCheckWhoseProbesStaySkippedIsCriticalUntilTheyRunAgain() {
+        AtomicReference<HealthProber> prober = new AtomicReference<>(results(GOOD));
+        start(() -> prober.get().probe(), ProbeStatus.PASSING);
+        advance(HealthCheckEngine.MAX_RESULT_AGE);
+        assertThat(reported).containsExactly(GOOD);
+
+        advance(INTERVAL.multipliedBy(2));
+        assertThat(reported).last().extracting(ProbeResult::health).isEqualTo(ProbeStatus.CRITICAL);
+
+        prober.set(results(GOOD, GOOD));
+        advance(INTERVAL.multipliedBy(10));
+        assertThat(reported).last().isEqualTo(GOOD);
+    }
+
+    @Test
+    void aProberCanKeepTheStatusWhileItsProbesAreSkipped() {
+        HealthProber skipping = results(GOOD);
+        start(
+                new HealthProber() {
+                    @Override
+                    public CompletableFuture<ProbeResult> probe() {
+                        return skipping.probe();
+                    }
+
+                    @Override
+                    public boolean keepsStatusIfSkipped() {
+                        return true;
+                    }
+                },
+                ProbeStatus.PASSING);
+        advance(HealthCheckEngine.MAX_RESULT_AGE.plusMinutes(1));
+        assertThat(reported).containsExactly(GOOD);
     }
 
     @Test

@@ -1,9 +1,11 @@
 package io.serviceregistry.node.health;
 
+import io.serviceregistry.checks.HealthCheckEngine;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A passing or warning result is accepted directly. A critical result may be caused by the owner itself, so a second node probes, and
  * <em>its</em> result counts. This also applies while the check is critical, so an owner with a broken network can neither mark an instance
- * unhealthy nor keep it so. If no second node responds, the status is unchanged.
+ * unhealthy nor keep it so. If no second node responds, the status is unchanged for {@link HealthCheckEngine#MAX_RESULT_AGE}, and the
+ * owner's result counts after that.
  */
 final class CheckStatusReconciler {
     /**
@@ -56,6 +59,9 @@ final class CheckStatusReconciler {
 
     private long nextOutputAtNanos;
 
+    /** The time of the first of the consecutive confirmation requests that have had no result, or null if there is none. */
+    private @Nullable Long unconfirmedSinceNanos;
+
     CheckStatusReconciler(HealthCheckDefinition check, ClusterAccess cluster, Clock clock) {
         this.check = check;
         this.cluster = cluster;
@@ -71,6 +77,7 @@ final class CheckStatusReconciler {
         own = result;
         if (!isCritical(result)) {
             overruled = false;
+            unconfirmedSinceNanos = null;
             consecutive = 0;
             if (confirmation != null) {
                 confirmation.complete(result);
@@ -102,8 +109,18 @@ final class CheckStatusReconciler {
     }
 
     private CompletableFuture<ProbeResult> confirm(ProbeResult result) {
+        long sinceNanos = Objects.requireNonNullElseGet(unconfirmedSinceNanos, clock::monotonicNanos);
+        unconfirmedSinceNanos = sinceNanos;
         confirmation = cluster.confirm(check, result, !isReplicatedCritical()).copy();
-        return confirmation;
+        return confirmation
+                .thenApply(second -> {
+                    unconfirmedSinceNanos = null;
+                    return second;
+                })
+                .exceptionallyCompose(
+                        failure -> clock.monotonicNanos() - sinceNanos >= HealthCheckEngine.MAX_RESULT_AGE.toNanos()
+                                ? CompletableFuture.completedFuture(result)
+                                : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<Void> onConfirmation(ProbeResult second) {

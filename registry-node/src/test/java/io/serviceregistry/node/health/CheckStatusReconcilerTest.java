@@ -2,6 +2,7 @@ package io.serviceregistry.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.checks.HealthCheckEngine;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.util.ArrayDeque;
@@ -44,6 +45,25 @@ class CheckStatusReconcilerTest {
     }
 
     @Test
+    void acceptsItsOwnFailureIfNoNodeConfirmsItForTooLong() {
+        failWithSecondResults(GOOD);
+        clock.advance(HealthCheckEngine.MAX_RESULT_AGE);
+        failWithoutConfirmation();
+        check.onResult(GOOD);
+        clock.advance(HealthCheckEngine.MAX_RESULT_AGE);
+        failWithoutConfirmation();
+        assertThat(reported)
+                .as("each response and each success restarts the time")
+                .isEmpty();
+
+        clock.advance(HealthCheckEngine.MAX_RESULT_AGE);
+        failWithoutConfirmation();
+        check.onResult(GOOD);
+
+        assertThat(reported).containsExactly(BAD, GOOD);
+    }
+
+    @Test
     void appliesThresholdsToConfirmationsIfTheOwnerIsPartitioned() {
         failWithSecondResults(GOOD, BAD, BAD, GOOD, BAD, BAD);
         assertThat(reported).isEmpty();
@@ -83,6 +103,11 @@ class CheckStatusReconcilerTest {
         clock.advance(CheckStatusReconciler.OUTPUT_UPDATE_INTERVAL);
         failWithSecondResults(other);
         assertThat(reported).containsExactly(BAD, other);
+    }
+
+    private void failWithoutConfirmation() {
+        check.onResult(BAD);
+        confirmations.remove().cancel(false);
     }
 
     private void failWithSecondResults(ProbeResult... secondOpinions) {

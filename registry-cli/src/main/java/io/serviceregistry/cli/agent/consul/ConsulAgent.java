@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.agent.consul;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.checks.HealthCheckEngine;
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
 import io.serviceregistry.cli.agent.consul.config.ConsulAgentConfig;
 import io.serviceregistry.cli.agent.consul.upstream.AgentIdentity;
@@ -59,6 +60,7 @@ public final class ConsulAgent {
     private volatile ConsulAgentConfig config;
     private volatile String address = "";
     private volatile boolean stopping;
+    private volatile long syncedNanos;
 
     private int heartbeatStatus; // confined to the heartbeat thread
     private long nextFindNanos; // confined to the finder thread
@@ -76,6 +78,7 @@ public final class ConsulAgent {
         this.clock = clock;
         this.log = log;
         this.nextFindNanos = clock.monotonicNanos();
+        this.syncedNanos = clock.monotonicNanos();
         state = new LocalConsulState(checks, upstream, upstream.consulNode(), clock);
         stateFile = new ConsulAgentStateFile(
                 options.dataDirectory().resolve("consul-node-" + state.node() + ".json"), clock);
@@ -251,6 +254,7 @@ public final class ConsulAgent {
             }
         }
         antiEntropy.sync();
+        syncedNanos = clock.monotonicNanos();
     }
 
     private void saveIfChanged() {
@@ -263,7 +267,17 @@ public final class ConsulAgent {
         }
     }
 
+    /** Sends a heartbeat, unless the sync thread is stuck, as on a hung disk: the heartbeat would keep outdated results valid. */
     private void sendHeartbeat(UpstreamNodeFinder finder) {
+        if (clock.monotonicNanos() - syncedNanos >= HealthCheckEngine.MAX_RESULT_AGE.toNanos()) {
+            if (heartbeatStatus != 0) {
+                log.accept("Consul node " + state.node()
+                        + " sends no heartbeats, because the agent cannot report check results;" + " check the disk of "
+                        + stateFile);
+            }
+            heartbeatStatus = 0;
+            return;
+        }
         String configured = options.address().isEmpty() ? config.address() : options.address();
         address = configured.isEmpty() ? finder.localAddress() : configured;
         identity.reloadToken();

@@ -29,6 +29,12 @@ record ConsulAliasProber(
         return read("catalog/node/").thenCombine(read("health/node/"), this::toResult);
     }
 
+    /** A critical status could deregister a live service during an outage of the registry, in which no caller sees this check. */
+    @Override
+    public boolean keepsStatusIfSkipped() {
+        return true;
+    }
+
     private CompletableFuture<ConsulReply> read(String path) {
         return upstream.call(UpstreamRequest.of(
                 HttpMethod.GET, path + UpstreamRequest.encode(node) + "?stale", "", credential, TIMEOUT));

@@ -84,6 +84,19 @@ final class ContainerLabelReader {
         return InstanceDefinitionSet.of(definitions, errors);
     }
 
+    /** Returns a container's definition with a critical check in place of what only Docker can report: its HEALTHCHECK, or that it runs. */
+    static InstanceDefinition withoutEngine(InstanceDefinition container) {
+        CheckKind failed = new CheckKind.FixedResult(ProbeResult.critical("the agent cannot list Docker's containers"));
+        List<CheckDefinition> checks = container.checks().isEmpty()
+                ? List.of(new CheckDefinition("docker", failed, NO_SCHEDULE, CheckStatus.CRITICAL))
+                : container.checks().stream()
+                        .map(check -> check.kind() instanceof CheckKind.FixedResult
+                                ? new CheckDefinition(check.name(), failed, check.schedule(), check.initial())
+                                : check)
+                        .toList();
+        return new InstanceDefinition(container.spec(), checks, container.location(), container.incarnation());
+    }
+
     private InstanceDefinition definition(ToLongFunction<String> incarnations) {
         String id = container.path("Id").asText();
         entry.put("id", id.substring(0, Math.min(SHORT_ID_LENGTH, id.length())));

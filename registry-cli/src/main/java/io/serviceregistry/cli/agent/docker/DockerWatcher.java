@@ -28,6 +28,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.checks.HealthCheckEngine;
 import io.serviceregistry.cli.agent.definition.InstanceDefinition;
 import io.serviceregistry.cli.agent.definition.InstanceDefinitionSet;
 import io.serviceregistry.client.InstanceKey;
@@ -36,6 +37,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every event triggers a full container listing, so lost events and reconnects need no special handling. The {@code die} event also
  * reveals restarts that are too quick to appear in a listing. While Docker is unreachable, the last listing stays in effect: containers can
- * outlive the engine, and their health checks detect failures.
+ * outlive the engine, and their health checks detect failures. The results that come from Docker itself end after a time.
  *
  * <p>Confined to its own event loop.
  */
@@ -71,6 +73,7 @@ public final class DockerWatcher implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path socket;
+    private final long maxListingAgeTicks;
     private final Consumer<InstanceDefinitionSet> listener;
     private final EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("agent-docker", true), NioIoHandler.newFactory());
@@ -80,10 +83,16 @@ public final class DockerWatcher implements AutoCloseable {
     private @Nullable Channel listing;
     private int listsDue;
     private long ticks;
+    private long listedAtTick;
 
     /** Starts watching the Docker engine at {@code socket}. The listener must not block. */
     public DockerWatcher(Path socket, Consumer<InstanceDefinitionSet> listener) {
+        this(socket, HealthCheckEngine.MAX_RESULT_AGE, listener);
+    }
+
+    DockerWatcher(Path socket, Duration maxListingAge, Consumer<InstanceDefinitionSet> listener) {
         this.socket = socket;
+        this.maxListingAgeTicks = maxListingAge.toMillis() / TICK_MILLIS;
         this.listener = listener;
         var unused = eventLoop.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -132,6 +141,14 @@ public final class DockerWatcher implements AutoCloseable {
     private void onFailure(Throwable cause) {
         String why =
                 Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
+        if (ticks - listedAtTick >= maxListingAgeTicks) {
+            known = InstanceDefinitionSet.of(
+                            known.values().stream()
+                                    .map(ContainerLabelReader::withoutEngine)
+                                    .toList(),
+                            List.of())
+                    .instances();
+        }
         listener.accept(new InstanceDefinitionSet(known, List.of("Docker at " + socket + ": " + why + "; retrying")));
     }
 
@@ -186,6 +203,7 @@ public final class DockerWatcher implements AutoCloseable {
             incarnations.update(containers);
             InstanceDefinitionSet definitions = ContainerLabelReader.read(containers, incarnations::incarnationOf);
             known = definitions.instances();
+            listedAtTick = ticks;
             listener.accept(definitions);
             var unused = context.close();
         }
