@@ -7,6 +7,7 @@ import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulReply;
 import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.client.CheckStatus;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -153,6 +154,39 @@ final class ConsulAntiEntropy {
                 syncMaintenance(service.id(), service.maintenance(), service.owner());
             }
         }
+        failUnreported();
+    }
+
+    /**
+     * Ends the good results that no owner can replace, with the agent's own permission for the node: those of a critical check whose
+     * owner the registry rejects, and those of the services that the agent does not have, and may be unable to see or remove.
+     */
+    private void failUnreported() {
+        Set<String> unreported = new HashSet<>();
+        for (LocalConsulCheck check : state.checks()) {
+            String id = check.definition.id();
+            String serviceId = check.definition.serviceId();
+            LocalConsulCheck.Result result = check.result();
+            if (!check.isKnown()
+                    || result.status() != CheckStatus.CRITICAL
+                    || !(rejected.contains("check " + id) || rejected.contains("service " + serviceId))) {
+                continue;
+            }
+            Reported last = reported.get(id);
+            if (!serviceId.isEmpty()) {
+                unreported.add(serviceId);
+            } else if ((last == null || !last.status().equals(result.statusName()))
+                    && write("the failure of check " + id, () -> catalog.update(id, result, ConsulCredential.AGENT))) {
+                onReported(id, result);
+            }
+        }
+        Supplier<ConsulReply> failOthers = () -> catalog.failAllExcept(state.services().stream()
+                .map(LocalConsulService::id)
+                .filter(id -> !unreported.contains(id))
+                .toList());
+        if (!unreported.equals(failed) && write("the list of monitored services", failOthers)) {
+            failed = unreported;
+        }
     }
 
     private boolean isRegistered(LocalConsulCheck check) {
@@ -226,6 +260,7 @@ final class ConsulAntiEntropy {
             return;
         }
         rejected.clear();
+        failed = null;
         services.keySet().removeIf(id -> !matches(state.findService(id).orElse(null), found.services.get(id)));
         checks.keySet()
                 .removeIf(id ->

@@ -60,6 +60,13 @@ final class ConsulCatalogWriter {
         return put("agent/heartbeat", "{\"TTL\":\"" + nodeTtl.toMillis() + "ms\"}", credential);
     }
 
+    /** Makes all services of the node critical except for these. Needs only the agent's permission for the node. */
+    ConsulReply failAllExcept(Collection<String> serviceIds) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        serviceIds.forEach(json.putArray("Services")::add);
+        return put("agent/monitored", json.toString(), ConsulCredential.AGENT);
+    }
+
     /** Returns true if the registry reports that the node has no service with this id. */
     boolean lacksService(String serviceId, ConsulCredential credential) {
         return get("agent/service/" + encode(serviceId), credential).status() == 404;

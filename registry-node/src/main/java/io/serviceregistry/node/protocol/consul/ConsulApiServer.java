@@ -152,6 +152,7 @@ public final class ConsulApiServer implements ProtocolServer {
                 ConsulOperation.write(put, "agent/service/maintenance/", maintenance::setForService),
                 ConsulOperation.write(put, "agent/maintenance", maintenance::setForNode),
                 ConsulOperation.write(put, "agent/heartbeat", nodes::heartbeat),
+                ConsulOperation.write(put, "agent/monitored", nodes::failUnmonitored),
                 ConsulOperation.write(put, "agent/leave", nodes::leave),
                 ConsulOperation.write(put, "catalog/register", catalog::register),
                 ConsulOperation.write(put, "catalog/deregister", catalog::deregister));

@@ -24,6 +24,7 @@ import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -69,6 +70,36 @@ record ConsulNodeHandler(
                             current.checks().stream().filter(check -> !isSerfHealth(check)))
                     .toList();
             return write(call, authorized, current.with(checks));
+        });
+    }
+
+    /**
+     * Serves {@code agent/monitored}: makes the services of the node critical, except for those that the agent lists. The permission for
+     * the node suffices, because it can already make all of them critical.
+     */
+    CompletableFuture<Void> failUnmonitored(ConsulRequest call) {
+        ConsulJsonObject body = call.body();
+        Set<String> monitored = Set.copyOf(body.texts("Services"));
+        body.requireAllRead();
+        String node = call.node().name();
+        return retrier.write(call, authorized -> {
+            List<ConsulInstance> failing = authorized
+                    .catalog()
+                    .ofNode(node)
+                    .filter(service -> service.followsNode() && !monitored.contains(service.id()))
+                    .filter(ConsulInstance::reliesOnReports)
+                    .toList();
+            if (failing.isEmpty() && authorized.mayWriteNode(node)) {
+                return completedFuture(true);
+            }
+            return registrations.forward(
+                    call.caller(),
+                    "fail the unmonitored services of the Consul node " + MessageEscaper.quote(node),
+                    () -> ConsulWriteRetrier.sequentially(
+                                    failing.stream(),
+                                    service -> registrations.update(onBehalfOf(call), null, service.unmonitored()))
+                            .thenApply(done -> true),
+                    authorized.nodePermission(node));
         });
     }
 

@@ -238,6 +238,38 @@ class ConsulNodesTest {
         assertThat(agent.instances("alpha-x")).isEmpty();
     }
 
+    @Test
+    void thePermissionForANodeEndsTheResultsOfTheServicesThatItsAgentDoesNotMonitor() {
+        String check = ",'Checks':[{'TTL':'1h','Status':'passing'},{'TTL':'1h','Status':'passing'}]";
+        agent.put(HEARTBEAT, H1);
+        agent.register("'Name':'alpha-listed'" + check, H1);
+        agent.register("'Name':'alpha-checked'" + check, H1);
+        agent.register("'Name':'alpha-plain'", H1);
+        agent.register("'Name':'alpha-probed','Check':{'TCP':'h:1','Interval':'1h','Status':'passing'}", H1);
+        agent.register("'Name':'elsewhere'");
+        enforceAccessControl();
+        String monitored = "/_node/h1/v1/agent/monitored {'Services':['alpha-listed','" + "x".repeat(70_000) + "']}";
+
+        assertThat(agent.send("PUT " + monitored, ALPHA)).startsWith("403");
+        assertThat(status("alpha-plain")).isEqualTo(EffectiveStatus.UP);
+        agent.put(monitored, OWNER);
+
+        assertThat(List.of(status("alpha-checked"), status("alpha-plain"))).containsOnly(EffectiveStatus.DOWN);
+        assertThat(List.of(status("alpha-listed"), status("alpha-probed"), status("elsewhere")))
+                .containsOnly(EffectiveStatus.UP);
+        agent.put("/_node/h1/v1/agent/check/pass/service:alpha-checked:1", ALPHA);
+        agent.put("/_node/h1/v1/agent/check/pass/service:alpha-checked:2", ALPHA);
+        agent.put("/_node/h1/v1/agent/service/register {'Name':'alpha-plain'}", ALPHA);
+        assertThat(List.of(status("alpha-checked"), status("alpha-plain"))).containsOnly(EffectiveStatus.UP);
+    }
+
+    private void enforceAccessControl() {
+        agent.node.applyAsOperator(
+                AuthFixtures.grant("owner", AuthFixtures.rule(AccessVerb.REGISTER, "h1")),
+                AuthFixtures.grant("alpha", AuthFixtures.rule(AccessVerb.REGISTER, "alpha-*")),
+                new SetClosed(true));
+    }
+
     private EffectiveStatus status(String service) {
         return agent.instances(service).get(0).status();
     }

@@ -38,6 +38,7 @@ public final class ConsulPermissionTable {
             REGISTER  HIDDEN PUT catalog/deregister {'Node':'127.0.0.1','ServiceID':'$service'}
             REGISTER  BROAD  PUT catalog/deregister {'Node':'127.0.0.1'}
             REGISTER  BROAD  PUT agent/heartbeat {'TTL':'1h'}
+            REGISTER  BROAD  PUT agent/monitored {'Services':[]}
             REGISTER  BROAD  PUT agent/leave
             ANY_GRANT LIST   GET agent/services
             ANY_GRANT LIST   GET agent/checks

@@ -43,8 +43,8 @@ final class ConsulProxyRoutes {
     private static final Pattern CONSUL_PATH = Pattern.compile(
             "/v1/(agent|catalog|health|status/(leader|peers)|kv|session|txn|event|connect|acl|config|query|coordinate|operator|snapshot|discovery-chain)(/.*)?");
 
-    private static final Pattern LOCAL_WRITE =
-            Pattern.compile("/v1/agent/(?:(service/register|check/register|maintenance|reload|leave|heartbeat)/?"
+    private static final Pattern LOCAL_WRITE = Pattern.compile(
+            "/v1/agent/(?:(service/register|check/register|maintenance|reload|leave|heartbeat|monitored)/?"
                     + "|(service/(?:deregister|maintenance)|check/(?:deregister|pass|warn|fail|update))(?:/+(.*))?)");
     /** The writes that python-consul 0.7 sends as GET. */
     private static final Pattern LEGACY_GET = Pattern.compile("service/deregister|check/(deregister|pass|warn|fail)");
@@ -165,7 +165,7 @@ final class ConsulProxyRoutes {
                 });
             default ->
                 throw new ConsulRequestException(
-                        403, "Permission denied: only the agent sends the heartbeats of its node");
+                        403, "Permission denied: only the agent reports the health of its node");
         };
     }
 

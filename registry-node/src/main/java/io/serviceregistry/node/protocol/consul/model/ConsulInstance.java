@@ -40,6 +40,7 @@ public record ConsulInstance(
     public static final String NODE_MAINTENANCE = "_node_maintenance";
     public static final String MAINTENANCE = "maintenance";
     public static final String TTL_EXPIRED = "TTL expired";
+    private static final String UNMONITORED = "The agent does not know this service, or may not report its checks";
 
     /** A health check with its current status and output. {@code ofNode} is true if it belongs to the node and not to a service. */
     public record CheckState(ConsulInstanceData.CheckLabel label, CheckStatus status, String output, boolean ofNode) {
@@ -233,6 +234,35 @@ public record ConsulInstance(
                 checks,
                 UpdateInstance.KEEP_WEIGHT,
                 document.withHeartbeat(label).toOrigin());
+    }
+
+    /** Returns true if the service has a good result that only a client's report can end: that of a check, or of having no check. */
+    public boolean reliesOnReports() {
+        return NodeHealthCheck.ownChecks(spec()).isEmpty()
+                ? spec().status() == DeclaredInstanceStatus.UP
+                : spec().checks().stream().anyMatch(ConsulInstance::isReportedAsGood);
+    }
+
+    /** Returns the update that ends the results on which the service {@linkplain #reliesOnReports() relies}. */
+    public UpdateInstance unmonitored() {
+        return new UpdateInstance(
+                key(),
+                leaseId(),
+                view.instance().modifiedRevision(),
+                NodeHealthCheck.ownChecks(spec()).isEmpty() ? DeclaredInstanceStatus.DOWN : null,
+                null,
+                spec().checks().stream()
+                        .map(check -> isReportedAsGood(check)
+                                ? check.withResult(CheckStatus.CRITICAL, UNMONITORED, HealthCheck.NO_TIMESTAMP)
+                                : check)
+                        .toList(),
+                UpdateInstance.KEEP_WEIGHT);
+    }
+
+    private static boolean isReportedAsGood(HealthCheck check) {
+        return check.probe() == null
+                && check.status() != CheckStatus.CRITICAL
+                && !check.name().equals(NodeHealthCheck.NAME);
     }
 
     public static String statusName(Enum<?> status) {

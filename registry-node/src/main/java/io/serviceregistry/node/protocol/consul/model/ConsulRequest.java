@@ -35,9 +35,10 @@ public record ConsulRequest(
     private static final int MAX_BODY_BYTES = 64 << 10;
 
     public ConsulRequest {
-        // KV values have their own size limit.
-        boolean storesValues = request.method() == HttpMethod.PUT && (route.equals("kv/") || route.equals("txn"));
-        if (!storesValues && request.content().length() > MAX_BODY_BYTES) {
+        // KV values have their own size limit, and an agent may list thousands of services.
+        boolean mayBeLarge = request.method() == HttpMethod.PUT
+                && (route.equals("kv/") || route.equals("txn") || route.equals("agent/monitored"));
+        if (!mayBeLarge && request.content().length() > MAX_BODY_BYTES) {
             throw new ConsulApiException(413, "Request body too large, max size: " + MAX_BODY_BYTES + " bytes");
         }
     }
