@@ -248,6 +248,24 @@ class ConsulAgentClusterTest {
 
     @Test
     @Order(FAULTS + 2)
+    void maintenanceSurvivesARestartButDoesNotPassToANewAgent() throws Exception {
+        put("/v1/agent/service/maintenance/plain?enable=true", "");
+        put("/v1/agent/maintenance?enable=true", "");
+        agent.process.destroyForcibly().onExit().join();
+        startAgent();
+        register("{'Name': 'restarted'}"); // follows the first comparison with the catalog, or runs it
+        assertThat(checks("plain")).contains("_node_maintenance=critical", "_service_maintenance:plain=critical");
+
+        agent.process.destroyForcibly().onExit().join();
+        Files.delete(folder.resolve("agent/data/consul-node-host-1.json"));
+        startAgent();
+
+        awaitChecks("plain", "disk=passing serfHealth=passing");
+        agent.awaitLog("because this agent did not enable it");
+    }
+
+    @Test
+    @Order(FAULTS + 3)
     void leaveRemovesTheNodeAndStopsTheAgent() throws Exception {
         put("/v1/agent/leave", "");
 

@@ -57,8 +57,14 @@ final class ConsulAntiEntropy {
     /** The writes that the registry has rejected. They are not repeated before the next comparison. */
     private final Set<String> rejected = new HashSet<>();
 
+    /** The services that {@link #failUnreported} has last made critical, or null if it has not succeeded since the last comparison. */
+    private @Nullable Set<String> failed;
+
     private final Map<String, String> loggedErrors = new HashMap<>();
     private final AtomicBoolean comparisonRequested = new AtomicBoolean(true);
+    /** True until the node is known to have no maintenance mode that an earlier agent with the same node name has left behind. */
+    private boolean mayInheritMaintenance = true;
+
     private long comparedNanos;
     private long pausedUntilNanos;
 
@@ -193,7 +199,7 @@ final class ConsulAntiEntropy {
         return check.definition.equals(checks.get(check.definition.id()));
     }
 
-    /** Only ever enables maintenance, because an operator's status override in the registry also appears as maintenance. */
+    /** Only enables maintenance, because an operator's status override in the registry also appears as maintenance. */
     private void syncMaintenance(String serviceId, @Nullable String reason, ConsulCredential owner) {
         if (reason != null
                 && !inMaintenance.contains(serviceId)
@@ -274,8 +280,23 @@ final class ConsulAntiEntropy {
         inMaintenance.removeIf(
                 id -> !found.checks.containsKey(id.isEmpty() ? "_node_maintenance" : "_service_maintenance:" + id));
         removeUnknown(found);
+        endInheritedMaintenance(found);
         if (catalog.isAvailable()) {
             formerOwners.clear();
+        }
+    }
+
+    /** Disables the node's maintenance mode if the agent did not enable it. A status override never appears as that of a node. */
+    private void endInheritedMaintenance(CatalogEntries found) {
+        mayInheritMaintenance &= state.nodeMaintenance() == null
+                && found.checks.keySet().stream().anyMatch(id -> id.startsWith("_node_maintenance"));
+        if (mayInheritMaintenance
+                && write(
+                        "the end of the node's maintenance mode",
+                        () -> catalog.setMaintenance("", null, ConsulCredential.AGENT))) {
+            log.accept("Disabled the maintenance mode of Consul node " + state.node()
+                    + ", because this agent did not enable it");
+            mayInheritMaintenance = false;
         }
     }
 

@@ -47,12 +47,19 @@ final class ConsulCatalogWriter {
         this.available = available;
     }
 
-    /** Registers a service with exactly these checks. A check that the registry already has keeps its status there. */
+    /**
+     * Registers a service with exactly these checks. A check that the registry already has keeps its status there. The maintenance
+     * mode of the previous registration ends unless the service is in maintenance.
+     */
     ConsulReply register(LocalConsulService service, Collection<LocalConsulCheck> checks, ConsulCredential credential) {
         ObjectNode json = service.json().deepCopy();
         ArrayNode list = json.putArray("Checks");
         checks.forEach(check -> list.add(toJson(check, "CheckID")));
-        return put("agent/service/register?replace-existing-checks=true", json.toString(), credential);
+        return put(
+                "agent/service/register?replace-existing-checks=true&end-maintenance="
+                        + (service.maintenance() == null),
+                json.toString(),
+                credential);
     }
 
     /** Sends a heartbeat that changes no field of the node. */

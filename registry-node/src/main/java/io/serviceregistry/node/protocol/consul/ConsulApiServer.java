@@ -79,8 +79,8 @@ public final class ConsulApiServer implements ProtocolServer {
                 node.operations(),
                 scheduler("consul-mirrors"),
                 node.clock());
-        this.synchronizer =
-                new ConsulNodeSynchronizer(catalogs, node.operations().registrations(), node.consensus(), node.clock());
+        this.synchronizer = new ConsulNodeSynchronizer(
+                catalogs, node.operations().registrations(), node.consensus(), node.clock(), this::registryMillis);
         this.store = node.operations().keys().isEnabled() ? Optional.of(newStore()) : Optional.empty();
         // The first matching operation wins. Writes come first, because the read agent/service/{id} also matches some
         // of their paths.
@@ -102,7 +102,7 @@ public final class ConsulApiServer implements ProtocolServer {
                 node.consensus(),
                 index,
                 node.clock(),
-                () -> node.operations().watches().now().state().timeMillis());
+                this::registryMillis);
         BlockingQueryNotifier notifier =
                 new BlockingQueryNotifier(catalogs, waiters, updater::update, index, node.clock());
         catalogs.start(() -> {
@@ -123,6 +123,10 @@ public final class ConsulApiServer implements ProtocolServer {
 
     int waiting() {
         return waiters.count();
+    }
+
+    private long registryMillis() {
+        return node.operations().watches().now().state().timeMillis();
     }
 
     private Stream<ConsulOperation> writes() {

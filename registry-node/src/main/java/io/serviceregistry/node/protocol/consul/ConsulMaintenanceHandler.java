@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.consul;
 
 import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -31,7 +32,7 @@ record ConsulMaintenanceHandler(
             ConsulInstance listing = ConsulRegistrationHandler.requireService(
                     authorized, call.node().name(), call.name());
             CompletableFuture<?> set = set(
-                    call,
+                    call.caller(),
                     listing,
                     new ConsulInstanceData.Maintenance(
                             reason, listing.maintenance().ofNode()));
@@ -50,21 +51,31 @@ record ConsulMaintenanceHandler(
 
     CompletableFuture<Void> setForNode(ConsulRequest call) {
         String reason = reason(call);
+        String name = call.node().name();
         return retrier.write(call, authorized -> {
-            List<ConsulInstance> listings =
-                    authorized.requireWritableNode(call, call.node().name()).toList();
+            // Any service can inherit the node's maintenance mode, so the permission for the node ends it for all of
+            // them.
+            boolean endsForAll = reason.isEmpty() && authorized.mayWriteNode(name);
+            List<ConsulInstance> listings = endsForAll
+                    ? authorized
+                            .catalog()
+                            .ofNode(name)
+                            .filter(each -> each.followsNode()
+                                    && !each.maintenance().ofNode().isEmpty())
+                            .toList()
+                    : authorized.requireWritableNode(call, name).toList();
             Supplier<CompletableFuture<?>> setServices = () -> ConsulWriteRetrier.sequentially(
                     listings.stream(),
                     each -> set(
-                            call,
+                            authorized.may(AccessVerb.REGISTER, each)
+                                    ? call.caller()
+                                    : ConsulNodeHandler.onBehalfOf(call),
                             each,
                             new ConsulInstanceData.Maintenance(
                                     each.maintenance().ofService(), reason)));
             ConsulRegistration node = ConsulNodeHandler.current(authorized, call.node());
             boolean wasStored = !node.maintenance().equals(ConsulInstanceData.Maintenance.NONE);
-            if (!authorized.mayWriteNode(call.node().name())
-                    && !wasStored
-                    && (!listings.isEmpty() || reason.isEmpty())) {
+            if (!authorized.mayWriteNode(name) && !wasStored && (!listings.isEmpty() || reason.isEmpty())) {
                 return setServices.get();
             }
             Supplier<CompletableFuture<?>> setNode =
@@ -77,10 +88,10 @@ record ConsulMaintenanceHandler(
     }
 
     private CompletableFuture<?> set(
-            ConsulRequest call, ConsulInstance listing, ConsulInstanceData.Maintenance maintenance) {
+            ApiCaller caller, ConsulInstance listing, ConsulInstanceData.Maintenance maintenance) {
         listing.requireNotCopied();
         return registrations.update(
-                call.caller(),
+                caller,
                 null,
                 new UpdateInstance(
                         listing.key(),

@@ -117,6 +117,10 @@ public record ConsulRegistrationHandler(
             Predicate<ConsulCheckDefinition> retain) {
         ConsulCatalog catalog = authorized.catalog();
         String node = given.node().name();
+        if (catalog.hasEndedMaintenance(node, authorized.readView().state().timeMillis())) {
+            return nodes.sync(node)
+                    .thenCompose(done -> retrier.write(call, next -> register(call, next, given, retain)));
+        }
         List<ConsulInstance> previous = authorized
                 .writable(catalog.withId(node, given.service().id()))
                 .filter(ConsulInstance::isConsulRegistered)
@@ -130,7 +134,7 @@ public record ConsulRegistrationHandler(
                         old.name().equals(given.name()) && !old.document().copied())
                 .findAny()
                 .map(old -> given.mergeChecks(ConsulCheckDefinition.of(old), retain)
-                        .with(old.maintenance())
+                        .with(keptMaintenance(call, old))
                         .ignoringEchoedWeights(old, catalog.weights(old)))
                 .orElseGet(() ->
                         given.with(new ConsulInstanceData.Maintenance("", nodeMaintenanceReason(node, authorized))));
@@ -140,6 +144,17 @@ public record ConsulRegistrationHandler(
                 .orElse(given.node());
         return put(call, authorized, registration.withNode(data.asGuest(!authorized.mayClaim(call, node))))
                 .thenCompose(done -> ConsulWriteRetrier.sequentially(renamed.stream(), old -> remove(call, old)));
+    }
+
+    /**
+     * Returns the maintenance mode that a new registration takes over. An agent knows which of its services are in maintenance, and sends
+     * {@code end-maintenance} for the others, whose mode an earlier host with its name may have enabled.
+     */
+    private static ConsulInstanceData.Maintenance keptMaintenance(ConsulRequest call, ConsulInstance old) {
+        return call.flag("end-maintenance")
+                        && !old.document().maintenance().ofService().isEmpty()
+                ? new ConsulInstanceData.Maintenance("", old.maintenance().ofNode())
+                : old.maintenance();
     }
 
     /**

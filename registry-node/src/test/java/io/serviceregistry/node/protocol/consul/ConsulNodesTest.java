@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
@@ -210,11 +211,87 @@ class ConsulNodesTest {
     }
 
     @Test
-    void onlyThePermissionForANodeControlsItsHealthWhichGuestsShare() {
+    void theMaintenanceOfANodeWithoutAnAgentEndsWithItsLastService() throws Exception {
+        agent.register("'Name':'old'");
+        agent.register("'Name':'last'");
+        agent.put("agent/check/register {'Name':'disk','TTL':'1h','Status':'passing'}");
+        agent.put("agent/maintenance?enable=true");
+        agent.put("agent/service/deregister/old");
+        agent.register("'Name':'old'");
+        assertThat(status("old")).isEqualTo(EffectiveStatus.OUT_OF_SERVICE);
+
+        agent.put("agent/service/deregister/old");
+        agent.put("agent/service/deregister/last");
+        agent.register("'Name':'new'");
+
+        assertThat(status("new")).isEqualTo(EffectiveStatus.UP);
+        assertThat(agent.findValues("CheckID", "agent/checks")).containsExactly("disk");
+    }
+
+    @Test
+    void theMaintenanceOfANodeEndsIfItsLastServiceIsRemovedOrNoneRegisters() {
+        agent.register("'Name':'old'");
+        agent.put("agent/maintenance?enable=true");
+        agent.put("agent/maintenance?enable=true", H1);
+        agent.advanceAndExpire(Duration.ofMinutes(9));
+        eventually(() ->
+                assertThat(agent.findValues("Node", "health/state/critical")).contains("127.0.0.1", "h1"));
+        agent.node.applyAsOperator(new DeregisterInstance(agent.spec("old").key(), 0));
+        eventually(() ->
+                assertThat(agent.findValues("Node", "health/state/critical")).containsExactly("h1"));
+
+        agent.advanceAndExpire(Duration.ofMinutes(2));
+
+        eventually(() -> assertThat(agent.node.log.views().current().instances("_consul.default"))
+                .isEmpty());
+    }
+
+    @Test
+    void theMaintenanceOfANodeWithAnAgentOutlastsItsServices() {
+        agent.put(HEARTBEAT, H1);
+        agent.register("'Name':'web'", H1);
+        agent.put("agent/maintenance?enable=true", H1);
+        agent.put("agent/service/deregister/web", H1);
+        agent.register("'Name':'web'", H1);
+
+        assertThat(status("web")).isEqualTo(EffectiveStatus.OUT_OF_SERVICE);
+    }
+
+    @Test
+    void thePermissionForANodeEndsTheMaintenanceThatAnyServiceHasFromIt() {
+        agent.put(HEARTBEAT, H1);
+        agent.register("'Name':'web'", H1);
+        agent.put("agent/maintenance?enable=true", H1);
+        enforceAccessControl();
+        agent.put("/_node/h1/v1/agent/service/register {'Name':'alpha-x'}", ALPHA);
+        assertThat(agent.send("PUT /_node/h1/v1/agent/maintenance?enable=false", ALPHA))
+                .startsWith("403");
+
+        agent.put("/_node/h1/v1/agent/maintenance?enable=false", OWNER);
+
+        assertThat(List.of(status("web"), status("alpha-x"))).containsOnly(EffectiveStatus.UP);
+    }
+
+    @Test
+    void aRegistrationCanEndOnlyTheServicesOwnMaintenance() {
+        String again = "agent/service/register?end-maintenance {'Name':'web'}";
+        agent.register("'Name':'web'");
+        agent.put("agent/service/maintenance/web?enable=true");
+        agent.put("agent/maintenance?enable=true");
+        agent.put(again);
+        assertThat(status("web")).isEqualTo(EffectiveStatus.OUT_OF_SERVICE);
+        agent.put("agent/maintenance?enable=false");
+        assertThat(status("web")).isEqualTo(EffectiveStatus.UP);
+
         agent.node.applyAsOperator(
-                AuthFixtures.grant("owner", AuthFixtures.rule(AccessVerb.REGISTER, "h1")),
-                AuthFixtures.grant("alpha", AuthFixtures.rule(AccessVerb.REGISTER, "alpha-*")),
-                new SetClosed(true));
+                new UpdateInstance(agent.spec("web").key(), 0, 0, DeclaredInstanceStatus.DRAINING, null, null, 0));
+        agent.put(again);
+        assertThat(status("web")).as("a status from another API").isEqualTo(EffectiveStatus.OUT_OF_SERVICE);
+    }
+
+    @Test
+    void onlyThePermissionForANodeControlsItsHealthWhichGuestsShare() {
+        enforceAccessControl();
         agent.put("/_node/h1/v1/" + HEARTBEAT, OWNER);
         agent.put("/_node/h1/v1/agent/check/register {'Name':'disk','TTL':'1h','Status':'passing'}", OWNER);
         agent.put("/_node/h1/v1/agent/service/register {'Name':'alpha-x'}", ALPHA);

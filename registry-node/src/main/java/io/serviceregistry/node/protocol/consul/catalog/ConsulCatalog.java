@@ -33,6 +33,8 @@ import org.pcollections.TreePSet;
  *
  * @param storedNodes the stored Consul nodes by name
  * @param unsynced the services that do not yet reflect the state of their node; see {@link ConsulNodeSynchronizer}
+ * @param maintenanceEnds the registry time at which the maintenance mode ends, for each node that has neither an agent nor a service, and
+ *     was not registered in the catalog. Its name is often an IP address, which the next host gets
  */
 public record ConsulCatalog(
         String namespace,
@@ -41,7 +43,14 @@ public record ConsulCatalog(
         ConsulCatalogIndexes indexes,
         ChangeRevisions changeRevisions,
         TreePMap<String, StoredConsulNode> storedNodes,
-        TreePSet<InstanceKey> unsynced) {
+        TreePSet<InstanceKey> unsynced,
+        TreePMap<String, Long> maintenanceEnds) {
+
+    /** How long a node without services stays in maintenance, so that a host can enable the mode before its services start. */
+    private static final long MAX_EMPTY_MAINTENANCE_MILLIS = 600_000;
+
+    /** The end of the maintenance mode of a node that has lost its last service. */
+    private static final long ENDED = 0;
     /**
      * Upper bounds for the revisions at which parts of the catalog last changed. The replicated state does not store them, so each node
      * tracks its own, and overestimates them if it has not seen the changes. They decide whether a blocking query waits, and are never sent
@@ -85,7 +94,8 @@ public record ConsulCatalog(
                 ConsulCatalogIndexes.EMPTY,
                 new ChangeRevisions(now, now, now, TreePMap.empty()),
                 TreePMap.empty(),
-                TreePSet.empty());
+                TreePSet.empty(),
+                TreePMap.empty());
         for (InstanceView instance : Stream.concat(
                         view.instances(ConsulOriginFields.nodeNamespace(namespace)), view.instances(namespace))
                 .toList()) {
@@ -99,8 +109,8 @@ public record ConsulCatalog(
      * a client.
      */
     ConsulCatalog withChanges(List<ChangeSet> sets, CatalogView later) {
-        ConsulCatalog catalog =
-                new ConsulCatalog(namespace, build, later, indexes, changeRevisions, storedNodes, unsynced);
+        ConsulCatalog catalog = new ConsulCatalog(
+                namespace, build, later, indexes, changeRevisions, storedNodes, unsynced, maintenanceEnds);
         for (ChangeSet set : sets) {
             for (InstanceChange change : set.changes()) {
                 catalog = catalog.apply(change.before(), change.after(), set.revision());
@@ -166,6 +176,11 @@ public record ConsulCatalog(
 
     public Optional<StoredConsulNode> findStoredNode(String node) {
         return Optional.ofNullable(storedNodes.get(node));
+    }
+
+    /** Returns true if a node still stores a maintenance mode that has ended by the given registry time. */
+    public boolean hasEndedMaintenance(String node, long nowMillis) {
+        return maintenanceEnds.getOrDefault(node, Long.MAX_VALUE) <= nowMillis;
     }
 
     /** Returns true if a Consul node is stored or has a service. A node that is not stored disappears with its last service. */
@@ -237,7 +252,10 @@ public record ConsulCatalog(
                 storedNodes,
                 added == null || isSynced(added, storedNodes.get(added.node()))
                         ? unsynced.minus(changed.key())
-                        : unsynced.plus(changed.key()));
+                        : unsynced.plus(changed.key()),
+                next.isEmptyAndInMaintenance(storedNodes.get(changed.node()))
+                        ? maintenanceEnds.plus(changed.node(), ENDED)
+                        : maintenanceEnds.minus(changed.node()));
     }
 
     /** Returns the service or node record, or null if the instance is neither. */
@@ -277,7 +295,22 @@ public record ConsulCatalog(
                 indexes,
                 changeRevisions.ofNode(name, gone, false, revision),
                 node == null ? storedNodes.minus(name) : storedNodes.plus(name, node),
-                pending);
+                pending,
+                node != null && isEmptyAndInMaintenance(node)
+                        ? maintenanceEnds.plus(
+                                name,
+                                maintenanceEnds.getOrDefault(
+                                        name,
+                                        node.record().view().instance().modifiedAtMillis()
+                                                + MAX_EMPTY_MAINTENANCE_MILLIS))
+                        : maintenanceEnds.minus(name));
+    }
+
+    private boolean isEmptyAndInMaintenance(@Nullable StoredConsulNode node) {
+        return node != null
+                && !node.isDefined()
+                && !node.maintenanceReason().isEmpty()
+                && indexes.byNode().get(node.record().node()).isEmpty();
     }
 
     private static boolean isSynced(ConsulInstance service, @Nullable StoredConsulNode node) {
@@ -296,6 +329,6 @@ public record ConsulCatalog(
         ChangeRevisions revisions = listing.isNodeRecord()
                 ? changeRevisions
                 : changeRevisions.ofNode(node, nodeIsGone, !next.hasService(listing.name()), revision);
-        return new ConsulCatalog(namespace, build, view, next, revisions, storedNodes, unsynced);
+        return new ConsulCatalog(namespace, build, view, next, revisions, storedNodes, unsynced, maintenanceEnds);
     }
 }

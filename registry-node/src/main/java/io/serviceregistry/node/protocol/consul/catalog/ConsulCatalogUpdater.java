@@ -68,7 +68,8 @@ public final class ConsulCatalogUpdater {
     private boolean needsTicks() {
         return catalogs.findCurrent()
                 .filter(catalog -> hasTimers(catalog, TtlCheckTimers.Group.LONG)
-                        || !catalog.unsynced().isEmpty())
+                        || !catalog.unsynced().isEmpty()
+                        || !catalog.maintenanceEnds().isEmpty())
                 .isPresent();
     }
 

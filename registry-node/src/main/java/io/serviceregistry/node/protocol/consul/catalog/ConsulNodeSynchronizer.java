@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Applies the state of each {@link StoredConsulNode} to its services, so that every protocol sees their address and health. Removes the
- * services of a node that was removed after its agent had failed.
+ * services of a node that was removed after its agent had failed, and the maintenance mode of a node whose host is gone.
  *
  * <p>A request that changes a node calls {@link #syncNode}. Lease expiries, probe results and interrupted requests are handled by
  * {@link #tick}. Both read linearizably and write conditionally, so any number of registry nodes may run them. Thread-safe and non-blocking.
@@ -52,24 +54,31 @@ public final class ConsulNodeSynchronizer {
     private final RegistrationOperations registrations;
     private final ConsensusView consensus;
     private final Clock clock;
+    private final LongSupplier registryMillis;
     private final AtomicBoolean running = new AtomicBoolean();
     private volatile long retryAtNanos;
     private long lastSyncedNanos;
     private boolean pending;
 
     public ConsulNodeSynchronizer(
-            ConsulCatalogCache catalogs, RegistrationOperations registrations, ConsensusView consensus, Clock clock) {
+            ConsulCatalogCache catalogs,
+            RegistrationOperations registrations,
+            ConsensusView consensus,
+            Clock clock,
+            LongSupplier registryMillis) {
         this.catalogs = catalogs;
         this.registrations = registrations;
         this.consensus = consensus;
         this.clock = clock;
+        this.registryMillis = registryMillis;
         this.retryAtNanos = clock.monotonicNanos();
     }
 
     /** Updates the services of one node, and returns a catalog that includes all writes that completed before the call. */
     public CompletableFuture<ConsulCatalog> syncNode(String node) {
         return ConditionalWrites.retryOnConflict(() -> read().thenCompose(catalog -> {
-            CompletableFuture<?> done = completedFuture(true);
+            CompletableFuture<?> done =
+                    hasEndedMaintenance(catalog, node) ? endMaintenance(catalog, node) : completedFuture(true);
             for (InstanceKey key : catalog.indexes().byNode().get(node)) {
                 if (catalog.unsynced().contains(key)) {
                     done = done.thenCompose(before -> sync(catalog, key));
@@ -85,7 +94,8 @@ public final class ConsulNodeSynchronizer {
         if (!pending) {
             lastSyncedNanos = nowNanos;
         }
-        pending = !catalog.unsynced().isEmpty();
+        pending = !catalog.unsynced().isEmpty()
+                || endedMaintenance(catalog).findAny().isPresent();
         if (pending
                 && (consensus.isLeaderReady() || nowNanos - lastSyncedNanos >= FOLLOWER_DELAY_NANOS)
                 && nowNanos - retryAtNanos >= 0
@@ -109,7 +119,10 @@ public final class ConsulNodeSynchronizer {
     /** Updates a batch of services, and continues with a new read if the batch was full. */
     private CompletableFuture<Void> syncAll(ConsulCatalog catalog) {
         List<CompletableFuture<?>> writes = new ArrayList<>();
-        int inFlight = 0;
+        endedMaintenance(catalog)
+                .limit(MAX_CONCURRENT_WRITES)
+                .forEach(node -> writes.add(endMaintenance(catalog, node)));
+        int inFlight = writes.size();
         for (Iterator<InstanceKey> keys = catalog.unsynced().iterator();
                 keys.hasNext() && inFlight < MAX_CONCURRENT_WRITES; ) {
             CompletableFuture<?> write = completedFuture(keys.next()).thenCompose(key -> sync(catalog, key));
@@ -118,6 +131,26 @@ public final class ConsulNodeSynchronizer {
         }
         CompletableFuture<Void> batch = CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
         return inFlight < MAX_CONCURRENT_WRITES ? batch : batch.thenCompose(done -> syncAll());
+    }
+
+    private Stream<String> endedMaintenance(ConsulCatalog catalog) {
+        return catalog.maintenanceEnds().keySet().stream().filter(node -> hasEndedMaintenance(catalog, node));
+    }
+
+    private boolean hasEndedMaintenance(ConsulCatalog catalog, String node) {
+        return catalog.maintenanceEnds().containsKey(node)
+                && catalog.hasEndedMaintenance(node, registryMillis.getAsLong());
+    }
+
+    private CompletableFuture<?> endMaintenance(ConsulCatalog catalog, String node) {
+        ConsulInstance record = catalog.findStoredNode(node).orElseThrow().record();
+        ConsulRegistration rest = ConsulRegistration.of(record).with(ConsulInstanceData.Maintenance.NONE);
+        return rest.checks().isEmpty()
+                ? registrations.deregister(CALLER, null, record.key(), record.leaseId())
+                : registrations.replace(
+                        CALLER,
+                        rest.toDraft(record.key().service().namespace(), false),
+                        record.view().instance().modifiedRevision());
     }
 
     private CompletableFuture<?> sync(ConsulCatalog catalog, InstanceKey key) {
