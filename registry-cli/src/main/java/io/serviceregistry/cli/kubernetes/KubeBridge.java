@@ -26,6 +26,7 @@ import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ReportedStatus;
+import io.serviceregistry.internal.sync.KubeImportMarks;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +49,6 @@ import java.util.function.Predicate;
  * The bridge has no state of its own, and closing it changes neither system.
  */
 public final class KubeBridge implements AutoCloseable {
-    private static final String OWN_SERVICE = "kubernetes-bridge";
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final RegistryClient registry;
@@ -88,7 +88,7 @@ public final class KubeBridge implements AutoCloseable {
 
     /** Returns the key of the instance that shows the status of the bridge. */
     static InstanceKey ownKey(KubeBridgeSettings settings) {
-        return new InstanceKey(settings.defaultNamespace(), OWN_SERVICE, settings.cluster());
+        return new InstanceKey(settings.defaultNamespace(), KubeImportMarks.BRIDGE_SERVICE, settings.cluster());
     }
 
     /**

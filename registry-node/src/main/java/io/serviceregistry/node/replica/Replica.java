@@ -3,6 +3,7 @@ package io.serviceregistry.node.replica;
 import io.serviceregistry.node.consistency.BootstrapIdProposer;
 import io.serviceregistry.node.consistency.ConsistencyChecker;
 import io.serviceregistry.node.consistency.FeatureLevelRaiser;
+import io.serviceregistry.node.lease.AbandonedImportExpirer;
 import io.serviceregistry.node.lease.CriticalInstanceRemover;
 import io.serviceregistry.node.lease.LeaseExpirer;
 import io.serviceregistry.node.lease.OverrideAndGrantExpirer;
@@ -62,6 +63,7 @@ public final class Replica {
                                         expirer,
                                         remover,
                                         new OverrideAndGrantExpirer(),
+                                        new AbandonedImportExpirer(),
                                         new AccessControlEnabler(settings.enforceAccess()),
                                         new KeyValueLimitsProposer(settings.keyValueLimits()),
                                         new ConsistencyChecker(state.digests(), consensus, peers, clock),

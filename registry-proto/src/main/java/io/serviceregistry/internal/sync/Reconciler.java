@@ -35,6 +35,12 @@ public final class Reconciler<K, S, T> {
     public static final Duration REFILL_TIMEOUT = Duration.ofMinutes(5);
 
     /**
+     * How long a copy in the registry keeps its status if its original cannot be read. Long enough to repair a bridge, whose failure says
+     * nothing about the instances.
+     */
+    public static final Duration MAX_COPY_AGE = Duration.ofHours(1);
+
+    /**
      * Reads and writes the two systems for a reconciler. A method throws if a system is unavailable; a failed read must never return an
      * empty inventory. A write reports each instance that the target rejects, with the reason, to {@code rejected}.
      */

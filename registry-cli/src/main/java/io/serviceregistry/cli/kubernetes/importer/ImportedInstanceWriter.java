@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.kubernetes.importer;
 
+import io.serviceregistry.cli.kubernetes.api.KubeResource;
 import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.sync.CopyTarget;
 import io.serviceregistry.client.AsyncRegistryClient;
@@ -9,6 +10,7 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.RegisterCondition;
+import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.UnauthenticatedException;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.WatchedInstances;
@@ -19,6 +21,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
@@ -50,6 +53,9 @@ public final class ImportedInstanceWriter
     private final Map<InstanceKey, Written> aheadOfWatch = new HashMap<>();
     private Map<String, WatchedInstances> watched = Map.of();
 
+    /** The Kubernetes namespaces that have been unreadable for too long. Their instances are written as DOWN. */
+    private Set<String> outdated = Set.of();
+
     /** Creates a writer. {@code isIncomplete} matches the Services that have a malformed object. */
     ImportedInstanceWriter(AsyncRegistryClient registry, Predicate<KubeName> isIncomplete) {
         this.registry = registry;
@@ -64,6 +70,24 @@ public final class ImportedInstanceWriter
                 .removeIf(entry -> newSnapshot
                         || entry.getValue().revision()
                                 <= watchedIn(entry.getKey()).revision());
+    }
+
+    /** Sets the outdated Kubernetes namespaces, and returns true if they have changed. */
+    boolean setOutdated(Set<String> kubeNamespaces) {
+        boolean changed = !outdated.equals(kubeNamespaces);
+        outdated = kubeNamespaces;
+        return changed;
+    }
+
+    /** Marks the copies in the outdated namespaces as DOWN, including those whose originals this process has never read. */
+    void failOutdated(BiConsumer<InstanceKey, String> rejected) throws IOException {
+        Map<InstanceKey, InstanceSpec> failing = new HashMap<>();
+        copies().forEach((key, copy) -> {
+            if (!isUpToDate(copy, copy.spec())) {
+                failing.put(key, copy.spec());
+            }
+        });
+        put(failing, rejected);
     }
 
     @Override
@@ -90,7 +114,7 @@ public final class ImportedInstanceWriter
 
     @Override
     public boolean isUpToDate(Copy copy, InstanceSpec original) {
-        return copy.spec().equals(original);
+        return copy.spec().equals(toCopy(original));
     }
 
     @Override
@@ -104,7 +128,7 @@ public final class ImportedInstanceWriter
     @Override
     public void put(Map<InstanceKey, InstanceSpec> originals, BiConsumer<InstanceKey, String> rejected)
             throws IOException {
-        writeAll(originals, this::write, rejected);
+        writeAll(originals, original -> write(toCopy(original)), rejected);
     }
 
     @Override
@@ -114,6 +138,12 @@ public final class ImportedInstanceWriter
                 copy -> registry.deregister(copy.spec().key(), copy.leaseId())
                         .thenApply(header -> new Written(null, header.revision())),
                 rejected);
+    }
+
+    private InstanceSpec toCopy(InstanceSpec original) {
+        return !outdated.isEmpty() && KubeResource.includes(outdated, kubeNamespace(original.key()))
+                ? original.withStatus(ReportedStatus.DOWN)
+                : original;
     }
 
     /** Updates the instance in place if an update can express the change, and otherwise registers it again. */

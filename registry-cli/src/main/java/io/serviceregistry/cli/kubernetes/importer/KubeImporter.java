@@ -13,6 +13,7 @@ import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.AsyncRegistryClient;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.internal.sync.Reconciler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,12 @@ public final class KubeImporter implements CopyDirection {
     private final Map<KubeName, KubeServiceState> imported = new HashMap<>();
     private final Map<Group, SortedMap<String, KubeServiceState>> groups = new HashMap<>();
     private final Set<KubeName> incomplete = new HashSet<>();
+    private final CliClock clock;
+
+    /** The time since which each disconnected Kubernetes namespace has been so. */
+    private final Map<String, Long> unreadSinceNanos = new HashMap<>();
+
+    private boolean mayHaveOutdatedCopies;
 
     public KubeImporter(
             AsyncRegistryClient registry, KubeBridgeSettings settings, CliClock clock, SkippedObjectLog skipped) {
@@ -57,6 +65,7 @@ public final class KubeImporter implements CopyDirection {
         this.writer = new ImportedInstanceWriter(registry, incomplete::contains);
         this.copier = new IncrementalCopier<>(writer, settings, clock, skipped);
         this.skipped = skipped;
+        this.clock = clock;
     }
 
     @Override
@@ -69,8 +78,10 @@ public final class KubeImporter implements CopyDirection {
         writer.observe(batch.registry(), batch.registryListed());
         batch.services().forEach((name, state) -> update(name, state, batch.kubeListed()));
         batch.instances().forEach(copier::targetChanged);
-        if (batch.registryListed()) {
+        Set<String> outdated = outdated(batch.kubeWatches().disconnectedNamespaces());
+        if (writer.setOutdated(outdated) || batch.registryListed()) {
             copier.checkAll();
+            mayHaveOutdatedCopies = !outdated.isEmpty();
         }
     }
 
@@ -79,7 +90,22 @@ public final class KubeImporter implements CopyDirection {
     public void write(KubeBridgeInbox.Batch batch) throws IOException {
         if (batch.registry().size() == registryNamespaces) {
             copier.writePending();
+            if (mayHaveOutdatedCopies) {
+                // A write is rejected if the instance has a new owner, or if the bridge has lost its permission.
+                writer.failOutdated((key, reason) -> {});
+                mayHaveOutdatedCopies = false;
+            }
         }
+    }
+
+    /** Records the disconnected namespaces, and returns those that have been so for {@link Reconciler#MAX_COPY_AGE}. */
+    private Set<String> outdated(Set<String> disconnected) {
+        long nowNanos = clock.monotonicNanos();
+        unreadSinceNanos.keySet().retainAll(disconnected);
+        return disconnected.stream()
+                .filter(namespace -> nowNanos - unreadSinceNanos.computeIfAbsent(namespace, first -> nowNanos)
+                        >= Reconciler.MAX_COPY_AGE.toNanos())
+                .collect(Collectors.toSet());
     }
 
     private void update(KubeName name, KubeServiceState state, boolean listed) {

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.kubernetes.sync;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.internal.CidrBlock;
+import io.serviceregistry.internal.sync.KubeImportMarks;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +30,8 @@ public record KubeBridgeSettings(
         Export export,
         Duration removalDelay,
         Duration massDeletionDelay) {
-    /** The metadata key that marks an imported instance. It is stored in the registry, so later releases must still recognize it. */
-    public static final String SOURCE_KEY = "registry.source";
+    /** The metadata key that marks an imported instance. */
+    public static final String SOURCE_KEY = KubeImportMarks.SOURCE_KEY;
 
     /**
      * The settings of the export into Kubernetes.
@@ -60,7 +61,7 @@ public record KubeBridgeSettings(
 
     /** Returns the value of {@link #SOURCE_KEY} on the instances that this bridge imports. */
     public String source() {
-        return "kubernetes:" + cluster;
+        return KubeImportMarks.source(cluster);
     }
 
     /** Returns the id of the imported instance for a pod name or an address. */

@@ -15,6 +15,7 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.ReportedStatus;
+import io.serviceregistry.internal.sync.Reconciler;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
@@ -142,6 +143,35 @@ class KubeBridgeClusterTest {
             awaitLog(third, "In sync: 0 instances imported");
             assertThat(fixture.instances("web")).isEmpty();
         }
+    }
+
+    @Test
+    void theInstancesAreDownIfKubernetesStaysUnreadable() {
+        var forbidden =
+                new FakeKubeApiServer.Fault(uri -> uri.contains("endpointslices"), 403, "{'message':'forbidden'}");
+        kube.put(KubeFixtures.slice("web-a", "web", KubeFixtures.readyPods(1)));
+        try (RunningCommand first = fixture.bridge()) {
+            awaitLog(first, "In sync");
+            kube.fail(forbidden);
+            assertDownUntilReadable(first);
+        }
+        kube.fail(forbidden);
+        try (RunningCommand neverSynced = fixture.bridge()) {
+            assertDownUntilReadable(neverSynced);
+        }
+    }
+
+    private void assertDownUntilReadable(RunningCommand bridge) {
+        awaitLog(bridge, "Out of sync: cannot read EndpointSlices");
+        assertThat(fixture.statuses("web")).allMatch(status -> status.endsWith(" UP"));
+
+        fixture.skip(Reconciler.MAX_COPY_AGE);
+        eventually(() ->
+                assertThat(fixture.statuses("web")).singleElement().asString().endsWith(" DOWN"));
+
+        kube.fail(null);
+        eventually(() ->
+                assertThat(fixture.statuses("web")).singleElement().asString().endsWith(" UP"));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.cli.kubernetes.FakeKubeApiServer;
 import io.serviceregistry.cli.testkit.RunningCommand;
+import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceFilter;
@@ -20,6 +21,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,6 +39,27 @@ final class KubeBridgeFixture implements AutoCloseable {
     final FakeKubeApiServer kube;
     final RegistryClient registry;
     private final String address;
+    private volatile Duration skipped = Duration.ZERO;
+
+    /** The system's clock, ahead by the time that the test has skipped. */
+    private final CliClock clock = new CliClock() {
+        private final CliClock system = new SystemCliClock();
+
+        @Override
+        public long monotonicNanos() {
+            return system.monotonicNanos() + skipped.toNanos();
+        }
+
+        @Override
+        public Instant now() {
+            return system.now();
+        }
+
+        @Override
+        public void sleep(Duration duration) throws InterruptedException {
+            system.sleep(duration);
+        }
+    };
 
     KubeBridgeFixture(String address) throws IOException {
         this.kube = new FakeKubeApiServer();
@@ -74,7 +97,12 @@ final class KubeBridgeFixture implements AutoCloseable {
         if (arguments.stream().noneMatch(argument -> argument.startsWith("--timeout"))) {
             arguments.add("--timeout=1m");
         }
-        return new RunningCommand(new SystemCliClock(), arguments);
+        return new RunningCommand(clock, arguments);
+    }
+
+    /** Advances the clock of the bridges. */
+    synchronized void skip(Duration time) {
+        skipped = skipped.plus(time);
     }
 
     void register(String service, String id, String uri) {

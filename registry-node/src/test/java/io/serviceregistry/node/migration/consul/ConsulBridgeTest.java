@@ -204,6 +204,24 @@ class ConsulBridgeTest {
                 .hasNoCause();
     }
 
+    @Test
+    void theImportedCopiesAreDownIfConsulStaysUnreadable() throws Exception {
+        registry.node.clock.advance(Reconciler.MAX_COPY_AGE);
+        bridge.runRound();
+        consul.names = "{}"; // as for a token that has lost its permissions
+        registry.node.clock.advance(Reconciler.MAX_COPY_AGE.minusSeconds(1));
+        bridge.runRound();
+        assertThat(registry.serviceIds("health/service/web?passing")).containsExactly("new", "old");
+
+        registry.node.clock.advance(Duration.ofSeconds(1));
+        bridge.runRound();
+        assertThat(registry.serviceIds("health/service/web?passing")).containsExactly("new");
+
+        consul.names = "{'consul':[],'web':[]}";
+        bridge.runRound();
+        assertThat(registry.serviceIds("health/service/web?passing")).containsExactly("new", "old");
+    }
+
     private ConsulBridge newBridge() {
         return newBridge(registry);
     }
