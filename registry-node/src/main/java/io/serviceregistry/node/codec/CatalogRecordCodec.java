@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceTrace;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
@@ -26,6 +27,7 @@ import io.serviceregistry.proto.log.v1.LapseRecord;
 import io.serviceregistry.proto.log.v1.OverrideRecord;
 import io.serviceregistry.proto.log.v1.ServiceRecord;
 import io.serviceregistry.proto.log.v1.WideOverrideRecord;
+import java.util.Map;
 
 /** Converts the snapshot records of the catalog domain to and from protobuf. */
 final class CatalogRecordCodec {
@@ -68,8 +70,14 @@ final class CatalogRecordCodec {
         return proto.build();
     }
 
-    /** Decodes an instance, reusing its service's key object and interning the values that it has in common with other instances. */
-    static Instance instance(InstanceRecord proto, ServiceKey service, ValueInterner interner) {
+    /**
+     * Decodes an instance, reusing its service's key object and interning the values that it has in common with other instances.
+     *
+     * @param replaced the service's instances in an earlier state, by id. Only an equal spec is reused, because derived views take an
+     *     identical instance to have the same override
+     */
+    static Instance instance(
+            InstanceRecord proto, ServiceKey service, ValueInterner interner, Map<String, Instance> replaced) {
         rejectUnknown(proto);
         require(proto.hasSpec(), proto, "spec");
         require(proto.getSpec().hasKey(), proto, "spec.key");
@@ -80,8 +88,10 @@ final class CatalogRecordCodec {
         if (proto.hasLapsedAtMillis() && proto.getLapsedAtMillis() == Instance.NOT_EXPIRED) {
             throw corrupt(proto, "lapsed_at_millis: " + Instance.NOT_EXPIRED + " (expected: a time)");
         }
+        InstanceSpec spec = SharedTypesCodec.spec(proto.getSpec(), key);
+        Instance known = replaced.get(key.instanceId());
         Instance instance = new Instance(
-                interner.intern(SharedTypesCodec.spec(proto.getSpec(), key)),
+                known != null && known.declaredSpec().equals(spec) ? known.declaredSpec() : interner.intern(spec),
                 proto.getLeaseId(),
                 proto.getRegisteredRevision(),
                 proto.getModifiedRevision(),

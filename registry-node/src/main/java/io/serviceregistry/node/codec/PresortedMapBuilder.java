@@ -23,9 +23,16 @@ final class PresortedMapBuilder<K extends Comparable<? super K>, V> extends Abst
         implements SortedMap<K, V> {
     private final List<Map.Entry<K, V>> entries = new ArrayList<>();
     private final Function<V, K> keyOf;
+    private final Map<K, V> reusable;
 
     PresortedMapBuilder(Function<V, K> keyOf) {
+        this(keyOf, Map.of());
+    }
+
+    /** Creates a builder that stores the value of {@code reusable} in place of an equal one, so that both maps share it. */
+    PresortedMapBuilder(Function<V, K> keyOf, Map<K, V> reusable) {
         this.keyOf = keyOf;
+        this.reusable = reusable;
     }
 
     /**
@@ -37,7 +44,9 @@ final class PresortedMapBuilder<K extends Comparable<? super K>, V> extends Abst
     void append(V value, Message proto) {
         K key = keyOf.apply(value);
         DecodedFieldValidator.requireAscending(entries.isEmpty() ? null : lastKey(), key, proto, "key");
-        entries.add(Map.entry(key, value));
+        V known = reusable.get(key);
+        entries.add(
+                known != null && known.equals(value) ? Map.entry(keyOf.apply(known), known) : Map.entry(key, value));
     }
 
     @Override

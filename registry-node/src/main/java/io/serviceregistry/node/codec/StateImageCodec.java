@@ -107,13 +107,18 @@ public final class StateImageCodec {
      * @throws IOException if reading from the stream fails
      */
     public static StateImage read(InputStream in, String expectedClusterId) throws IOException {
-        return readState(in, expectedClusterId).image();
+        return readState(in, expectedClusterId, StateImage.empty()).image();
     }
 
-    /** Like {@link #read}, but returns a state machine that continues from the image. */
-    public static RegistryState readState(InputStream in, String expectedClusterId) throws IOException {
+    /**
+     * Like {@link #read}, but returns a state machine that continues from the image.
+     *
+     * @param replaced a state that stays in use meanwhile. The result shares equal data with it, so that the heap need not hold it twice
+     */
+    public static RegistryState readState(InputStream in, String expectedClusterId, StateImage replaced)
+            throws IOException {
         CodedInputStream coded = CodedInputStream.newInstance(in, BUFFER_BYTES);
-        StateImageReader reader = new StateImageReader(expectedClusterId);
+        StateImageReader reader = new StateImageReader(expectedClusterId, replaced);
         try {
             while (!reader.hasEnded()) {
                 coded.resetSizeCounter(); // the size limit applies per message, not to the stream

@@ -57,37 +57,29 @@ import org.pcollections.TreePMap;
  */
 final class StateImageReader {
     private final String expectedClusterId;
+    private final Map<ServiceKey, Service> replacedServices;
     private final ValueInterner interner = new ValueInterner();
     private final PresortedMapBuilder<ServiceKey, Service> services = new PresortedMapBuilder<>(Service::key);
     private final Map<Long, InstanceKey> keysByLease = new HashMap<>();
     private final PresortedMapBuilder<Long, Lease> leases = new PresortedMapBuilder<>(Lease::id);
-    private final PresortedMapBuilder<OverrideScope, StatusOverride> overrides =
-            new PresortedMapBuilder<>(StatusOverride::scope);
-    private final PresortedMapBuilder<WeightScope, WeightOverride> weightOverrides =
-            new PresortedMapBuilder<>(WeightOverride::scope);
-    private final PresortedMapBuilder<Long, RecentLeaseExpiry> expiries =
-            new PresortedMapBuilder<>(RecentLeaseExpiry::leaseId);
+    private final PresortedMapBuilder<OverrideScope, StatusOverride> overrides;
+    private final PresortedMapBuilder<WeightScope, WeightOverride> weightOverrides;
+    private final PresortedMapBuilder<Long, RecentLeaseExpiry> expiries;
     private final PresortedMapBuilder<ServiceKey, SelfPreservationPeriod> preserved =
             new PresortedMapBuilder<>(SelfPreservationPeriod::service);
-    private final PresortedMapBuilder<String, DeduplicationSession> clients =
-            new PresortedMapBuilder<>(DeduplicationSession::id);
-    private final PresortedMapBuilder<CompletedRequest.Key, CompletedRequest> requests =
-            new PresortedMapBuilder<>(CompletedRequest::key);
-    private final PresortedMapBuilder<Long, ReplacedLease> replacedLeases =
-            new PresortedMapBuilder<>(ReplacedLease::id);
-    private final PresortedMapBuilder<String, Grant> grants = new PresortedMapBuilder<>(Grant::principal);
-    private final PresortedMapBuilder<Long, ChangeHistoryRecord> history =
-            new PresortedMapBuilder<>(ChangeHistoryRecord::number);
-    private final PresortedMapBuilder<Long, LockSession> sessions = new PresortedMapBuilder<>(LockSession::id);
-    private final PresortedMapBuilder<LockClaim.Position, LockClaim> claims =
-            new PresortedMapBuilder<>(LockClaim::position);
-    private final PresortedMapBuilder<QualifiedName, KeyValue> keys = new PresortedMapBuilder<>(KeyValue::key);
+    private final PresortedMapBuilder<String, DeduplicationSession> clients;
+    private final PresortedMapBuilder<CompletedRequest.Key, CompletedRequest> requests;
+    private final PresortedMapBuilder<Long, ReplacedLease> replacedLeases;
+    private final PresortedMapBuilder<String, Grant> grants;
+    private final PresortedMapBuilder<Long, ChangeHistoryRecord> history;
+    private final PresortedMapBuilder<Long, LockSession> sessions;
+    private final PresortedMapBuilder<LockClaim.Position, LockClaim> claims;
+    private final PresortedMapBuilder<QualifiedName, KeyValue> keys;
     private final PresortedMapBuilder<QualifiedName, KeyRevision> tombstones =
             new PresortedMapBuilder<>(KeyRevision::key);
     private final PresortedMapBuilder<QualifiedName, KeyRevision> prefixTombstones =
             new PresortedMapBuilder<>(KeyRevision::key);
-    private final PresortedMapBuilder<QualifiedName, KeyLockDelay> lockDelays =
-            new PresortedMapBuilder<>(KeyLockDelay::key);
+    private final PresortedMapBuilder<QualifiedName, KeyLockDelay> lockDelays;
     private final PresortedMapBuilder<String, RemoteCluster> remotes = new PresortedMapBuilder<>(RemoteCluster::name);
     private final PresortedMapBuilder<String, AdoptedNamespace> adopted =
             new PresortedMapBuilder<>(AdoptedNamespace::namespace);
@@ -104,8 +96,26 @@ final class StateImageReader {
     private KeyValueImage.Scalars keyScalars = KeyValueImage.Scalars.INITIAL;
     private boolean ended;
 
-    StateImageReader(String expectedClusterId) {
+    /** Creates a reader whose result shares the data that has not changed with {@code replaced}. */
+    StateImageReader(String expectedClusterId, StateImage replaced) {
         this.expectedClusterId = expectedClusterId;
+        this.replacedServices = replaced.services();
+        this.overrides = new PresortedMapBuilder<>(StatusOverride::scope, replaced.overrides());
+        this.weightOverrides = new PresortedMapBuilder<>(WeightOverride::scope, replaced.weightOverrides());
+        this.expiries = new PresortedMapBuilder<>(RecentLeaseExpiry::leaseId, replaced.expiries());
+        this.clients = new PresortedMapBuilder<>(DeduplicationSession::id, replaced.clients());
+        this.requests = new PresortedMapBuilder<>(CompletedRequest::key, replaced.requests());
+        this.replacedLeases = new PresortedMapBuilder<>(ReplacedLease::id, replaced.replacedLeases());
+        this.grants =
+                new PresortedMapBuilder<>(Grant::principal, replaced.access().grants());
+        this.history = new PresortedMapBuilder<>(ChangeHistoryRecord::number, replaced.history());
+        this.sessions =
+                new PresortedMapBuilder<>(LockSession::id, replaced.locks().sessions());
+        this.claims =
+                new PresortedMapBuilder<>(LockClaim::position, replaced.locks().claims());
+        this.keys = new PresortedMapBuilder<>(KeyValue::key, replaced.keys().entries());
+        this.lockDelays =
+                new PresortedMapBuilder<>(KeyLockDelay::key, replaced.keys().lockDelays());
     }
 
     /** Returns the number of records read. */
@@ -178,10 +188,7 @@ final class StateImageReader {
     private void add(SnapshotRecord proto) {
         switch (proto.getRecordCase()) {
             case HEADER -> readHeader(proto.getHeader());
-            case SERVICE ->
-                pending = new PendingService(
-                        CatalogRecordCodec.service(proto.getService()),
-                        proto.getService().getModifiedRevision());
+            case SERVICE -> openService(proto.getService());
             case INSTANCE -> addInstance(proto.getInstance());
             case LEASE ->
                 leases.append(
@@ -194,9 +201,8 @@ final class StateImageReader {
             case LAPSE -> expiries.append(CatalogRecordCodec.expiry(proto.getLapse()), proto);
             case HOLD -> preserved.append(CatalogRecordCodec.preserved(proto.getHold()), proto);
             case CLIENT -> {
-                DeduplicationSession client = KernelCodec.client(proto.getClient());
-                clients.append(client, proto);
-                clientIds.put(client.id(), client.id());
+                clients.append(KernelCodec.client(proto.getClient()), proto);
+                clientIds.put(clients.lastKey(), clients.lastKey());
             }
             case REQUEST -> {
                 String id = proto.getRequest().getClientId();
@@ -244,11 +250,19 @@ final class StateImageReader {
         header = proto;
     }
 
+    private void openService(ServiceRecord proto) {
+        ServiceKey key = CatalogRecordCodec.service(proto);
+        Service replaced = replacedServices.get(key);
+        pending = replaced == null
+                ? new PendingService(key, proto.getModifiedRevision(), Map.of())
+                : new PendingService(replaced.key(), proto.getModifiedRevision(), replaced.instances());
+    }
+
     private void addInstance(InstanceRecord proto) {
         if (pending == null) {
             throw corrupt(proto, "its service is missing");
         }
-        Instance instance = CatalogRecordCodec.instance(proto, pending.key, interner);
+        Instance instance = CatalogRecordCodec.instance(proto, pending.key, interner, pending.replaced);
         pending.instances.append(instance, proto);
         pending.expired += instance.expired() ? 1 : 0;
         keysByLease.put(instance.leaseId(), instance.key());
@@ -318,11 +332,13 @@ final class StateImageReader {
     private static final class PendingService {
         private final ServiceKey key;
         private final long modifiedRevision;
+        private final Map<String, Instance> replaced;
         private final PresortedMapBuilder<String, Instance> instances =
                 new PresortedMapBuilder<>(instance -> instance.key().instanceId());
         private int expired;
 
-        PendingService(ServiceKey key, long modifiedRevision) {
+        PendingService(ServiceKey key, long modifiedRevision, Map<String, Instance> replaced) {
+            this.replaced = replaced;
             this.key = key;
             this.modifiedRevision = modifiedRevision;
         }

@@ -192,7 +192,7 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
         Path file = storage.file(latest.getTermIndex());
         // Ratis fsyncs neither an installed snapshot nor its directory.
         SnapshotFile.fsync(file);
-        RegistryState restored = preload.readState(file, clusterId);
+        RegistryState restored = preload.readState(file, clusterId, applier.prepareRestore());
         restored.skipTo(latest.getTerm(), latest.getIndex());
         setLastAppliedTermIndex(latest.getTermIndex());
         snapshots.onRestored(latest.getTermIndex(), applier.restore(restored));

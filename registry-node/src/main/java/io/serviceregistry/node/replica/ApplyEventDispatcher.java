@@ -7,6 +7,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
 import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.replication.ApplyListener;
+import io.serviceregistry.node.watch.WatchHub;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -19,10 +20,12 @@ final class ApplyEventDispatcher implements ApplyListener {
 
     private final ChangeFeed feed;
     private final TopicWaiters waiters;
+    private final WatchHub watches;
     private final Executor logging;
     private volatile Runnable onLeadership = () -> {};
 
-    ApplyEventDispatcher(ChangeFeed feed, TopicWaiters waiters, Executor logging) {
+    ApplyEventDispatcher(ChangeFeed feed, TopicWaiters waiters, WatchHub watches, Executor logging) {
+        this.watches = watches;
         this.waiters = waiters;
         this.feed = feed;
         this.logging = logging;
@@ -46,6 +49,11 @@ final class ApplyEventDispatcher implements ApplyListener {
     @Override
     public void onTopics(List<ChangeTopic> topics) {
         waiters.publish(topics);
+    }
+
+    @Override
+    public void beforeRestore() {
+        watches.clearHistory();
     }
 
     @Override

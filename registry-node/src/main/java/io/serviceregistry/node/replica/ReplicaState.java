@@ -43,7 +43,7 @@ public final class ReplicaState {
         feed.subscribe(watches, Runnable::run);
         feed.subscribe(counts, Runnable::run);
         this.topicWaiters = new TopicWaiters(threads.watchFanout());
-        this.dispatcher = new ApplyEventDispatcher(feed, topicWaiters, threads.completions());
+        this.dispatcher = new ApplyEventDispatcher(feed, topicWaiters, watches, threads.completions());
         this.applier =
                 new LogApplier(views, dispatcher, verifier, settings.levels().highest());
     }

@@ -16,6 +16,9 @@ public interface ApplyListener {
     /** Called with the locks, sessions and keys that one log entry changed. */
     default void onTopics(List<ChangeTopic> topics) {}
 
+    /** Called before a snapshot is read. Data that {@link #onRestore} would discard can be freed now. */
+    default void beforeRestore() {}
+
     /** Called after the state was restored from a local or received snapshot. The changes that led to that state are not reported. */
     void onRestore(CatalogView view);
 

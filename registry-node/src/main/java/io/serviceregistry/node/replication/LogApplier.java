@@ -56,6 +56,13 @@ public final class LogApplier {
         return verifier;
     }
 
+    /** Frees memory for reading a snapshot, and returns the current state, which is served until {@link #restore}. */
+    public StateImage prepareRestore() {
+        report();
+        listener.beforeRestore();
+        return state.image();
+    }
+
     /**
      * Replaces the state with that of a local or received snapshot.
      *

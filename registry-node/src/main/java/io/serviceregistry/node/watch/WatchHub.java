@@ -185,6 +185,11 @@ public final class WatchHub implements ChangeSubscriber {
                 .forEach(each -> each.changed(changes.revision()));
     }
 
+    /** Discards the retained changes. A watch that still needs one of them is treated as after its eviction. */
+    public void clearHistory() {
+        enqueue(() -> log.reset(log.last()));
+    }
+
     /** Clears the change log and resyncs all watches. */
     @Override
     public void onReset(CatalogView view) {

@@ -45,6 +45,49 @@ class StateImageCodecTest {
     }
 
     @Test
+    void sharesUnchangedDataWithTheStateThatItReplaces() throws IOException {
+        byte[] bytes = bytes(SampleStateImages.withEverything());
+        StateImage replaced = read(bytes);
+        StateImage read = StateImageCodec.readState(new ByteArrayInputStream(bytes), CLUSTER, replaced)
+                .image();
+
+        assertThat(read).isEqualTo(replaced);
+        assertThat(storedValues(read))
+                .hasSizeGreaterThan(10)
+                .zipSatisfy(
+                        storedValues(replaced),
+                        (value, earlier) -> assertThat(value).isSameAs(earlier));
+    }
+
+    @Test
+    void theReplacedStateDoesNotAffectTheResult() throws IOException {
+        for (long seed : CodecTestSeeds.some(50)) {
+            StateImage image = SampleStateImages.generated(new RandomValues(seed));
+            StateImage replaced = SampleStateImages.generated(new RandomValues(seed + 1));
+            assertThat(StateImageCodec.readState(new ByteArrayInputStream(bytes(image)), CLUSTER, replaced)
+                            .image())
+                    .as("seed %s", seed)
+                    .isEqualTo(image);
+        }
+    }
+
+    private static List<Object> storedValues(StateImage image) {
+        List<Object> values = new ArrayList<>();
+        image.services()
+                .values()
+                .forEach(service -> service.instances()
+                        .values()
+                        .forEach(each -> values.add(each.spec().key())));
+        values.addAll(image.overrides().values());
+        values.addAll(image.requests().values());
+        values.addAll(image.replacedLeases().values());
+        values.addAll(image.history().values());
+        values.addAll(image.locks().claims().values());
+        values.addAll(image.keys().entries().values());
+        return values;
+    }
+
+    @Test
     void recomputesDerivedFields() throws IOException {
         StateImage image = SampleStateImages.withEverything();
         StateImage read = read(bytes(image));

@@ -85,17 +85,21 @@ public final class SnapshotFile {
      * @throws IOException if the file is missing or cannot be read
      */
     public static RegistryState readState(Path file, String expectedClusterId) throws IOException {
-        return readState(file, expectedClusterId, () -> {});
+        return readState(file, expectedClusterId, StateImage.empty(), () -> {});
     }
 
-    /** Like {@link #readState(Path, String)}, but runs {@code onVerified} between verifying the file and building the state. */
-    public static RegistryState readState(Path file, String expectedClusterId, Runnable onVerified) throws IOException {
+    /**
+     * Like {@link #readState(Path, String)}, but shares equal data with {@code replaced}, and runs {@code onVerified} between verifying the
+     * file and building the state.
+     */
+    public static RegistryState readState(Path file, String expectedClusterId, StateImage replaced, Runnable onVerified)
+            throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             verify(channel);
             onVerified.run();
             long recordBytes = channel.size() - HEADER_BYTES - FOOTER_BYTES;
             InputStream records = Channels.newInputStream(channel.position(HEADER_BYTES));
-            return StateImageCodec.readState(new LimitedInputStream(records, recordBytes), expectedClusterId);
+            return StateImageCodec.readState(new LimitedInputStream(records, recordBytes), expectedClusterId, replaced);
         } catch (CorruptSnapshotException e) {
             throw e.withContext(file.toString());
         }

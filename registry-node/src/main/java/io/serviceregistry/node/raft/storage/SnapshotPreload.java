@@ -2,6 +2,7 @@ package io.serviceregistry.node.raft.storage;
 
 import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.state.RegistryState;
+import io.serviceregistry.node.core.state.StateImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,8 +67,8 @@ public final class SnapshotPreload {
                 return Optional.empty();
             }
             Identity identity = Identity.of(files.get(0));
-            RegistryState state =
-                    SnapshotFile.readState(identity.file(), clusterId, () -> verified.complete(Optional.of(identity)));
+            RegistryState state = SnapshotFile.readState(
+                    identity.file(), clusterId, StateImage.empty(), () -> verified.complete(Optional.of(identity)));
             return Optional.of(new Loaded(identity, state));
         } catch (IOException | RuntimeException e) {
             LOG.debug("Failed to preload a snapshot from {}", directory, e);
@@ -81,12 +82,12 @@ public final class SnapshotPreload {
     }
 
     /** Returns the state in a snapshot, like {@link SnapshotFile#readState}. The first call waits for the preload. */
-    public RegistryState readState(Path file, String clusterId) throws IOException {
+    public RegistryState readState(Path file, String clusterId, StateImage replaced) throws IOException {
         CompletableFuture<Optional<Loaded>> first = pending.getAndSet(null);
         Optional<Loaded> loaded = first == null ? Optional.empty() : first.join();
         return loaded.isPresent() && loaded.get().identity().equals(Identity.of(file))
                 ? loaded.get().state()
-                : SnapshotFile.readState(file, clusterId);
+                : SnapshotFile.readState(file, clusterId, replaced, () -> {});
     }
 
     /** Releases the preloaded state if it has not been used. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.codec.CorruptSnapshotException;
+import io.serviceregistry.node.core.state.StateImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,8 @@ class SnapshotPreloadTest {
     }
 
     private static long index(SnapshotPreload preload, Path file) throws IOException {
-        return preload.readState(file, TestSnapshots.CLUSTER).image().logIndex();
+        return preload.readState(file, TestSnapshots.CLUSTER, StateImage.empty())
+                .image()
+                .logIndex();
     }
 }
