@@ -157,6 +157,9 @@ record LeaseModel(
         ModelInstanceKey name = ModelInstanceKey.of(lease.getKey());
         if (!preservation.isActive(name.service())) {
             changes.touch(name, ChangeReason.CHANGE_REASON_EXPIRED);
+            if (state.level >= RegistryModel.ACCESS_CONTROL_LEVEL) {
+                state.removedByRegistry.add(name);
+            }
             preservation.removed(lease.getLeaseId());
             changes.remove(name, lease.getLeaseId());
         }

@@ -21,8 +21,10 @@ import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import io.serviceregistry.proto.log.v1.TombstoneRecord;
 import io.serviceregistry.proto.log.v1.WeightOverrideRecord;
 import io.serviceregistry.proto.log.v1.WeightScopeRecord;
+import io.serviceregistry.proto.v1.ChangeReason;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -80,6 +82,9 @@ final class ModelState {
     final Map<WeightScopeRecord, WeightOverrideRecord> weights = new HashMap<>();
     final SortedMap<Long, LapseRecord> lapses = new TreeMap<>();
     final SortedMap<ModelServiceKey, HoldRecord> holds = new TreeMap<>();
+    /** The instances whose removal by the registry is in the change history. The model does not evict from it. */
+    final Set<ModelInstanceKey> removedByRegistry = new HashSet<>();
+
     final SortedMap<String, GrantRecord> grants = new TreeMap<>();
     final SortedMap<String, ClientRecord> clients = new TreeMap<>();
     final NavigableMap<RequestKey, RequestRecord> requests = new TreeMap<>();
@@ -292,7 +297,12 @@ final class ModelState {
                 unconfirmedRemotes.addAll(record.getLockFence().getUnconfirmedRemotesList());
                 movedNamespaces.addAll(record.getLockFence().getMovedNamespacesList());
             }
-            case AGREEMENT, ADOPTED_NAMESPACE, DEED, END -> {}
+            case DEED -> {
+                if (record.getDeed().getReason() == ChangeReason.CHANGE_REASON_EXPIRED_VALUE) {
+                    removedByRegistry.add(ModelInstanceKey.of(record.getDeed().getKey()));
+                }
+            }
+            case AGREEMENT, ADOPTED_NAMESPACE, END -> {}
             case RECORD_NOT_SET -> throw new IllegalArgumentException("snapshot record without content");
         }
     }

@@ -41,7 +41,8 @@ record RegistrationModel(
         if (kept.isEmpty()) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_PROBE_REFUSED);
         }
-        Reserve ifNew = command.getPreviousLeaseId() > 0 ? Reserve.ALL : Reserve.NONE;
+        Reserve ifUnknown = command.getPreviousLeaseId() > 0 ? Reserve.HALF : Reserve.NONE;
+        Reserve ifNew = state.removedByRegistry.contains(name) ? Reserve.ALL : ifUnknown;
         Optional<Outcome> overQuota =
                 new QuotaModel(state).check(kept.get(), previous.isPresent() ? Reserve.HALF : ifNew);
         if (overQuota.isPresent()) {

@@ -32,7 +32,7 @@ import java.util.TreeMap;
 public final class RegistryModel {
     private static final long MAX_TIME_STEP_MILLIS = 1_000;
     private static final int WIDE_OVERRIDES_LEVEL = 2;
-    private static final int ACCESS_CONTROL_LEVEL = 4;
+    static final int ACCESS_CONTROL_LEVEL = 4;
     private static final int CONDITIONAL_REGISTRATION_LEVEL = 6;
     private static final int BOOTSTRAP_ID_LEVEL = 6;
 

@@ -61,7 +61,20 @@ class QuotaModelTest {
         applyToBoth(0, Fixtures.register("a/1"), Fixtures.register("a/2"), new SetQuota("default", 1, 0));
         applyToBoth(0, Fixtures.deregister("a/1", 0), Fixtures.register("a/3"), Fixtures.register("a/4"));
         applyToBoth(0, Fixtures.registerAgain("a/1", 1));
-        assertThat(node.image().instances()).isEqualTo(3);
+        assertThat(node.image().instances()).isEqualTo(2);
+    }
+
+    @Test
+    void bothLetARemovedInstanceReturnAboveAQuota() {
+        applyToBoth(0, new RaiseFeatureLevel(1, FeatureLevel.QUOTAS), new BeginTerm(1), new SetQuota("default", 1, 0));
+        applyToBoth(0, Fixtures.register(Fixtures.spec("a/1", 1_000, 0)));
+        List<LeaseExpiryCandidate> lease =
+                List.of(new LeaseExpiryCandidate(node.image().scalars().nextLeaseId() - 1, 0));
+        for (int second = 1; second <= 4; second++) {
+            applyToBoth(second, new ExpireLeases(1, lease));
+        }
+        applyToBoth(5, Fixtures.register("a/2"), Fixtures.register("a/1"));
+        assertThat(node.image().instances()).isEqualTo(2);
     }
 
     private void applyToBoth(long second, Command... commands) {

@@ -63,8 +63,8 @@ public final class CatalogDomain implements Domain {
         expiry = new InstanceLeaseHandler(context, catalog, leases, preservation, collector);
         weights = new InstanceWeightHandler(
                 context, catalog, new WeightOverrideTable(weightOverrides, quotas), collector);
-        instanceCommands =
-                new InstanceCommandHandler(context, catalog, leases.table(), preservation, collector, expiry, weights);
+        instanceCommands = new InstanceCommandHandler(
+                context, catalog, leases.table(), preservation, collector, expiry, weights, this.history);
         overrideCommands = new OverrideCommandHandler(context, catalog, this.overrides, collector, weights);
         leases.registerOwner(InstanceKey.class, expiry);
     }

@@ -1,7 +1,9 @@
 package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
+import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceTrace;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -135,6 +137,15 @@ final class ChangeHistoryTable {
                 + entry.detail().length()
                 + entry.trace().zone().length()
                 + entry.trace().endpoint().length();
+    }
+
+    /** Returns true if the history shows that the registry removed this instance. Visits up to {@link #MAX_PER_SERVICE} records. */
+    boolean hasRemoval(InstanceKey key) {
+        Deque<ChangeHistoryRecord> ofService = byService.get(key.service());
+        return ofService != null
+                && ofService.stream()
+                        .anyMatch(entry -> entry.reason() == ChangeReason.EXPIRED
+                                && entry.key().equals(key));
     }
 
     TreePMap<Long, ChangeHistoryRecord> records() {

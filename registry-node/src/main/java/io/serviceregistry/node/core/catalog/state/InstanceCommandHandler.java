@@ -29,6 +29,7 @@ final class InstanceCommandHandler {
     private final ChangeCollector changes;
     private final InstanceLeaseHandler expiry;
     private final InstanceWeightHandler weights;
+    private final ChangeHistoryTable history;
 
     InstanceCommandHandler(
             ApplyContext context,
@@ -37,7 +38,8 @@ final class InstanceCommandHandler {
             SelfPreservation preservation,
             ChangeCollector changes,
             InstanceLeaseHandler expiry,
-            InstanceWeightHandler weights) {
+            InstanceWeightHandler weights,
+            ChangeHistoryTable history) {
         this.context = context;
         this.catalog = catalog;
         this.leases = leases;
@@ -45,6 +47,7 @@ final class InstanceCommandHandler {
         this.changes = changes;
         this.expiry = expiry;
         this.weights = weights;
+        this.history = history;
     }
 
     CommandOutcome register(RegisterInstance command) {
@@ -64,9 +67,7 @@ final class InstanceCommandHandler {
         if (!CheckResultMerger.canBeProbed(requested)) {
             return CommandOutcome.rejected(RejectionReason.PROBE_REFUSED);
         }
-        boolean returns = command.condition() == Condition.PREVIOUS_LEASE && command.previousLeaseId() > 0;
-        Growth growth = previous != null ? Growth.ACTIVITY : returns ? Growth.UPKEEP : Growth.NEW_DATA;
-        CommandOutcome overQuota = catalog.checkQuota(previous, requested, growth);
+        CommandOutcome overQuota = checkQuota(previous, requested, command);
         if (overQuota != null) {
             return overQuota;
         }
@@ -85,6 +86,20 @@ final class InstanceCommandHandler {
                 Instance.registered(spec, lease.id(), context.stamp(), reason)));
         expiry.releaseIfRecovered(key.service());
         return new CommandOutcome.Registered(lease.id());
+    }
+
+    /**
+     * Gives the whole reserve to an instance that the registry has removed, whatever protocol it returns through. Any caller can name a
+     * previous lease, so that alone counts only as much as an update.
+     */
+    private @Nullable CommandOutcome checkQuota(
+            @Nullable Instance previous, InstanceSpec spec, RegisterInstance command) {
+        boolean namesLease = command.condition() == Condition.PREVIOUS_LEASE && command.previousLeaseId() > 0;
+        CommandOutcome overQuota =
+                catalog.checkQuota(previous, spec, previous != null || namesLease ? Growth.ACTIVITY : Growth.NEW_DATA);
+        return overQuota != null && previous == null && history.hasRemoval(spec.key())
+                ? catalog.checkQuota(null, spec, Growth.UPKEEP)
+                : overQuota;
     }
 
     /** Consul and Eureka clients, agents and bridges change a running instance by registering it again, with a condition. */

@@ -135,20 +135,33 @@ class QuotaDomainTest {
     @Test
     void anInstanceQuotaHasAReserveForReturningInstances() {
         registry.apply(new SetQuota("default", 2, 0));
-        LeaseExpiryCandidate first = registry.register("a/first");
-        LeaseExpiryCandidate second = registry.register("a/second");
-        registry.applyTogether(deregister("a/first", 0), deregister("a/second", 0));
+        LeaseExpiryCandidate first = registerAndLose("a/first");
+        LeaseExpiryCandidate second = registerAndLose("a/second");
         CommandOutcome full = fill(i -> register("a/" + i));
+        assertThat(registry.apply(registerAgain("a/invented", first.id()))).isEqualTo(full);
 
         assertThat(registry.apply(registerAgain("a/first", first.id()))).isInstanceOf(CommandOutcome.Registered.class);
         assertThat(registry.apply(registerAgain("a/second", second.id()))).isEqualTo(full);
     }
 
     @Test
+    void aRemovedInstanceReturnsWithoutALeaseIdButAnInventedOneGetsHalfOfTheReserve() {
+        limit(LIMIT);
+        registerAndLose("a/lost");
+        registry.register("a/left");
+        registry.apply(deregister("a/left", 0));
+        registry.restart();
+
+        assertThat(fill(i -> registerAgain("a/" + i, 1))).isEqualTo(FULL);
+        assertThat(bytes()).isBetween(LIMIT, LIMIT + LIMIT / 16);
+        assertThat(registry.apply(register("a/left"))).isEqualTo(FULL);
+        assertThat(registry.apply(register("a/lost"))).isInstanceOf(CommandOutcome.Registered.class);
+    }
+
+    @Test
     void sessionsAndLargerInstancesLeaveHalfOfTheReserve() {
         limit(LIMIT);
-        LeaseExpiryCandidate removed = registry.register("a/removed");
-        registry.apply(deregister("a/removed", 0));
+        LeaseExpiryCandidate removed = registerAndLose("a/removed");
         fill(i -> register("a/" + i));
         fill(i -> register(spec("a/" + i).withMetadata(Fixtures.metadata("k", "x".repeat(500)))));
         fill(i -> updateMetadata("a/" + i, 0, "other", "x"));
@@ -267,6 +280,17 @@ class QuotaDomainTest {
                 .origin(new ProtocolSpecificData("consul", document))
                 .build()
                 .heapBytes();
+    }
+
+    /** Registers an instance, and lets its lease expire until the registry removes it. */
+    private LeaseExpiryCandidate registerAndLose(String name) {
+        LeaseExpiryCandidate lease = registry.register(register(
+                spec(name).toBuilder().ttlMillis(1_000).removeAfterMillis(0).build()));
+        registry.advance(2_000);
+        registry.expireAll();
+        registry.expireAll();
+        assertThat(registry.image().instances()).isZero();
+        return lease;
     }
 
     private void expireAndRemove(int instances) {
