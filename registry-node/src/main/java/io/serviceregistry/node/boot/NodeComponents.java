@@ -300,7 +300,7 @@ final class NodeComponents {
                                 membership,
                                 this::votersIfLeading,
                                 addresses::onRequest,
-                                hooks.supportedLevel())));
+                                new MembershipClient.Capabilities(hooks.supportedLevel(), dataBytes))));
     }
 
     boolean isReady() {

@@ -5,6 +5,7 @@ import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.membership.LocalMembership;
+import io.serviceregistry.node.membership.MembershipClient.Capabilities;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
@@ -56,7 +57,7 @@ final class WaitingNode {
     private final NodeConfig config;
     private final NodeTls tls;
     private final LocalMembership membership;
-    private final int supportedLevel;
+    private final Capabilities supported;
     private final Clock clock = new SystemClock();
     private final long createdAtNanos = clock.monotonicNanos();
     private volatile String reason = "";
@@ -66,7 +67,10 @@ final class WaitingNode {
         this.config = config;
         this.tls = tls;
         this.membership = membership;
-        this.supportedLevel = supportedLevel;
+        this.supported = new Capabilities(
+                supportedLevel,
+                ComponentSettingsMapper.supportedDataBytes(
+                        config, Runtime.getRuntime().maxMemory()));
     }
 
     /** Waits without a timeout. The peer port stays open until {@link #close}. */
@@ -81,7 +85,7 @@ final class WaitingNode {
                 self,
                 ListenerSettings.forPeers(config, tls, quotas),
                 List.of(new MembershipGrpcService(
-                        self, true, membership, List::of, announced -> List.of(), supportedLevel)));
+                        self, true, membership, List::of, announced -> List.of(), supported)));
         peerServer.start();
         callOwnPort();
         NodeMembershipPhase phase = membership.phase();

@@ -1,11 +1,13 @@
 package io.serviceregistry.node.membership;
 
+import io.serviceregistry.internal.SizeSyntax;
 import io.serviceregistry.node.api.cluster.ClusterMembershipControl;
 import io.serviceregistry.node.api.error.NoSuchMemberException;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.quota.QuotaImage;
 import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.membership.address.AddressBook;
 import io.serviceregistry.node.replication.ConsensusControl;
@@ -134,28 +136,28 @@ public record MembershipChanger(
         return requireQuorum(present, voters, 0).thenCompose(able -> electorate.changeVoters(present, voters));
     }
 
-    /** The membership state and the highest supported feature level of a node that is to be added. */
-    record Candidate(MembershipInfo info, int supportedLevel) {}
+    /** The membership state and the capabilities of a node that is to be added. */
+    record Candidate(MembershipInfo info, MembershipClient.Capabilities supported) {}
 
     /** Queries the node at a member's peer address. If it does not respond, the error message ends with {@code advice}. */
     CompletableFuture<Candidate> fetchCandidate(ClusterMember member, String advice) {
         MembershipClient node = clients.create(Map.of(member.id(), member.peer()));
         return node.fetchInfo(member.id(), REQUEST_TIMEOUT)
-                .thenCombine(node.supportedLevel(member.id(), REQUEST_TIMEOUT), Candidate::new)
+                .thenCombine(node.capabilities(member.id(), REQUEST_TIMEOUT), Candidate::new)
                 .whenComplete((candidate, failure) -> node.close())
                 .exceptionallyCompose(failure -> rejected(
                         "peer_address " + member.peer() + " of " + member.id() + ": " + reasonOf(failure) + advice));
     }
 
-    /** Throws {@link MembershipRejectedException} if the node's version or data directory rules out adding it. */
+    /** Throws {@link MembershipRejectedException} if the node's version, heap or data directory rules out adding it. */
     void requireAddable(Candidate candidate) {
         String nodeId = candidate.info().nodeId();
         MembershipRecord record = candidate.info().record();
         int level = views.current().image().featureLevel();
-        if (candidate.supportedLevel() < level) {
-            throw new MembershipRejectedException(
-                    nodeId + " understands feature levels up to " + candidate.supportedLevel()
-                            + ", and the cluster is at level " + level + ": it needs a newer version");
+        if (candidate.supported().level() < level) {
+            throw new MembershipRejectedException(nodeId + " understands feature levels up to "
+                    + candidate.supported().level() + ", and the cluster is at level " + level
+                    + ": it needs a newer version");
         }
         if (record.phase() == NodeMembershipPhase.FOUNDER || record.phase() == NodeMembershipPhase.REMOVED) {
             throw new MembershipRejectedException(nodeId + " is not a new node: it needs an empty data directory");
@@ -163,6 +165,20 @@ public record MembershipChanger(
         if (record.isRestored()) {
             throw new MembershipRejectedException(
                     nodeId + " was restored from a backup; to be added to a cluster it needs an empty data directory");
+        }
+        requireRoom(nodeId, candidate.supported().dataBytes());
+    }
+
+    /**
+     * Rejects a node that allows less than the existing data, unless a voter does too. A cluster that is above its limit must still be able
+     * to replace a member.
+     */
+    private void requireRoom(String nodeId, long supportedBytes) {
+        QuotaImage data = views.current().quotas();
+        if (supportedBytes > 0 && supportedBytes < Math.min(data.bytes(), data.maxBytes())) {
+            throw new MembershipRejectedException(nodeId + " allows " + SizeSyntax.describe(supportedBytes)
+                    + " of data, and the cluster has " + SizeSyntax.describe(data.bytes())
+                    + ": raise its heap or its limits.max-data-size");
         }
     }
 

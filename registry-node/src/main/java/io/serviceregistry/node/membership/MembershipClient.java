@@ -22,7 +22,10 @@ public interface MembershipClient extends AutoCloseable {
     /** Returns the ids of the voters as reported by a node, or an empty list if that node is not the leader. */
     CompletableFuture<List<String>> voters(String nodeId, Duration timeout);
 
-    CompletableFuture<Integer> supportedLevel(String nodeId, Duration timeout);
+    /** The highest feature level and limit on data that a node supports. The limit is 0 if the node does not report one. */
+    record Capabilities(int level, long dataBytes) {}
+
+    CompletableFuture<Capabilities> capabilities(String nodeId, Duration timeout);
 
     /**
      * Invites a new node to join the cluster.

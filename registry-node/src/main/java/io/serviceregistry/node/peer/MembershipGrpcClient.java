@@ -65,9 +65,11 @@ public final class MembershipGrpcClient implements MembershipClient {
     }
 
     @Override
-    public CompletableFuture<Integer> supportedLevel(String nodeId, Duration timeout) {
+    public CompletableFuture<Capabilities> capabilities(String nodeId, Duration timeout) {
         return introduce(nodeId, timeout)
-                .thenApply(response -> NodeStatusMapper.levelOf(response.getSupportedFeatureLevel()));
+                .thenApply(response -> new Capabilities(
+                        NodeStatusMapper.levelOf(response.getSupportedFeatureLevel()),
+                        response.getSupportedDataSizeBytes()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.membership.InviteRejectedException;
 import io.serviceregistry.node.membership.LocalMembership;
+import io.serviceregistry.node.membership.MembershipClient.Capabilities;
 import io.serviceregistry.node.membership.address.AddressBookEntry;
 import io.serviceregistry.proto.peer.v1.ExchangeAddressesRequest;
 import io.serviceregistry.proto.peer.v1.ExchangeAddressesResponse;
@@ -25,14 +26,13 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
     private final LocalMembership membership;
     private final Supplier<? extends Collection<String>> voters;
     private final UnaryOperator<Collection<AddressBookEntry>> addresses;
-    private final int supportedLevel;
+    private final Capabilities supported;
 
     /**
      * @param waiting true if this node does not run Raft
      * @param voters supplies the voters if this node is the leader and no membership change is in progress, and an empty collection
      *     otherwise
      * @param addresses merges received address entries, and returns this node's entries
-     * @param supportedLevel the highest feature level that this node supports
      */
     public MembershipGrpcService(
             OriginSource self,
@@ -40,13 +40,13 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
             LocalMembership membership,
             Supplier<? extends Collection<String>> voters,
             UnaryOperator<Collection<AddressBookEntry>> addresses,
-            int supportedLevel) {
+            Capabilities supported) {
         this.self = self;
         this.waiting = waiting;
         this.membership = membership;
         this.voters = voters;
         this.addresses = addresses;
-        this.supportedLevel = supportedLevel;
+        this.supported = supported;
     }
 
     @Override
@@ -59,7 +59,8 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
                 .addAllVoters(voters.get())
                 .setIdentity(self.identity().headerFor(request.getOrigin().getNodeId()))
                 .setWaiting(waiting)
-                .setSupportedFeatureLevel(supportedLevel);
+                .setSupportedFeatureLevel(supported.level())
+                .setSupportedDataSizeBytes(supported.dataBytes());
         PeerResponses.send(observer, response.build());
     }
 

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.api.error.NoSuchMemberException;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.quota.SetDataLimit;
 import io.serviceregistry.node.membership.DiskReplacementClient.Pending;
 import io.serviceregistry.node.membership.DiskReplacementClient.Request;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.MembershipRejectedException;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +55,21 @@ class MemberReplacementTest {
     void aRestoredDirectoryIsRejectedBeforeTheRemoval() {
         cluster.install("n3", MembershipRecord.restored("other", "77aa"));
         assertRejected("n3", "was restored from a backup");
+    }
+
+    @Test
+    void aNodeThatAllowsLessThanTheDataIsRejectedUnlessAVoterDoesToo() {
+        StateMachineDriver registry = cluster.registry;
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.QUOTAS));
+        registry.apply(new SetDataLimit(registry.term(), 1 << 20));
+        registry.registerMany("a", 100, 15_000, 0);
+        cluster.wipe("n3");
+        cluster.supportedDataBytes = 1_024;
+        assertRejected("n3", "n3 allows 1.0 KiB of data, and the cluster has");
+
+        registry.apply(new SetDataLimit(registry.term(), 1_024));
+        cluster.leader("n1").replace("n3").join();
+        assertThat(cluster.steps).contains("invite n3");
     }
 
     @Test

@@ -39,6 +39,9 @@ final class SimulatedMembers implements ConsensusControl, MembershipClient, Peer
     /** The terms of the nodes that run Raft. */
     final Map<String, Long> terms = new HashMap<>();
 
+    final StateMachineDriver registry = StateMachineDriver.started();
+
+    long supportedDataBytes;
     Runnable afterNextChange = () -> {};
 
     private final Map<String, LocalMembership> nodes = new HashMap<>();
@@ -110,7 +113,7 @@ final class SimulatedMembers implements ConsensusControl, MembershipClient, Peer
                 node(id),
                 addresses -> this,
                 book,
-                new ViewPublisher(new CatalogView(StateMachineDriver.started().image()), Runnable::run));
+                new ViewPublisher(new CatalogView(registry.image()), Runnable::run));
     }
 
     @Override
@@ -135,8 +138,8 @@ final class SimulatedMembers implements ConsensusControl, MembershipClient, Peer
     }
 
     @Override
-    public CompletableFuture<Integer> supportedLevel(String nodeId, Duration timeout) {
-        return CompletableFuture.completedFuture(Integer.MAX_VALUE);
+    public CompletableFuture<Capabilities> capabilities(String nodeId, Duration timeout) {
+        return CompletableFuture.completedFuture(new Capabilities(Integer.MAX_VALUE, supportedDataBytes));
     }
 
     @Override
