@@ -55,7 +55,8 @@ class DataLimitClusterTest {
             assertThat(register(-1)).contains("quota of 7 instances");
             assertThat(call("GET", "/metrics", ""))
                     .contains("registry_namespace_quota_limit{quota_namespace=\"default\",resource=\"instances\"} 7");
-            assertThat(call("PUT", QUOTA, "{}")).startsWith("200");
+            assertThat(call("PUT", QUOTA, "")).startsWith("400").contains("0 removes the quota");
+            assertThat(call("PUT", QUOTA, "{\"max_instances\": 0}")).startsWith("200");
             assertThat(register(-1)).startsWith("200");
         }
     }

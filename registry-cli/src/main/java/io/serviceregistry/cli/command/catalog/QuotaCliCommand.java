@@ -169,6 +169,9 @@ public final class QuotaCliCommand extends CommandGroup {
 
     private static void set(
             CliInvocationContext session, String namespace, long maxInstances, long maxBytes, String verb) {
+        if (namespace.isBlank()) { // most likely an unset shell variable, which the API would take for "default"
+            throw new IllegalArgumentException("NAMESPACE: empty (expected: a name, such as default)");
+        }
         AnswerHeader header = session.client().setQuota(namespace, maxInstances, maxBytes);
         ObjectNode json = WriteResultJson.empty()
                 .put("namespace", namespace)

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.view.UsageRanking;
@@ -33,7 +34,7 @@ final class QuotaGrpcService extends QuotaServiceGrpc.QuotaServiceImplBase {
                         caller,
                         GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         request.getNamespace(),
-                        request.getMaxInstances(),
+                        maxInstances(request),
                         request.getMaxSizeBytes()),
                 position -> SetQuotaResponse.newBuilder()
                         .setHeader(headers.of(position))
@@ -50,6 +51,14 @@ final class QuotaGrpcService extends QuotaServiceGrpc.QuotaServiceImplBase {
                         request.getPageToken(),
                         GrpcRequestMapper.read(request.getRead())),
                 this::response);
+    }
+
+    private static long maxInstances(SetQuotaRequest request) {
+        if (!request.hasMaxInstances() && !request.hasMaxSizeBytes()) {
+            throw new FieldValidationException(
+                    "max_instances", "", "max_instances, max_size_bytes or both; 0 removes the quota");
+        }
+        return request.getMaxInstances();
     }
 
     private ListUsageResponse response(NamespaceLister.UsagePage page) {
