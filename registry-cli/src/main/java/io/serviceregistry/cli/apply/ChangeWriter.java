@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes planned changes, and stops at a resource that another writer has changed since the plan was made.
  *
- * <p>Writes of keys are conditional on their revision, and writes of instances on their lease. The API has no condition for grants and
+ * <p>Writes of keys are conditional on their revision, and writes of instances on their lease. The API has no condition for quotas, grants and
  * overrides, so each of them is read again immediately before its write.
  */
 public final class ChangeWriter {
@@ -86,17 +86,21 @@ public final class ChangeWriter {
                 .sorted(Comparator.<PlannedChange, Boolean>comparing(
                                 change -> live.permissions().dependsOn(change.current()))
                         .thenComparing(change -> change.action() == Action.DELETE)
+                        .thenComparing(change -> change.id().kind() != ResourceKind.QUOTA)
                         // A Consul node precedes the services that take their address and health from it.
                         .thenComparing(change ->
                                 !(change.resource() instanceof ProtocolInstanceResource node && node.isConsulNode()))
                         .thenComparing(PlannedChange::id))
                 .collect(Collectors.toCollection(ArrayList::new));
         // Only the registry knows its kv.max-value-size. The largest value goes first, so that it is rejected
-        // before anything is written.
+        // before anything but the quotas is written.
+        int quotas = (int) changes.stream()
+                .filter(change -> change.id().kind() == ResourceKind.QUOTA)
+                .count();
         changes.stream()
                 .max(Comparator.comparingInt(ChangeWriter::valueBytes))
                 .filter(largest -> valueBytes(largest) > 0)
-                .ifPresent(largest -> changes.add(0, changes.remove(changes.indexOf(largest))));
+                .ifPresent(largest -> changes.add(quotas, changes.remove(changes.indexOf(largest))));
         return changes;
     }
 
@@ -110,6 +114,7 @@ public final class ChangeWriter {
     private List<PlannedChange> writeFirst(List<PlannedChange> changes) {
         PlannedChange first = changes.get(0);
         return switch (first.id().kind()) {
+            case QUOTA -> List.of(writeQuota(first, (QuotaResource) first.resource()));
             case KEY -> writeKeys(first.id().namespace(), changes);
             case OVERRIDE -> List.of(writeOverride(first, (OverrideResource) first.resource()));
             case WEIGHT -> List.of(writeWeight(first, (WeightResource) first.resource()));
@@ -213,6 +218,12 @@ public final class ChangeWriter {
             return writeInstance(new PlannedChange(Action.VERIFY, common, latest.common(), ""), common);
         }
         client.importInstance(replacement);
+        return change;
+    }
+
+    private PlannedChange writeQuota(PlannedChange change, QuotaResource desired) {
+        requireUnchanged(change, live.findQuota(desired.namespace()).orElse(null));
+        client.setQuota(desired.namespace(), desired.maxInstances(), desired.maxBytes());
         return change;
     }
 

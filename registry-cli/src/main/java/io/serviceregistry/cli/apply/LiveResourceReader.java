@@ -13,6 +13,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServicesQuery;
+import io.serviceregistry.client.UsagePage;
 import io.serviceregistry.client.Verb;
 import io.serviceregistry.client.WeightOverridePage;
 import io.serviceregistry.client.kv.KeyStoreDescription;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
 public final class LiveResourceReader {
 
     private static final int PAGE_SIZE = 1_000;
+    private static final int QUOTA_LEVEL = 12;
 
     private final RegistryClient client;
     private final OwnPermissions permissions;
@@ -66,6 +68,7 @@ public final class LiveResourceReader {
         List<ManagedResource> found = new ArrayList<>();
         listings.forEach((listing, prefix) -> {
             List<ManagedResource> listed = switch (listing.kind()) {
+                case QUOTA -> quotas();
                 case KEY -> keys(listing.namespace(), prefix);
                 case OVERRIDE -> overrides(listing.namespace());
                 case WEIGHT -> weights(listing.namespace());
@@ -79,10 +82,14 @@ public final class LiveResourceReader {
 
     /** Returns true if the cluster discards the result of a check whose timing changes. */
     public boolean restartsRetimedChecks() {
+        return featureLevel() < CheckRestartGuard.RETIMING_LEVEL;
+    }
+
+    private int featureLevel() {
         if (featureLevel == 0) {
             featureLevel = client.status().featureLevel();
         }
-        return featureLevel < CheckRestartGuard.RETIMING_LEVEL;
+        return featureLevel;
     }
 
     /** Describes the key-value store. Returns empty if it is disabled, the caller may read no key, or the node is too old. */
@@ -136,6 +143,28 @@ public final class LiveResourceReader {
         return client.kv(namespace).list(prefix).stream()
                 .<ManagedResource>map(entry -> new KeyResource(namespace, entry))
                 .toList();
+    }
+
+    /** Returns the quotas of the namespaces that the caller may see. */
+    public List<ManagedResource> quotas() {
+        List<ManagedResource> quotas = new ArrayList<>();
+        NamespacesQuery query = NamespacesQuery.all().withPageSize(PAGE_SIZE);
+        do {
+            UsagePage page = client.listUsage(query);
+            page.namespaces().stream()
+                    .map(usage -> new QuotaResource(usage.namespace(), usage.maxInstances(), usage.maxSizeBytes()))
+                    .filter(quota -> !quota.fields().isEmpty())
+                    .forEach(quotas::add);
+            query = query.withPageToken(page.nextPageToken());
+        } while (!query.pageToken().isEmpty());
+        return quotas;
+    }
+
+    /** Returns the quota of a namespace, or empty if it has none that the caller may see. */
+    public Optional<ManagedResource> findQuota(String namespace) {
+        return featureLevel() < QUOTA_LEVEL
+                ? Optional.empty()
+                : find(new ResourceId(ResourceKind.QUOTA, "", namespace), quotas());
     }
 
     public List<ManagedResource> grants() {

@@ -5,9 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable key, override, instance or grant, as a source describes it or as the cluster stores it. */
+/** An immutable quota, key, override, instance or grant, as a source describes it or as the cluster stores it. */
 public sealed interface ManagedResource
-        permits KeyResource,
+        permits QuotaResource,
+                KeyResource,
                 OverrideResource,
                 WeightResource,
                 InstanceResource,

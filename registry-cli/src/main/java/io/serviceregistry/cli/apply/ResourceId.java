@@ -7,8 +7,8 @@ import java.util.Comparator;
 /**
  * The identity of a resource.
  *
- * @param namespace empty for a grant
- * @param name a key, {@code SERVICE/ID} or a principal; for an override also {@code SERVICE} or {@code zone:ZONE}
+ * @param namespace empty for a grant or a quota
+ * @param name a key, {@code SERVICE/ID}, a principal, or the namespace of a quota; for an override also {@code SERVICE} or {@code zone:ZONE}
  */
 public record ResourceId(ResourceKind kind, String namespace, String name) implements Comparable<ResourceId> {
 

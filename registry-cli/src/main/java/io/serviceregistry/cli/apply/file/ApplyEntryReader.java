@@ -13,6 +13,7 @@ import io.serviceregistry.cli.apply.ApplySet;
 import io.serviceregistry.cli.apply.GrantResource;
 import io.serviceregistry.cli.apply.InstanceResource;
 import io.serviceregistry.cli.apply.KeyResource;
+import io.serviceregistry.cli.apply.QuotaResource;
 import io.serviceregistry.client.Grant;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
@@ -20,6 +21,7 @@ import io.serviceregistry.client.Rule;
 import io.serviceregistry.client.Verb;
 import io.serviceregistry.client.kv.StoredKey;
 import io.serviceregistry.internal.GrantSyntax;
+import io.serviceregistry.internal.SizeSyntax;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -95,6 +97,33 @@ record ApplyEntryReader(ApplySet set, DefinitionLinter linter) {
             throw fields.required("note").invalid("at most " + (note.getBytes(UTF_8).length - excess) + " bytes");
         }
         return marked;
+    }
+
+    static QuotaResource quota(YamlValue entry) {
+        YamlMapping fields = new YamlMapping(entry);
+        String namespace = fields.required("namespace").name(DefinitionReader.MAX_NAME);
+        long instances = fields.findIncludingNull("max-instances")
+                .map(value -> limit(value, count(value.literal()), "a number above 0"))
+                .orElse(0L);
+        long bytes = fields.findIncludingNull("max-size")
+                .map(value -> limit(value, SizeSyntax.parse(value.literal()).orElse(0), SizeSyntax.EXPECTED))
+                .orElse(0L);
+        fields.rejectUnknownKeys();
+        if (instances == 0 && bytes == 0) {
+            throw entry.invalid("max-instances, max-size or both");
+        }
+        return new QuotaResource(namespace, instances, bytes);
+    }
+
+    private static long count(String text) {
+        return text.matches("[0-9]{1,18}(\\.0)?") ? Long.parseLong(text.replace(".0", "")) : 0;
+    }
+
+    private static long limit(YamlValue value, long limit, String expected) {
+        if (limit <= 0 || limit > QuotaResource.MAX_LIMIT) {
+            throw value.invalid(expected + ", up to 2^40; omit it for no limit");
+        }
+        return limit;
     }
 
     private static long flags(YamlValue value) {

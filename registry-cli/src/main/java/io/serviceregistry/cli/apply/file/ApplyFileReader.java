@@ -32,7 +32,7 @@ public final class ApplyFileReader {
 
     public static final String STANDARD_INPUT = "standard input";
 
-    static final List<String> TOP_LEVEL_KEYS = List.of("set", "services", "grants", "keys");
+    static final List<String> TOP_LEVEL_KEYS = List.of("set", "services", "grants", "keys", "quotas");
 
     private static final String IGNORE_HINT =
             "; if the file belongs to another tool, list it in " + IgnoreList.FILE_NAME;
@@ -227,6 +227,7 @@ public final class ApplyFileReader {
             addAll(document, "services", entries::instance);
             addAll(document, "grants", entries::grant);
             addAll(document, "keys", entries::key);
+            addAll(document, "quotas", ApplyEntryReader::quota);
         }
         linter.requireNoErrors();
         return new ApplyFiles(

@@ -11,6 +11,7 @@ import io.serviceregistry.cli.apply.GrantResource;
 import io.serviceregistry.cli.apply.InstanceResource;
 import io.serviceregistry.cli.apply.KeyResource;
 import io.serviceregistry.cli.apply.ManagedResource;
+import io.serviceregistry.cli.apply.QuotaResource;
 import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
@@ -48,7 +49,7 @@ public final class ApplyFileWriter {
         this.set = set;
     }
 
-    /** Adds an instance, key or grant. If the format cannot express it, adds nothing and returns the reason. */
+    /** Adds an instance, key, quota or grant. If the format cannot express it, adds nothing and returns the reason. */
     public Optional<String> add(ManagedResource resource) throws IOException {
         if (resource instanceof InstanceResource instance) {
             return add("services", instance(instance), resource);
@@ -67,6 +68,11 @@ public final class ApplyFileWriter {
                                     Base64.getEncoder()
                                             .encodeToString(key.entry().value())),
                     key);
+        }
+        if (resource instanceof QuotaResource quota) {
+            ObjectNode entry = YAML.createObjectNode().put("namespace", quota.namespace());
+            quota.fields().forEach((name, limit) -> entry.putPOJO(name, limit));
+            return add("quotas", entry, quota);
         }
         return add("grants", grant((GrantResource) resource), resource);
     }

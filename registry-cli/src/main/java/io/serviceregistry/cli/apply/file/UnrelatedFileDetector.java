@@ -52,7 +52,7 @@ final class UnrelatedFileDetector {
             "steps");
 
     private static final Set<String> ENTRY_KEYS = Set.of("service", "who", "key");
-    private static final Pattern SECTION_TEXT = Pattern.compile("(?i)\\b(services|grants|keys)[\"']?\\s*+:");
+    private static final Pattern SECTION_TEXT = Pattern.compile("(?i)\\b(services|grants|keys|quotas)[\"']?\\s*+:");
     private static final Pattern ENTRY_TEXT = Pattern.compile("(?i)\\b(service|who|key)[\"']?\\s*+:");
 
     /** The size of the largest resource file. */

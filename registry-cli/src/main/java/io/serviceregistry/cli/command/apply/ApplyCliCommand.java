@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "apply",
         description = {
-            "Create and update instances, grants and keys from files.",
+            "Create and update instances, grants, keys and quotas from files.",
             "The files form a named set, which owns the resources that it creates. All files and permissions are checked before the first write. A second run changes nothing."
         })
 public final class ApplyCliCommand extends CliCommand {
@@ -157,7 +157,7 @@ public final class ApplyCliCommand extends CliCommand {
         namespaces.add(InstanceKey.DEFAULT_NAMESPACE);
         namespaces.addAll(live.catalogNamespaces());
         files.resources().forEach(resource -> namespaces.add(resource.id().namespace()));
-        namespaces.remove(""); // of grants
+        namespaces.remove(""); // of grants and quotas
         ChangePlanner owned = new ChangePlanner(live.ownedBy(files.set(), namespaces));
         return owned.prune(files.set(), files.locations().keySet()).stream()
                 .map(change -> everywhere ? change : PruneGuard.keepKeyOutside(namespaces, change))

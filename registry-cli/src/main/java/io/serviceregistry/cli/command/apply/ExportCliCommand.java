@@ -38,8 +38,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Write instances, grants and keys to files for 'apply'.",
-            "Without a selection, exports the instances without a TTL and the keys of one namespace, and the grants, as far as you may read them."
+            "Write instances, grants, keys and quotas to files for 'apply'.",
+            "Without a selection, exports the instances without a TTL, the keys and the quota of one namespace, and the grants, as far as you may read them."
         })
 public final class ExportCliCommand extends CliCommand {
 
@@ -148,6 +148,14 @@ public final class ExportCliCommand extends CliCommand {
         }
         List<ManagedResource> all = new ArrayList<>(live.readableInstances(namespace));
         all.addAll(live.readableKeys(namespace));
+        // With a quota in its files, a caller that may not set it could not apply its own export.
+        live.findQuota(namespace).ifPresent(quota -> {
+            if (permissions.allows(quota.requiredPermissions())) {
+                all.add(quota);
+            } else {
+                session.noticeUnlessJson("Exporting no quota, because it needs the operate permission on */*.");
+            }
+        });
         if (permissions.isAdmin()) {
             all.addAll(live.grants());
         } else {

@@ -97,6 +97,24 @@ class ApplyAndImportClusterTest {
     }
 
     @Test
+    void aQuotaIsExportedAndAppliedBeforeTheDataThatNeedsIt() throws IOException {
+        client.setQuota("limited", 0, 1);
+        String files = """
+                quotas: {namespace: limited, max-instances: 5, max-size: 1.5MB}
+                keys: {key: a, namespace: limited, value: a}
+                """;
+        assertThat(apply(1, "limited", files, "")).contains("quota limited: this set");
+        assertThat(apply(0, "limited", files, "--adopt")).contains("1 created, 1 updated");
+        assertThat(apply(0, "limited", files, "--dry-run --fail-on-drift")).contains("2 unchanged");
+        assertThat(apply(2, "limited", files.replace(": 5", ": 0"), "")).contains("omit it for no limit");
+
+        run(0, "export ~/limited-export --set limited -n limited");
+        client.setQuota("limited", 0, 0);
+        assertThat(run(0, "apply -f ~/limited-export/quotas.yaml --set limited"))
+                .contains("create quota limited", "max-instances: 5", "max-size: 1536KB");
+    }
+
+    @Test
     void pruningRejectsInputThatMayBeIncomplete() throws IOException {
         Files.createDirectory(folder.resolve("part"));
         assertThat(run(2, "apply -f ~/part --set part --prune --allow-empty")).contains("has no files");
