@@ -22,6 +22,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Opens the connection of a probe to an address that the filter allows, and closes it when the probe completes. */
 final class ProbeConnector {
@@ -49,7 +50,20 @@ final class ProbeConnector {
 
     HealthProber prober(ProbeTarget target, Protocol protocol) {
         ProbeHostResolver.Host host = resolver.host(target.host());
-        return () -> dial(host, new Attempt(loops.next(), target, protocol, new ProbeFuture(), false));
+        AtomicBoolean alive = new AtomicBoolean();
+        return () -> {
+            ProbeFuture probe = new ProbeFuture();
+            var unused = probe.whenComplete((result, failure) -> {
+                // A timeout cancels the probe. Any other failure means that it was skipped.
+                if (result != null || probe.isCancelled()) {
+                    alive.set(Optional.ofNullable(result)
+                            .or(probe::findResultOnTimeout)
+                            .filter(found -> found.health() != ProbeStatus.CRITICAL)
+                            .isPresent());
+                }
+            });
+            return dial(host, alive.get(), new Attempt(loops.next(), target, protocol, probe, false));
+        };
     }
 
     /** Returns a connector for the redirects of one health check. */
@@ -68,13 +82,15 @@ final class ProbeConnector {
             }
             Attempt attempt = new Attempt(loops.next(), target, protocol, result, true);
             attempt.step(() -> {
-                var unused = dial(hosts.computeIfAbsent(target.host(), resolver::host), attempt);
+                var unused = dial(hosts.computeIfAbsent(target.host(), resolver::host), true, attempt);
             });
         }
     }
 
-    private CompletableFuture<ProbeResult> dial(ProbeHostResolver.Host host, Attempt attempt) {
+    /** Uses the addresses of a possibly deleted name only if the previous probe succeeded: another service may get those of a dead one. */
+    private CompletableFuture<ProbeResult> dial(ProbeHostResolver.Host host, boolean wasAlive, Attempt attempt) {
         var unused = host.addresses()
+                .thenApply(addresses -> wasAlive || !host.isPossiblyDeleted() ? addresses : List.<InetAddress>of())
                 .thenAcceptAsync(addresses -> attempt.step(() -> connect(attempt, addresses)), attempt.loop());
         return attempt.result();
     }

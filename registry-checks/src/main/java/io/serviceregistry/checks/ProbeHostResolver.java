@@ -1,9 +1,13 @@
 package io.serviceregistry.checks;
 
 import io.netty.util.NetUtil;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +38,7 @@ final class ProbeHostResolver {
 
     /**
      * The shortest timeout that resolv.conf can set. A lookup that took this long may have reached no name server even if it reports an
-     * unknown name, because glibc reports the error of the last source in nsswitch.conf, such as {@code myhostname}.
+     * unknown name, because glibc reports the error of only one of the names that it tries with the search domains.
      */
     private static final long MIN_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -45,10 +49,13 @@ final class ProbeHostResolver {
             "Name does not resolve",
             "Name has no usable address");
 
+    private static final String HOSTS = "hosts:";
+
     /** Makes each malformed name unique in this JVM, whose cache would otherwise answer without the text of the error. */
     private static final AtomicLong MALFORMED_NAMES = new AtomicLong();
 
     private final Resolver resolver;
+    private final boolean hidesDnsFailures;
     private final LongSupplier nanos;
     private final Duration slowAfter;
     private final ExecutorService threads;
@@ -57,10 +64,16 @@ final class ProbeHostResolver {
     private final Map<String, WeakReference<Host>> hosts = new WeakHashMap<>();
 
     ProbeHostResolver(ThreadFactory factory, Resolver resolver) {
-        this(factory, resolver, System::nanoTime, SLOW_AFTER);
+        this(factory, resolver, systemHidesDnsFailures(), System::nanoTime, SLOW_AFTER);
     }
 
-    ProbeHostResolver(ThreadFactory factory, Resolver resolver, LongSupplier nanos, Duration slowAfter) {
+    ProbeHostResolver(
+            ThreadFactory factory,
+            Resolver resolver,
+            boolean hidesDnsFailures,
+            LongSupplier nanos,
+            Duration slowAfter) {
+        this.hidesDnsFailures = hidesDnsFailures;
         this.slowAfter = slowAfter;
         this.resolver = resolver;
         this.nanos = nanos;
@@ -83,6 +96,28 @@ final class ProbeHostResolver {
 
     static boolean isAddress(String host) {
         return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
+    }
+
+    /** Returns true if this system may report a failure of DNS as an unknown name. */
+    private static boolean systemHidesDnsFailures() {
+        try {
+            return hidesDnsFailures(Files.readAllLines(Path.of("/etc/nsswitch.conf"), StandardCharsets.ISO_8859_1));
+        } catch (IOException e) {
+            return false; // the C library uses its default sources, or has no such file
+        }
+    }
+
+    /**
+     * Evaluates the lines of nsswitch.conf. glibc reports the error of the last source, so any source after {@code dns} hides its failure.
+     * Some versions of systemd's {@code resolve} report their own failures as unknown names.
+     */
+    static boolean hidesDnsFailures(List<String> lines) {
+        return lines.stream()
+                .map(line -> line.replaceAll("#.*|\\[[^]]*]", " ").strip())
+                .filter(line -> line.startsWith(HOSTS))
+                .map(line -> List.of(line.substring(HOSTS.length()).strip().split("\\s+", -1)))
+                .anyMatch(sources -> sources.contains("resolve")
+                        || !sources.get(sources.size() - 1).equals("dns"));
     }
 
     void close() {
@@ -121,6 +156,7 @@ final class ProbeHostResolver {
         private boolean confirmed;
 
         private long unconfirmedSinceNanos;
+        private volatile boolean possiblyDeleted;
 
         private Host(String name) {
             this.name = name;
@@ -149,19 +185,31 @@ final class ProbeHostResolver {
                     : lookup.copy().completeOnTimeout(last, slowAfter.toMillis(), TimeUnit.MILLISECONDS);
         }
 
+        /** Returns true if the host keeps its addresses although its name was reported as unknown, because DNS may have failed instead. */
+        boolean isPossiblyDeleted() {
+            return possiblyDeleted;
+        }
+
         private List<InetAddress> resolve() {
             long startNanos = nanos.getAsLong();
             try {
                 return onAnswer(List.of(resolver.resolve(name)));
             } catch (UnknownHostException e) {
                 boolean quick = nanos.getAsLong() - startNanos < MIN_TIMEOUT_NANOS;
-                return quick && !last().isEmpty() && isNegativeAnswer(name, e) ? onAnswer(List.of()) : last();
+                if (!last().isEmpty() && isNegativeAnswer(name, e)) {
+                    if (quick && !hidesDnsFailures) {
+                        return onAnswer(List.of());
+                    }
+                    possiblyDeleted = true;
+                }
+                return last();
             }
         }
 
         private synchronized List<InetAddress> onAnswer(List<InetAddress> addresses) {
             last = addresses;
             confirmed = true;
+            possiblyDeleted = false;
             return addresses;
         }
 

@@ -3,7 +3,7 @@ package io.serviceregistry.checks;
 /**
  * The server that a probe connects to.
  *
- * @param host an IP address (IPv6 without brackets), or a host name, whose addresses the JVM caches for 30 seconds
+ * @param host an IP address (IPv6 without brackets), or a host name, whose addresses the JVM caches
  * @param skipVerify true to accept any TLS certificate; otherwise it must match the host and be trusted by the JVM's trust store
  * @param serverName the name for SNI and certificate verification; empty to derive it from the host
  */

@@ -2,15 +2,23 @@ package io.serviceregistry.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the reuse of addresses with the messages of the JDK, on a system whose locale is German. */
@@ -23,7 +31,7 @@ class ProbeHostResolverTest {
     private final CompletableFuture<InetAddress[]> hanging = new CompletableFuture<>();
     private volatile ProbeHostResolver.Resolver dns = name -> new InetAddress[] {ADDRESS};
     private final ProbeHostResolver resolver =
-            new ProbeHostResolver(Thread::new, this::resolve, nanos::get, Duration.ofMinutes(1));
+            new ProbeHostResolver(Thread::new, this::resolve, false, nanos::get, Duration.ofMinutes(1));
     private final ProbeHostResolver.Host host = resolver.host("web");
 
     @AfterEach
@@ -92,7 +100,8 @@ class ProbeHostResolverTest {
 
     @Test
     void aLookupThatHangsKeepsTheAddressForALimitedTime() {
-        ProbeHostResolver impatient = new ProbeHostResolver(Thread::new, this::resolve, nanos::get, Duration.ZERO);
+        ProbeHostResolver impatient =
+                new ProbeHostResolver(Thread::new, this::resolve, false, nanos::get, Duration.ZERO);
         try {
             ProbeHostResolver.Host web = impatient.host("web");
             assertThat(web.addresses().join()).containsExactly(ADDRESS);
@@ -105,6 +114,56 @@ class ProbeHostResolverTest {
         } finally {
             impatient.close();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "hosts: files dns, false",
+        "hosts:\tfiles mdns4_minimal [NOTFOUND=return] dns # myhostname, false",
+        "passwd: files, false",
+        "hosts: files dns myhostname, true",
+        "hosts: files myhostname resolve [!UNAVAIL=return] dns, true"
+    })
+    void recognizesTheSourcesThatHideAFailureOfDns(String line, boolean hides) {
+        assertThat(ProbeHostResolver.hidesDnsFailures(List.of("# hosts: dns files", line)))
+                .isEqualTo(hides);
+    }
+
+    @Test
+    void aNameThatMayBeDeletedKeepsACheckPassingButDoesNotReviveIt() throws IOException {
+        ProbeHostResolver hiding =
+                new ProbeHostResolver(Thread::new, this::resolve, true, nanos::get, Duration.ofMinutes(1));
+        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        ProbeResult good = ProbeResult.passing("connected");
+        ProbeResult bad = ProbeResult.critical("dead");
+        AtomicReference<ProbeResult> service = new AtomicReference<>(good);
+        try (ServerSocket server = new ServerSocket(0, 50, ADDRESS)) {
+            HealthProber prober = new ProbeConnector(loops, hiding, AddressFilter.ALLOW_ALL)
+                    .prober(
+                            new ProbeTarget("web", server.getLocalPort(), false, false),
+                            (channel, result) -> result.complete(service.get()));
+            assertThat(probe(prober, loops)).isEqualTo(good);
+
+            dns = name -> {
+                throw new UnknownHostException(name + UNKNOWN);
+            };
+            assertThat(probe(prober, loops)).isEqualTo(good);
+            service.set(bad);
+            assertThat(probe(prober, loops)).isEqualTo(bad);
+            service.set(good);
+            assertThat(probe(prober, loops)).isEqualTo(ProbeResult.critical("unknown host web"));
+
+            dns = name -> new InetAddress[] {ADDRESS};
+            assertThat(probe(prober, loops)).isEqualTo(good);
+        } finally {
+            var unused = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            hiding.close();
+        }
+    }
+
+    /** Runs a probe, and waits until its event loop has also run the callbacks of the result. */
+    private static ProbeResult probe(HealthProber prober, EventLoopGroup loop) {
+        return prober.probe().thenApplyAsync(result -> result, loop).join();
     }
 
     private InetAddress[] resolve(String name) throws UnknownHostException {
