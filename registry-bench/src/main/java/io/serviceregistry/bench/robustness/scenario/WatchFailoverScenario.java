@@ -92,9 +92,9 @@ public final class WatchFailoverScenario extends RobustnessScenario {
             watches.forEach(tracked -> tracked.watcher().delay(0));
             report.count("kills", kills);
             report.count("writes", load.writes());
+            cluster.checkRedundancy(report);
             verify(client, library);
         }
-        cluster.checkRedundancy(report);
     }
 
     /** Returns a random node that has not been killed, so that watches do not wait for a connection that cannot be established. */
