@@ -38,7 +38,6 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
     private final ScheduledExecutorService renewer = DaemonThreadFactories.timer("certificates");
     private final Consumer<String> progress;
     private final FaultInjectionEnvironment environment;
-    private final Set<String> faulty = ConcurrentHashMap.newKeySet();
     private final Set<String> down = ConcurrentHashMap.newKeySet();
     private final List<GuaranteeViolation> unexpectedExits = new ArrayList<>();
     private final FaultTestWorkload workload;
@@ -50,13 +49,16 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
         super(planned(plan, environment), SLOW_POLL);
         this.progress = progress;
         this.environment = environment;
-        this.workload = new FaultTestWorkload(plan, cluster(), faulty);
+        this.workload = new FaultTestWorkload(plan, cluster(), faulty());
     }
 
     private static RegistryCluster planned(FaultTestSettings plan, FaultInjectionEnvironment environment) {
         RegistryCluster cluster = plan.newCluster(environment.site());
         if (plan.has(Mode.HTTP_WRITERS)) {
             cluster.withHttp().withSettings(id -> ConcurrentHttpWriters.SETTINGS);
+        }
+        if (plan.has(Mode.HTTP_PORTS)) {
+            cluster.withHttp();
         }
         return plan.has(Mode.SECURE) ? cluster.withTls(CONNECTION_AGE).withAccessControl() : cluster;
     }
@@ -87,7 +89,7 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
 
     @Override
     public void markFaulty(String node) {
-        faulty.add(node);
+        faulty().add(node);
     }
 
     @Override
@@ -137,7 +139,7 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
                 findExitedNode().isPresent() || poller().healthProblem(goal).isEmpty());
         Optional<String> problem = findExitedNode().or(() -> poller().healthProblem(goal));
         if (problem.isEmpty()) {
-            faulty.clear();
+            faulty().clear();
         }
         return problem;
     }

@@ -67,20 +67,21 @@ public abstract class FaultScenario extends RobustnessScenario {
 
     /**
      * Reports the violations that the workload and the monitoring have found. Unless the run has failed already, first
-     * verifies that the cluster recovers, it passes the {@link RedundancyCheck}, every node has all acknowledged writes, no renewed lease has expired, and the
-     * state digests match.
+     * verifies that the cluster recovers, it passes the {@link RedundancyCheck}, every node has all acknowledged writes, no renewed lease
+     * has expired, the abandoned ones have, and the state digests match.
      */
     protected final void checkFinalState() {
         progress("running the final checks");
-        if (report.isClean()) {
-            verifyNodes();
-        }
+        cluster.checkAbandonedLeasesAfter(this::verifyNodes, report);
         List<GuaranteeViolation> found = cluster.violations();
         found.removeAll(Set.copyOf(report.violations()));
         report.addAll(found);
     }
 
     private void verifyNodes() {
+        if (!report.isClean()) {
+            return;
+        }
         // Even a short run must complete one root CA rotation, so that connections are made without the old root.
         cluster.cluster()
                 .certificates()

@@ -36,6 +36,9 @@ public record FaultTestSettings(
         SECURE,
         /** Also writes concurrently through the Consul, Eureka and REST APIs. */
         HTTP_WRITERS,
+        /** Opens the nodes' HTTP ports, for faults that send requests to them. */
+        HTTP_PORTS,
+
         /** Raises the limit on the bytes written to keys per second, so that key writes can fill log segments quickly. */
         BULK_KEY_WRITES,
         /** Runs no auto-renewed or late-renewed leases, and fewer clients and reads. */

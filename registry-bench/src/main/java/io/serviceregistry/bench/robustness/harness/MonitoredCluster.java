@@ -11,6 +11,8 @@ import io.serviceregistry.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -33,7 +35,9 @@ public class MonitoredCluster implements AutoCloseable {
             Executors.newScheduledThreadPool(2, DaemonThreadFactories.named("watch"));
     private final Map<String, SingleNodeClient> calls = new ConcurrentHashMap<>();
     private final DigestChecker digests = new DigestChecker();
+    private final Set<String> faulty = ConcurrentHashMap.newKeySet();
     private volatile ClusterStatusPoller poller;
+    private volatile Optional<AbandonedLeaseWorkload> abandoned = Optional.empty();
     private boolean closed; // guarded by this
 
     public MonitoredCluster(FaultTestSettings plan) {
@@ -71,6 +75,17 @@ public class MonitoredCluster implements AutoCloseable {
         var unused = timer.scheduleAtFixedRate(() -> poller.poll(), 0, pollInterval.toMillis(), TimeUnit.MILLISECONDS);
         awaitHealthy("at the start");
         cluster.authorizeLoad();
+    }
+
+    /** Starts to abandon instances and locks, until the final checks. */
+    public final void abandonLeases(long seed) {
+        abandoned = Optional.of(new AbandonedLeaseWorkload(this::nodes, this::calls, faulty, seed));
+        abandoned.get().start();
+    }
+
+    /** Returns the live set of nodes that are marked as affected by a fault. */
+    final Set<String> faulty() {
+        return faulty;
     }
 
     /** Starts a node that is not running. */
@@ -138,8 +153,26 @@ public class MonitoredCluster implements AutoCloseable {
         }
     }
 
+    /** Runs the checks with which every fault run ends: the {@link RedundancyCheck}, and that of the abandoned leases. */
+    public final void runFinalChecks(RobustnessReport report) {
+        checkAbandonedLeasesAfter(() -> checkRedundancy(report), report);
+    }
+
+    /** Stops abandoning leases, and runs other checks while the last ones end. Does not wait for those if the run has failed. */
+    final void checkAbandonedLeasesAfter(Runnable otherChecks, RobustnessReport report) {
+        abandoned.ifPresent(AbandonedLeaseWorkload::stop);
+        otherChecks.run();
+        abandoned.ifPresent(workload -> {
+            if (report.isClean()) {
+                workload.awaitEnd(Polling::until);
+            }
+            workload.close();
+            workload.addTo(report);
+        });
+    }
+
     /** Runs the {@link RedundancyCheck} unless the run has failed already, and waits until the cluster is healthy again. */
-    public final void checkRedundancy(RobustnessReport report) {
+    private void checkRedundancy(RobustnessReport report) {
         if (report.isClean()) {
             report.addAll(
                     RedundancyCheck.run(cluster, calls(), node -> {}).stream().toList());
@@ -160,6 +193,7 @@ public class MonitoredCluster implements AutoCloseable {
     @Override
     public void close() {
         markClosed();
+        abandoned.ifPresent(AbandonedLeaseWorkload::close);
         timer.shutdownNow();
         cluster.close();
         calls.values().forEach(SingleNodeClient::close);

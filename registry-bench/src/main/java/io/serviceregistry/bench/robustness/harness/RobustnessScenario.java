@@ -49,8 +49,14 @@ public abstract class RobustnessScenario {
         }
     }
 
-    /** Starts a cluster, which is closed at the end of the run, and waits until it is healthy. */
+    /** Starts a cluster as {@link #startIdle} does, and then keeps abandoning leases in it. */
     protected final void start(MonitoredCluster cluster) {
+        startIdle(cluster);
+        cluster.abandonLeases(plan.seed());
+    }
+
+    /** Starts a cluster, which is closed at the end of the run, and waits until it is healthy. */
+    protected final void startIdle(MonitoredCluster cluster) {
         onClose(cluster::close);
         progress("starting " + plan.nodes() + " nodes, with logs and data in " + plan.directory());
         cluster.start();

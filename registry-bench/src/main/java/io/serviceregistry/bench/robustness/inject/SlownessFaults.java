@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.inject;
 
 import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
+import io.serviceregistry.internal.expiry.AbandonedLeaseChecker;
 import io.serviceregistry.testkit.ServerProcess;
 import io.serviceregistry.testkit.Strace;
 import java.nio.file.Path;
@@ -9,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/** Faults that make disks and processes slow instead of stopping them. A quorum can still commit. The caller decides how long they last. */
+/** Faults that make disks and processes slow instead of stopping them. A quorum can still commit. Their durations are minimums. */
 public final class SlownessFaults {
     private static final Duration SLOW_FSYNC = Duration.ofSeconds(1);
 
@@ -41,7 +42,12 @@ public final class SlownessFaults {
             FaultType.of("CPU starvation", VictimScope.ONE, (target, victims, random) -> {
                 Duration period = FaultType.randomDuration(200, 1_000, random);
                 return untilHealed(pauseRepeatedly(target, victims.get(0), period, 0.9));
-            }));
+            }),
+            FaultType.of(
+                            "CPU starvation under polling clients",
+                            VictimScope.FOLLOWER,
+                            SlownessFaults::starveWhilePolled)
+                    .exclusive());
 
     private SlownessFaults() {}
 
@@ -68,6 +74,20 @@ public final class SlownessFaults {
         return untilHealed(
                 hang(target, others.subList(0, others.size() / 2)),
                 pauseRepeatedly(target, victims.get(0), Duration.ofSeconds(10), 0.25));
+    }
+
+    /**
+     * Gives a follower a twentieth of the time while clients keep connecting to it, so that it stays behind with them. That must not keep
+     * dead leases alive, so the fault outlasts their bound.
+     */
+    private static InjectedFault starveWhilePolled(
+            FaultTargetCluster target, List<String> victims, RandomGenerator random) {
+        Runnable resume = pauseRepeatedly(target, victims.get(0), Duration.ofMillis(400), 0.95);
+        PollingClients clients = new PollingClients(target.cluster().member(victims.get(0)));
+        return InjectedFault.of(AbandonedLeaseChecker.BOUND.plusSeconds(13), () -> {
+            clients.close();
+            resume.run();
+        });
     }
 
     private static List<String> others(FaultTargetCluster target, List<String> victims) {

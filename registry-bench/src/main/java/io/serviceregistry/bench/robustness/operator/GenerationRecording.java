@@ -6,12 +6,14 @@ import io.serviceregistry.bench.robustness.checker.CheckHistoryCommand;
 import io.serviceregistry.bench.robustness.checker.DigestChecker;
 import io.serviceregistry.bench.robustness.checker.FencedCounterChecker;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
+import io.serviceregistry.bench.robustness.harness.AbandonedLeaseWorkload;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.RecordedWorkload;
 import io.serviceregistry.bench.robustness.storage.CommittedLogArchive;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.PutKeyRequest;
+import io.serviceregistry.testkit.Polling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ final class GenerationRecording implements AutoCloseable {
     private final SupervisedMachines machines;
     private final DigestChecker digests;
     private final RecordedWorkload load;
+    private final AbandonedLeaseWorkload abandoned;
     private final ExecutorService callbacks = Executors.newFixedThreadPool(2, DaemonThreadFactories.named("responses"));
     private final List<SingleNodeClient> connections = new ArrayList<>();
     private final int number;
@@ -59,7 +62,14 @@ final class GenerationRecording implements AutoCloseable {
         archive = number == 1
                 ? new CommittedLogArchive(load.directory().resolve(CheckHistoryCommand.ARCHIVE_FILE))
                 : null;
+        // Unlike the recorded workload, this one does not pause while the run waits. It causes almost no load.
+        abandoned = new AbandonedLeaseWorkload(
+                cluster::members,
+                node -> machines.get(node).client().onlyWhile(machines.get(node)::takesWorkload),
+                Set.of(),
+                plan.seed() + number);
         load.start();
+        abandoned.start();
     }
 
     private SingleNodeClient connect(String machine) {
@@ -86,10 +96,12 @@ final class GenerationRecording implements AutoCloseable {
 
     /** Ends the workload on a healthy cluster, and verifies that every member has the final state. */
     void finish() {
+        abandoned.stop();
         load.awaitRequiredOperations();
         load.finish();
         cluster.markers().write();
         cluster.members().forEach(node -> cluster.markers().verify(machines.get(node)));
+        abandoned.awaitEnd(ended -> machines.until(Polling.TIMEOUT, ended));
         load.readEverything();
         long logIndex = load.history().lastLogIndex();
         machines.await(
@@ -109,6 +121,7 @@ final class GenerationRecording implements AutoCloseable {
         } else {
             report.addAll(load.realTimeViolations());
         }
+        abandoned.addTo(report);
         report.count("digests compared", digests.compared());
         report.addAll(digests.violations());
         close();
@@ -116,6 +129,7 @@ final class GenerationRecording implements AutoCloseable {
 
     @Override
     public void close() {
+        abandoned.close();
         load.close();
         connections.forEach(SingleNodeClient::close);
         callbacks.shutdown();

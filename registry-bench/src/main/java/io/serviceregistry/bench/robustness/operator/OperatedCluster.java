@@ -14,7 +14,7 @@ import io.serviceregistry.testkit.MemberAddresses;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -32,7 +32,7 @@ final class OperatedCluster {
     private final MarkerKeys markers;
     private final RandomGenerator random;
     private final Consumer<String> progress;
-    private final Set<String> members = new TreeSet<>();
+    private final Set<String> members = new ConcurrentSkipListSet<>();
 
     OperatedCluster(SupervisedMachines machines, RandomGenerator random, Consumer<String> progress) {
         this.machines = machines;
@@ -54,6 +54,7 @@ final class OperatedCluster {
         return markers;
     }
 
+    /** Returns the intended members. Thread-safe. */
     List<String> members() {
         return List.copyOf(members);
     }

@@ -15,12 +15,14 @@ import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -29,7 +31,7 @@ import java.util.stream.Collectors;
  */
 public final class DegradedScenario extends FaultScenario {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
-    /** Exceeds the TTL plus the grace period after an election. */
+    /** The minimum duration of a fault. It exceeds the TTL plus the grace period after an election. */
     private static final Duration FAULT_DURATION = Duration.ofSeconds(21);
     /** The bound on the time without an acknowledged write. An election on slow disks takes about ten consecutive fsyncs. */
     private static final Duration MAX_WRITE_OUTAGE = Duration.ofSeconds(20);
@@ -49,7 +51,7 @@ public final class DegradedScenario extends FaultScenario {
     private int locksGivenUp;
 
     public DegradedScenario(FaultTestSettings plan, int faults) {
-        super(plan.with(Mode.LIGHT_LOAD), FaultSchedule.degraded(faults));
+        super(plan.with(Mode.LIGHT_LOAD).with(Mode.HTTP_PORTS), FaultSchedule.degraded(faults));
     }
 
     @Override
@@ -97,7 +99,10 @@ public final class DegradedScenario extends FaultScenario {
         faults.forEach(fault -> counts.merge(fault.kind().description(), 1, Integer::sum));
         done += faults.size();
 
-        observe(writes)
+        Duration duration = injected.stream()
+                .map(InjectedFault::duration)
+                .reduce(FAULT_DURATION, BinaryOperator.maxBy(Comparator.naturalOrder()));
+        observe(writes, duration)
                 .forEach(node -> report.violated(
                         "ReadyMeansServing",
                         node + " reported ready for " + MAX_READY_WITHOUT_SERVING.toSeconds()
@@ -123,11 +128,11 @@ public final class DegradedScenario extends FaultScenario {
     }
 
     /** Waits until the fault has lasted long enough, and a write outage has ended or exceeded its bound. Returns the nodes that were wrongly ready. */
-    private Set<String> observe(WriteOutageProbe writes) {
+    private Set<String> observe(WriteOutageProbe writes, Duration duration) {
         List<ReadyNodeProbe> probes =
                 cluster.calls().stream().map(ReadyNodeProbe::new).toList();
         Set<String> wronglyReady = new TreeSet<>();
-        long endNanos = System.nanoTime() + FAULT_DURATION.toNanos();
+        long endNanos = System.nanoTime() + duration.toNanos();
         for (int i = 0;
                 writes.lastAckedCallNanos() - endNanos < 0
                         && writes.longestOutage().compareTo(MAX_WRITE_OUTAGE) <= 0;

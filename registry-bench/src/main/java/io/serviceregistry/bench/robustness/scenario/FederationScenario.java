@@ -118,7 +118,7 @@ public final class FederationScenario extends RobustnessScenario {
 
         void execute() throws IOException {
             start(west);
-            start(east);
+            startIdle(east);
             onClose(load::close);
             long roundTripMillis = datacenters.measureRoundTrip().toMillis();
             progress("the round trip between the clusters is " + roundTripMillis + " ms");
@@ -128,19 +128,20 @@ public final class FederationScenario extends RobustnessScenario {
 
             partition(snapshotBytes);
             IdleLogChecker.Period peak = writeAtPeakRate();
+            east.abandonLeases(plan.seed()); // its log had to stay idle until now
             killNodes();
             progress("draining and killing the local instances of a caller");
             try (var failover =
                     new DatacenterFailoverCheck(any(east.calls()), any(west.calls()), random.split(), report)) {
                 failover.run(this::awaitMirrors);
             }
-            west.checkRedundancy(report);
+            west.runFinalChecks(report);
             ExportedLog remoteLog = wipeRemote();
 
             progress("checking the history");
             load.close();
             history.close();
-            east.checkRedundancy(report);
+            east.runFinalChecks(report);
             Predicate<String> exported =
                     service -> !plan.has(Mode.SECURE) || service.startsWith(MirrorWorkload.EXPORTED_PREFIX);
             var link = new MirrorChecker.Link(TwoDatacenters.WEST, foundingId, exported, STALE_AFTER);

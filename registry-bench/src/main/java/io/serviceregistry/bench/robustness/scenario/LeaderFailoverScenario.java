@@ -47,7 +47,7 @@ public final class LeaderFailoverScenario extends RobustnessScenario {
         for (int kill = 1; kill <= kills && report.isClean(); kill++) {
             kill(kill).ifPresent(problem -> report.violated("Availability", problem));
         }
-        cluster.checkRedundancy(report);
+        cluster.runFinalChecks(report);
         report.addAll(cluster.digests().violations());
         report.count("kills of the leader", worstPerKill.summary().count());
         Stream.of(everyWriter, worstPerKill, untilElected)

@@ -2,6 +2,7 @@ package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.cluster.AutoRenewedInstances;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
+import io.serviceregistry.bench.robustness.harness.AbandonedLeaseWorkload;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.MonitoredCluster;
 import io.serviceregistry.bench.robustness.harness.RobustnessScenario;
@@ -25,7 +26,9 @@ import java.util.stream.LongStream;
  */
 public final class MassExpiryScenario extends RobustnessScenario {
     private static final int LIVE_LEASES = 1_000;
-    private static final long LIVE_INSTANCES = LIVE_LEASES + 1; // plus the instance of the renewal probe
+
+    /** The instances that stay registered, including that of the renewal probe. */
+    private static final long LIVE_INSTANCES = LIVE_LEASES + 1L + AbandonedLeaseWorkload.INSTANCES;
 
     /**
      * The base TTL. With the increment per thousand leases, it is long enough to register all leases on two busy cores before any expires.
@@ -109,7 +112,7 @@ public final class MassExpiryScenario extends RobustnessScenario {
             report.count("renewals of live leases meanwhile", probe.summary());
             report.count("expiries of " + LIVE_LEASES + " live leases", violations.size());
         }
-        cluster.checkRedundancy(report);
+        cluster.runFinalChecks(report);
         report.addAll(cluster.digests().violations());
     }
 

@@ -233,7 +233,7 @@ public final class MembershipScenario extends RobustnessScenario {
         cluster.calls().forEach(this::verify);
         report.count("instances verified on each node", load.present().size() + leases.size());
         cluster.checkMatchingDigests(report);
-        cluster.checkRedundancy(report);
+        cluster.runFinalChecks(report);
     }
 
     private void verify(SingleNodeClient node) {

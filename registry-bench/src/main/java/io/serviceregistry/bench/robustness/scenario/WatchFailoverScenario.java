@@ -92,7 +92,7 @@ public final class WatchFailoverScenario extends RobustnessScenario {
             watches.forEach(tracked -> tracked.watcher().delay(0));
             report.count("kills", kills);
             report.count("writes", load.writes());
-            cluster.checkRedundancy(report);
+            cluster.runFinalChecks(report);
             verify(client, library);
         }
     }

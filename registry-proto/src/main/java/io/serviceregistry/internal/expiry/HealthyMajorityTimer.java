@@ -1,0 +1,145 @@
+package io.serviceregistry.internal.expiry;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures how long one majority of the members, including the leader, has been healthy without interruption and in one term. Thread-safe.
+ *
+ * <p>A member is healthy if it has no injected fault, keeps reporting that it is ready, and the leader reports it neither as behind with
+ * its clients nor as stalled. An overloaded test machine therefore interrupts the period, as it may also suspend expiry.
+ */
+public final class HealthyMajorityTimer {
+
+    /** The interval at which the status of each member should be requested. */
+    public static final Duration STATUS_INTERVAL = Duration.ofMillis(250);
+
+    /** Shorter than a suspension, so that none can start and end between two reports of a healthy leader. */
+    private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private static final Pattern BEHIND = Pattern.compile("nodes? (.+?) (?:is|are) behind with");
+    private static final String LEADER_STALLED = "the leader has stalled";
+
+    /** The fields of a node's status response that the timer needs. */
+    public record MemberReport(
+            String nodeId,
+            boolean ready,
+            boolean isLeader,
+            long term,
+            String expirySuspendedReason,
+            List<String> stalledMembers) {}
+
+    private final LongSupplier nanoClock;
+    private final Supplier<? extends Collection<String>> members;
+    private final Set<String> faulty;
+    private final Map<String, Long> readyAtNanos = new HashMap<>();
+    private final Map<String, Long> healthySinceNanos = new HashMap<>();
+    private @Nullable MemberReport leader;
+
+    /**
+     * Creates a timer. The members and the faulty nodes may change, and are read by the threads that call it.
+     *
+     * @param members returns the ids of the current members
+     * @param faulty the ids of the nodes with an injected fault; may omit a fault that keeps its node from responding
+     */
+    public HealthyMajorityTimer(
+            LongSupplier nanoClock, Supplier<? extends Collection<String>> members, Set<String> faulty) {
+        this.nanoClock = nanoClock;
+        this.members = members;
+        this.faulty = faulty;
+    }
+
+    /** Records a status response that has just arrived. */
+    public synchronized void onStatus(MemberReport report) {
+        String node = report.nodeId();
+        if (!report.ready() || !isResponding(node)) {
+            healthySinceNanos.remove(node);
+        }
+        if (report.ready()) {
+            readyAtNanos.put(node, nanoClock.getAsLong());
+        } else {
+            readyAtNanos.remove(node);
+        }
+        if (report.isLeader()) {
+            onLeaderStatus(report);
+        } else if (leader != null && leader.nodeId().equals(node)) {
+            leader = null;
+        }
+    }
+
+    /** Returns the id of the leader, or empty if none is ready and responding. */
+    public synchronized Optional<String> findLeader() {
+        return Optional.ofNullable(leader).map(MemberReport::nodeId).filter(this::isResponding);
+    }
+
+    /** Returns how much of an interval lies in the current healthy period, or empty if there is no such period. */
+    synchronized Optional<Duration> healthyPartOf(long fromNanos, long toNanos) {
+        if (leader == null || !isResponding(leader.nodeId())) {
+            return Optional.empty();
+        }
+        Long leaderSince = healthySinceNanos.get(leader.nodeId());
+        Long confirmed = readyAtNanos.get(leader.nodeId());
+        int quorum = members.get().size() / 2 + 1;
+        if (leaderSince == null || confirmed == null || healthySinceNanos.size() < quorum) {
+            return Optional.empty();
+        }
+        // The differences are used for comparisons, because a monotonic clock may overflow.
+        long endNanos = toNanos - confirmed < 0 ? toNanos : confirmed;
+        List<Long> ascending = healthySinceNanos.values().stream()
+                .map(since -> endNanos - since)
+                .sorted()
+                .toList();
+        long majorityNanos = Math.min(ascending.get(ascending.size() - quorum), endNanos - leaderSince);
+        return Optional.of(Duration.ofNanos(Math.max(0, Math.min(majorityNanos, endNanos - fromNanos))));
+    }
+
+    boolean hasFaultyMember() {
+        return !faulty.isEmpty();
+    }
+
+    /** Describes the state of the cluster, for the message of a violation. */
+    synchronized String describe() {
+        if (leader == null) {
+            return "no leader";
+        }
+        String reason = leader.expirySuspendedReason();
+        return "leader " + leader.nodeId() + ", healthy " + new TreeSet<>(healthySinceNanos.keySet())
+                + (reason.isEmpty() ? "" : ", expiry is suspended because " + reason);
+    }
+
+    private void onLeaderStatus(MemberReport report) {
+        if (leader == null || !leader.nodeId().equals(report.nodeId()) || leader.term() != report.term()) {
+            healthySinceNanos.clear();
+        }
+        leader = report;
+        List<String> healthy = members.get().stream()
+                .filter(node -> isResponding(node) && !faulty.contains(node) && !isBlamed(node, report))
+                .toList();
+        healthySinceNanos.keySet().retainAll(healthy);
+        healthy.forEach(node -> healthySinceNanos.putIfAbsent(node, nanoClock.getAsLong()));
+    }
+
+    private boolean isResponding(String node) {
+        Long atNanos = readyAtNanos.get(node);
+        return atNanos != null && nanoClock.getAsLong() - atNanos <= MAX_SILENCE_NANOS;
+    }
+
+    private static boolean isBlamed(String node, MemberReport leaderReport) {
+        String reason = leaderReport.expirySuspendedReason();
+        Matcher behind = BEHIND.matcher(reason);
+        return leaderReport.stalledMembers().contains(node)
+                || (behind.find() && (", " + behind.group(1) + ", ").contains(", " + node + ", "))
+                || (reason.contains(LEADER_STALLED) && node.equals(leaderReport.nodeId()));
+    }
+}
