@@ -8,7 +8,7 @@ import java.util.Map;
  * The result of a chaos run.
  *
  * @param counts the numbers of faults and requests, in display order
- * @param skipped the requested kinds of fault that could not be injected, each with the reason
+ * @param skipped the requested kinds of fault that could not be injected, and the checks that could not run, each with the reason
  * @param violations the violated guarantees, each with its name from docs/concepts/guarantees.md; empty if the run is clean
  */
 public record ChaosReport(Map<String, Long> counts, List<String> skipped, List<String> violations) {

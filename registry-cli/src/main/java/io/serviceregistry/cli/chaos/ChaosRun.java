@@ -45,6 +45,7 @@ public final class ChaosRun implements AutoCloseable {
     private final ChaosRecorder recorder = new ChaosRecorder();
     private final ChaosWorkload load;
     private final MirrorChecker mirrors;
+    private final ChaosExpiryCheck expiry;
     private final Map<ContainerFault, Long> injected = new EnumMap<>(ContainerFault.class);
     private final List<ContainerFault> undrawn = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
@@ -79,6 +80,8 @@ public final class ChaosRun implements AutoCloseable {
         nodes.forEach((node, address) -> addresses.put(node.id(), address));
         this.load = new ChaosWorkload("chaos-" + plan.seed(), addresses, connect, recorder, clock, random.split());
         this.mirrors = new MirrorChecker(load.clientsByNode(), recorder);
+        this.expiry = new ChaosExpiryCheck(
+                "chaos-" + plan.seed() + "-abandoned", addresses, connect, load.clientsByNode(), clock);
         this.startNanos = clock.monotonicNanos();
     }
 
@@ -94,9 +97,13 @@ public final class ChaosRun implements AutoCloseable {
             return report();
         }
         load.start(plan.leases());
+        expiry.start(new SplittableRandom(plan.seed()), this::skip);
         logProgress(plan.leases() + " leases are being renewed; writing to and reading from all nodes");
-        for (int number = 1; number <= plan.faults() && recorder.violations().isEmpty(); number++) {
+        for (int number = 1; number <= plan.faults() && isClean(); number++) {
             injectFault(number, kinds);
+        }
+        if (isClean()) {
+            expiry.awaitEnd(this::await);
         }
         load.verify();
         if (recorder.violations().isEmpty() && !awaitHealthy()) {
@@ -110,12 +117,20 @@ public final class ChaosRun implements AutoCloseable {
         List<ContainerFault> left = new ArrayList<>(plan.kinds());
         for (ContainerFault kind : EnumSet.copyOf(left)) {
             faults.unsupportedReason(kind, nodes).ifPresent(reason -> {
-                skipped.add(kind + ": " + reason);
-                logProgress("SKIPPED: " + kind + ": " + reason);
+                skip(kind + ": " + reason);
                 left.removeIf(kind::equals);
             });
         }
         return left;
+    }
+
+    private void skip(String what) {
+        skipped.add(what);
+        logProgress("SKIPPED: " + what);
+    }
+
+    private boolean isClean() {
+        return recorder.violations().isEmpty() && !expiry.hasViolations();
     }
 
     private void injectFault(int number, List<ContainerFault> kinds) throws InterruptedException {
@@ -143,6 +158,9 @@ public final class ChaosRun implements AutoCloseable {
                 : "of " + node.id() + (node.id().equals(leader) ? " (leader)" : "");
         double seconds = duration.toMillis() / 1e3;
         logProgress("%d of %d: %s %s for %.1f s".formatted(number, plan.faults(), kind, target, seconds));
+        if (!cutsLink) {
+            expiry.markFaulty(node.id());
+        }
         activeFault.inject(() -> faults.inject(kind, node, random));
         clock.sleep(duration);
         if (cutsLink) {
@@ -163,6 +181,7 @@ public final class ChaosRun implements AutoCloseable {
         if (cutsLink && !awaitMirrors("after the link was healed")) {
             return;
         }
+        expiry.markRecovered();
         double recoverySeconds = (clock.monotonicNanos() - endedNanos) / 1e9;
         logProgress("  recovered %.1f s after the fault; %,d writes, %,d reads, %,d renewals so far"
                 .formatted(recoverySeconds, recorder.writes.sum(), recorder.reads.sum(), load.renewals()));
@@ -220,6 +239,7 @@ public final class ChaosRun implements AutoCloseable {
         counts.put("reads that failed", recorder.failedReads.sum());
         counts.put("leases kept", (long) load.renewed());
         counts.put("renewals", load.renewals());
+        expiry.addTo(counts, recorder);
         return new ChaosReport(counts, skipped, recorder.violations());
     }
 
@@ -230,6 +250,7 @@ public final class ChaosRun implements AutoCloseable {
             activeFault.close();
         } finally {
             if (closed.compareAndSet(false, true)) {
+                expiry.close();
                 load.close();
             }
         }
