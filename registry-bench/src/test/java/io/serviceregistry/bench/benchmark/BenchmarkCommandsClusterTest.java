@@ -44,6 +44,11 @@ class BenchmarkCommandsClusterTest {
                 .contains("REST 304", "Consul blocking query", "Eureka application", "xDS", "lost queries");
     }
 
+    @Test
+    void checksReportsHowSoonEachSettingNoticesACrash() {
+        assertThat(run("checks --quick --crashes 2")).contains("default TTL", "TTL of 3 s", "TCP check");
+    }
+
     private static String run(String arguments) {
         StringWriter output = new StringWriter();
         System.setProperty("registry-bench.checkout", "..");

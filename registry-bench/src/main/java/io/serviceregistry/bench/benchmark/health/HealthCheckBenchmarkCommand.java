@@ -46,6 +46,7 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250); // Polling adds load to the nodes.
     private static final int PROBE_FEATURE_LEVEL = 5;
     private static final int MAX_IN_FLIGHT = 200;
+    private static final int MAX_CRASHES = 200; // Each instance has a port and a thread.
     private static final double MIB = 1 << 20;
 
     @Option(names = "--agent", description = "Run the checks on one agent with a single node, one service per check.")
@@ -67,20 +68,34 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
             description = "Make all services unresponsive at once, and measure only the time until all are DOWN.")
     private boolean freeze;
 
+    @Option(
+            names = "--crashes",
+            description = "Instead, measure how soon a crash is noticed with the default TTL, a short TTL and a TCP"
+                    + " check, for this many crashes each.")
+    private int crashes;
+
     private final ResultTable table = ResultTable.ofMeasurements();
 
     @Override
     public Integer call() {
         require(checks >= 0 && seconds >= 1, "--checks and --seconds must be at least 1");
         require(!agent || !freeze, "--freeze cannot be combined with --agent");
+        require(crashes >= 0 && crashes <= MAX_CRASHES, "--crashes must be 0 to " + MAX_CRASHES);
+        require(
+                crashes == 0 || !(agent || freeze || checks > 0),
+                "--crashes cannot be combined with --agent, --freeze or --checks");
         if (checks == 0) {
             checks = agent ? 1_000 : 10_000;
         }
         print(environment().text());
-        println(checks + " checks on " + (agent ? "one agent" : "three nodes"));
         RegistryCluster cluster = newCluster(agent ? 1 : 3, node(), "checks:\n  allow: loopback\n");
         return runOn(cluster, () -> {
             await("the feature level of probes", () -> cluster.status("n1").getFeatureLevel() >= PROBE_FEATURE_LEVEL);
+            if (crashes > 0) {
+                print(new CrashDetectionBenchmark().run(cluster, crashes));
+                return true;
+            }
+            println(checks + " checks on " + (agent ? "one agent" : "three nodes"));
             try (ProbeTargetServer services = new ProbeTargetServer()) {
                 if (agent) {
                     try (ServerProcess process = startAgent(cluster, services)) {
