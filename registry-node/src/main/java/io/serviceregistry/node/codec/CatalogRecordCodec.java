@@ -16,6 +16,7 @@ import io.serviceregistry.node.core.catalog.InstanceTrace;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightState;
+import io.serviceregistry.node.core.catalog.state.DetectedPartition;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -170,13 +171,18 @@ final class CatalogRecordCodec {
                 .setService(text(preserved.service().service(), "service"))
                 .setUntilMillis(preserved.untilMillis())
                 .setEnough(preserved.minLive())
+                .setPartitionZone(text(preserved.partition().zone(), "partition_zone"))
+                .setPartitionAtMillis(preserved.partition().atMillis())
                 .build();
     }
 
     static SelfPreservationPeriod preserved(HoldRecord proto) {
         rejectUnknown(proto);
         return new SelfPreservationPeriod(
-                new ServiceKey(proto.getNamespace(), proto.getService()), proto.getUntilMillis(), proto.getEnough());
+                new ServiceKey(proto.getNamespace(), proto.getService()),
+                proto.getUntilMillis(),
+                proto.getEnough(),
+                new DetectedPartition(proto.getPartitionZone(), proto.getPartitionAtMillis()));
     }
 
     static DeedRecord toProto(ChangeHistoryRecord historyRecord) {

@@ -17,6 +17,7 @@ import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.ZoneKey;
+import io.serviceregistry.node.core.catalog.state.DetectedPartition;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -134,7 +135,13 @@ public final class SampleStateImages {
         contents.expiries.put(15L, new RecentLeaseExpiry(15, payments, 86_414_500, true, zone));
         contents.preserved.put(
                 payments,
-                new SelfPreservationPeriod(payments, 87_000_000, detectsPartitions ? 4 : SelfPreservationPeriod.ALL));
+                new SelfPreservationPeriod(
+                        payments,
+                        87_000_000,
+                        detectsPartitions ? 4 : SelfPreservationPeriod.ALL,
+                        featureLevel >= FeatureLevel.RECENT_EVIDENCE
+                                ? new DetectedPartition(zone, 86_399_500)
+                                : DetectedPartition.NONE));
         contents.clients.put("client-1", new DeduplicationSession("client-1", 2, 86_900_000));
         long sequence = 2;
         for (CommandOutcome outcome : outcomes(featureLevel)) {

@@ -65,6 +65,11 @@ public final class Fixtures {
         return spec.toBuilder().zone(zone).build();
     }
 
+    /** Returns a copy of the spec with one endpoint. */
+    public static InstanceSpec atEndpoint(String uri, InstanceSpec spec) {
+        return spec.toBuilder().endpoints(List.of(new Endpoint("", uri))).build();
+    }
+
     /** Returns metadata with a single entry. */
     public static SortedMap<String, String> metadata(String key, String value) {
         return new TreeMap<>(java.util.Map.of(key, value));

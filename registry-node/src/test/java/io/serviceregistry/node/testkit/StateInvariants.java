@@ -211,6 +211,9 @@ public final class StateInvariants {
                     .allMatch(hold -> hold.minLive() == SelfPreservationPeriod.ALL);
         }
         for (SelfPreservationPeriod hold : image.preserved().values()) {
+            assertThat(hold.partition().atMillis())
+                    .as("detection of the partition of %s", hold)
+                    .isBetween(0L, image.featureLevel() < FeatureLevel.RECENT_EVIDENCE ? 0 : image.timeMillis());
             Service held = require(image.services().get(hold.service()), hold);
             assertThat(hold.minLive() == SelfPreservationPeriod.ALL
                             || held.instances().size() - held.lapsed() < hold.minLive())

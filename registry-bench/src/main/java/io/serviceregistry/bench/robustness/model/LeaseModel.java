@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.model;
 
+import io.serviceregistry.bench.robustness.model.SelfPreservationModel.Partition;
 import io.serviceregistry.proto.log.v1.ExpireLeases;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
 import io.serviceregistry.proto.log.v1.InstanceSpec;
@@ -11,12 +12,10 @@ import io.serviceregistry.proto.log.v1.RenewLeases;
 import io.serviceregistry.proto.log.v1.Renewed;
 import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.ErrorReason;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -72,30 +71,27 @@ record LeaseModel(
             return ModelOutcomes.DONE;
         }
         preservation.evictOld();
-        SortedSet<ModelServiceKey> affected = new TreeSet<>();
-        SortedSet<String> zones = new TreeSet<>();
-        LongSummaryStatistics ttls = new LongSummaryStatistics();
+        List<LeaseRecord> expired = new ArrayList<>();
         for (LeaseRef seen : command.getLeasesList()) {
             findIfNotRenewed(seen)
                     .filter(LeaseRecord::hasKey)
                     .filter(this::expireIfDue)
-                    .ifPresent(lease -> {
-                        ttls.accept(lease.getTtlMillis());
-                        affected.add(ModelInstanceKey.of(lease.getKey()).service());
-                        zones.add(state.instance(lease).getSpec().getZone());
-                    });
+                    .ifPresent(expired::add);
         }
-        if (preservation.usesZoneRule() && !affected.isEmpty()) {
-            preservation.affectedServices(zones, ttls.getMax()).forEach(service -> {
+        if (preservation.usesZoneRule() && !expired.isEmpty()) {
+            preservation.affectedServices(expired).forEach((service, partition) -> {
                 long requiredAlive = preservation.requiredAlive(service);
                 if (requiredAlive != 0) {
-                    preserve(service, requiredAlive);
+                    preserve(service, requiredAlive, partition);
                 }
             });
         } else {
-            affected.stream()
-                    .filter(service -> !preservation.isActive(service) && preservation.isMassExpiry(service))
-                    .forEach(service -> preserve(service, 0));
+            for (LeaseRecord lease : expired) {
+                ModelServiceKey service = ModelInstanceKey.of(lease.getKey()).service();
+                if (!preservation.isActive(service) && preservation.isMassExpiry(service)) {
+                    preserve(service, 0, Partition.NONE);
+                }
+            }
         }
         command.getLeasesList().stream()
                 .sorted(Comparator.comparingLong(LeaseRef::getLeaseId))
@@ -109,9 +105,9 @@ record LeaseModel(
         return ModelOutcomes.DONE;
     }
 
-    private void preserve(ModelServiceKey service, long requiredAlive) {
+    private void preserve(ModelServiceKey service, long requiredAlive, Partition partition) {
         touchExpired(service);
-        preservation.activate(service, requiredAlive);
+        preservation.activate(service, requiredAlive, partition);
     }
 
     private Optional<LeaseRecord> findIfNotRenewed(LeaseRef seen) {

@@ -7,12 +7,17 @@ import io.serviceregistry.proto.log.v1.LapseRecord;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.v1.ErrorReason;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,7 +30,13 @@ record SelfPreservationModel(ModelState state) {
 
     private static final int RECENT_RENEWALS_LEVEL = 11;
 
+    private static final int PARTITION_LEVEL = 12;
     private static final long RETENTION_MILLIS = 60_000;
+
+    /** The failure domain and the time of the mass expiry that a hold refers to. The time is 0 below level 12. */
+    record Partition(String zone, long atMillis) {
+        static final Partition NONE = new Partition("", 0);
+    }
 
     boolean isActive(ModelServiceKey service) {
         return state.holds.containsKey(service);
@@ -81,8 +92,10 @@ record SelfPreservationModel(ModelState state) {
                 && 100L * lapses.size() > (state.sizeOf(service) + removed) * state.settings.getStormPercent();
     }
 
-    void activate(ModelServiceKey service, long requiredAlive) {
+    void activate(ModelServiceKey service, long requiredAlive, Partition partition) {
         HoldRecord.Builder hold = HoldRecord.newBuilder()
+                .setPartitionZone(partition.zone())
+                .setPartitionAtMillis(partition.atMillis())
                 .setEnough(requiredAlive)
                 .setNamespace(service.namespace())
                 .setService(service.service())
@@ -129,20 +142,48 @@ record SelfPreservationModel(ModelState state) {
                 .toList();
     }
 
-    /**
-     * Returns the services not yet in self-preservation that still have an expired instance in an unresponsive zone among {@code zones}, or
-     * anywhere if the whole registry is unresponsive.
-     */
-    SortedSet<ModelServiceKey> affectedServices(SortedSet<String> zones, long longestTtlMillis) {
-        boolean everywhere = isUnresponsive("", longestTtlMillis);
-        Set<String> unresponsive = zones.stream()
-                .filter(zone -> isUnresponsive(zone, longestTtlMillis))
-                .collect(Collectors.toSet());
-        return state.lapses.values().stream()
-                .filter(lapse -> everywhere || unresponsive.contains(lapse.getZone()))
-                .filter(lapse -> !lapse.getRemoved() && !isActive(ModelState.serviceOf(lapse)))
-                .map(ModelState::serviceOf)
-                .collect(Collectors.toCollection(TreeSet::new));
+    /** Returns the services not yet in self-preservation that are affected after the given leases have expired, each with its partition. */
+    SortedMap<ModelServiceKey, Partition> affectedServices(List<LeaseRecord> expired) {
+        long longestTtlMillis =
+                expired.stream().mapToLong(LeaseRecord::getTtlMillis).max().orElseThrow();
+        SortedSet<String> domains = new TreeSet<>(Set.of(""));
+        expired.forEach(lease -> domains.add(zoneOf(lease)));
+        SortedMap<ModelServiceKey, Partition> affected = new TreeMap<>();
+        for (String domain : domains) {
+            partitionOf(domain, longestTtlMillis)
+                    .ifPresent(partition -> recordsIn(domain)
+                            .filter(lapse -> !lapse.getRemoved())
+                            .forEach(lapse -> affected.putIfAbsent(ModelState.serviceOf(lapse), partition)));
+        }
+        for (LeaseRecord lease : expired) {
+            ongoingPartition(zoneOf(lease))
+                    .filter(partition -> renewedAtMillis(lease.getLeaseId()) < partition.atMillis())
+                    .ifPresent(partition -> affected.putIfAbsent(
+                            ModelInstanceKey.of(lease.getKey()).service(), partition));
+        }
+        affected.keySet().removeIf(this::isActive);
+        return affected;
+    }
+
+    private Optional<Partition> partitionOf(String domain, long longestTtlMillis) {
+        if (isUnresponsive(domain, longestTtlMillis)) {
+            return Optional.of(
+                    state.level >= PARTITION_LEVEL ? new Partition(domain, state.nowMillis) : Partition.NONE);
+        }
+        return ongoingPartition(domain)
+                .filter(partition ->
+                        isSilent(domain, ttl -> Math.max(partition.atMillis(), state.nowMillis - ttl / 2)));
+    }
+
+    private Optional<Partition> ongoingPartition(String domain) {
+        return state.holds.values().stream()
+                .map(hold -> new Partition(hold.getPartitionZone(), hold.getPartitionAtMillis()))
+                .filter(partition ->
+                        partition.zone().isEmpty() || partition.zone().equals(domain))
+                .filter(partition ->
+                        partition.atMillis() > Math.max(0, state.nowMillis - state.settings.getMaxHoldMillis()))
+                .max(Comparator.comparingLong(Partition::atMillis)
+                        .thenComparing(partition -> partition.zone().isEmpty()));
     }
 
     /** Returns the number of live instances that a service needs to avoid self-preservation, or 0 if it already has that many. */
@@ -164,36 +205,55 @@ record SelfPreservationModel(ModelState state) {
 
     /** Returns true if most leases in a zone, and in most of its services, have expired, or if the zone has stopped renewing. An empty name means the whole registry. */
     private boolean isUnresponsive(String zone, long longestTtlMillis) {
-        List<LapseRecord> remembered = state.lapses.values().stream()
-                .filter(lapse -> zone.isEmpty() || lapse.getZone().equals(zone))
-                .toList();
-        Map<ModelServiceKey, Long> lapses = remembered.stream()
-                .filter(lapse ->
-                        lapse.getCountsUntilMillis() > state.nowMillis || isActive(ModelState.serviceOf(lapse)))
+        long remembered = recordsIn(zone)
+                .filter(lapse -> counts(lapse) || !isActive(ModelState.serviceOf(lapse)))
+                .count();
+        Map<ModelServiceKey, Long> lapses = recordsIn(zone)
+                .filter(this::counts)
                 .collect(Collectors.groupingBy(ModelState::serviceOf, Collectors.counting()));
-        Map<ModelServiceKey, Long> alive = aliveIn(zone, Long.MIN_VALUE);
+        Map<ModelServiceKey, Long> alive = aliveIn(zone, ttl -> Long.MIN_VALUE);
         Set<ModelServiceKey> services = new TreeSet<>(lapses.keySet());
         services.addAll(alive.keySet());
         long unresponsive = lapses.entrySet().stream()
                 .filter(service -> service.getValue() > alive.getOrDefault(service.getKey(), 0L))
                 .count();
-        boolean mostExpired = remembered.size() >= state.settings.getStormMinLapses()
+        boolean mostExpired = remembered >= state.settings.getStormMinLapses()
                 && sum(lapses) > sum(alive)
                 && (services.size() == 1 || 2 * (unresponsive - 1) > services.size() - 1);
         return mostExpired
                 || (state.level >= RECENT_RENEWALS_LEVEL
                         && sum(lapses) >= state.settings.getStormMinLapses()
                         && unresponsive >= 2
-                        && 10 * sum(aliveIn(zone, state.nowMillis - longestTtlMillis / 2)) <= sum(lapses));
+                        && isSilent(zone, ttl -> state.nowMillis - longestTtlMillis / 2));
     }
 
-    private Map<ModelServiceKey, Long> aliveIn(String zone, long renewedSinceMillis) {
+    private boolean isSilent(String zone, LongUnaryOperator sinceMillisForTtl) {
+        return 10 * sum(aliveIn(zone, sinceMillisForTtl))
+                <= recordsIn(zone).filter(this::counts).count();
+    }
+
+    private boolean counts(LapseRecord lapse) {
+        HoldRecord hold = state.holds.get(ModelState.serviceOf(lapse));
+        return lapse.getCountsUntilMillis() > state.nowMillis || (hold != null && hold.getPartitionAtMillis() == 0);
+    }
+
+    private Stream<LapseRecord> recordsIn(String zone) {
+        return state.lapses.values().stream()
+                .filter(lapse -> zone.isEmpty() || lapse.getZone().equals(zone));
+    }
+
+    private String zoneOf(LeaseRecord lease) {
+        return state.instance(lease).getSpec().getZone();
+    }
+
+    private Map<ModelServiceKey, Long> aliveIn(String zone, LongUnaryOperator sinceMillisForTtl) {
         return state.allInstances()
                 .filter(instance ->
                         !instance.hasLapsedAtMillis() && instance.getSpec().getTtlMillis() != 0)
                 .filter(instance ->
                         zone.isEmpty() || instance.getSpec().getZone().equals(zone))
-                .filter(instance -> renewedAtMillis(instance.getLeaseId()) >= renewedSinceMillis)
+                .filter(instance -> renewedAtMillis(instance.getLeaseId())
+                        >= sinceMillisForTtl.applyAsLong(instance.getSpec().getTtlMillis()))
                 .collect(Collectors.groupingBy(each -> ModelInstanceKey.of(each).service(), Collectors.counting()));
     }
 

@@ -84,6 +84,9 @@ public final class FeatureLevel {
      */
     public static final int QUOTAS = 12;
 
+    /** The feature level from which self-preservation does not prolong the time for which an expiry counts toward a mass expiry. */
+    public static final int RECENT_EVIDENCE = 12;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 12;
 

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightOverride;
+import io.serviceregistry.node.core.catalog.state.DetectedPartition;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -112,10 +113,7 @@ public final class BackupRestorer {
                 mapped(backup.overrides(), this::restored),
                 mapped(backup.weightOverrides(), this::restored),
                 mapped(backup.expiries(), this::restored),
-                mapped(
-                        backup.preserved(),
-                        preserved -> new SelfPreservationPeriod(
-                                preserved.service(), shifted(preserved.untilMillis()), preserved.minLive())),
+                mapped(backup.preserved(), this::restored),
                 mapped(backup.clients(), this::restored),
                 mapped(backup.requests(), this::restored),
                 DigestComparison.NONE, // the last consistency check was of the old cluster's nodes
@@ -264,6 +262,17 @@ public final class BackupRestorer {
                 shifted(expiry.countsUntilMillis()),
                 expiry.removed(),
                 expiry.zone());
+    }
+
+    private SelfPreservationPeriod restored(SelfPreservationPeriod period) {
+        DetectedPartition partition = period.partition();
+        return new SelfPreservationPeriod(
+                period.service(),
+                shifted(period.untilMillis()),
+                period.minLive(),
+                partition.isKnown()
+                        ? new DetectedPartition(partition.zone(), shifted(partition.atMillis()))
+                        : partition);
     }
 
     private DeduplicationSession restored(DeduplicationSession client) {

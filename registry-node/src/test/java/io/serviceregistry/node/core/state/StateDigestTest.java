@@ -18,6 +18,7 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceTrace;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.state.DetectedPartition;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -148,7 +149,7 @@ class StateDigestTest {
                 overrides(OverrideScope.of(key), OverrideScope.of(service), zone("zone-a")),
                 WeightSamples.OVERRIDES,
                 table(1L, new RecentLeaseExpiry(1, service, 30_000, false, "zone-a")),
-                table(service, new SelfPreservationPeriod(service, 40_000, 3)),
+                table(service, new SelfPreservationPeriod(service, 40_000, 3, new DetectedPartition("zone-a", 15_000))),
                 table("client", new DeduplicationSession("client", 1, 600_000)),
                 requests,
                 new DigestComparison(

@@ -14,12 +14,17 @@ import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.LeaseDomain;
 import io.serviceregistry.node.core.lease.state.LeaseOwnerHandler;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Expires, revives and removes instances along with their leases, and starts and ends the self-preservation of their services. */
 final class InstanceLeaseHandler implements LeaseOwnerHandler {
@@ -29,9 +34,11 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     private final SelfPreservation preservation;
     private final ChangeCollector changes;
 
-    // The services and zones that the current batch of renewals or expiries has affected. Empty between commands.
+    // The services, zones and leases that the current batch of renewals or expiries has affected. Empty between
+    // commands.
     private final SortedSet<ServiceKey> services = new TreeSet<>();
     private final SortedSet<String> zones = new TreeSet<>();
+    private final List<Lease> expired = new ArrayList<>();
 
     /** The longest TTL in the current batch of expiries. 0 between commands. */
     private long longestTtlMillis;
@@ -83,6 +90,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         preservation.expired(lease, detectsPartitions() ? zone : ZoneLiveness.ALL_ZONES, context.timeMillis());
         services.add(instance.key().service());
         zones.add(zone);
+        expired.add(lease);
         longestTtlMillis = Math.max(longestTtlMillis, lease.ttlMillis());
     }
 
@@ -95,6 +103,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         }
         services.clear();
         zones.clear();
+        expired.clear();
         longestTtlMillis = 0;
     }
 
@@ -134,7 +143,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     private void preserveIfMassExpiry(ServiceKey service) {
         if (!preservation.preserved(service)
                 && preservation.isMassExpiry(service, catalog.sizeOf(service), context.settings())) {
-            preserve(service, SelfPreservationPeriod.ALL);
+            preserve(service, SelfPreservationPeriod.ALL, DetectedPartition.NONE);
         }
     }
 
@@ -150,41 +159,76 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         if (zones.isEmpty()) {
             return;
         }
-        if (appearsPartitioned(ZoneLiveness.ALL_ZONES)) {
-            zones.add(ZoneLiveness.ALL_ZONES);
-        } else {
-            zones.removeIf(zone -> zone.equals(ZoneLiveness.ALL_ZONES) || !appearsPartitioned(zone));
+        SortedMap<String, DetectedPartition> partitioned = new TreeMap<>();
+        zones.add(ZoneLiveness.ALL_ZONES); // sorts first
+        for (String zone : zones) {
+            DetectedPartition partition = partitioned.containsKey(ZoneLiveness.ALL_ZONES) ? null : partitionOf(zone);
+            if (partition != null) {
+                partitioned.put(zone, partition);
+            }
         }
-        if (!zones.isEmpty()) {
-            preservation.affectedServices(zones).forEach(this::preserveIfTooFewLive);
+        SortedMap<ServiceKey, DetectedPartition> affected = preservation.affectedServices(partitioned);
+        // A lease with a long TTL expires after the evidence of its partition has stopped counting.
+        for (Lease lease : expired) {
+            Instance instance = instanceOf(lease);
+            DetectedPartition partition = ongoingPartition(instance.spec().zone());
+            if (partition != null && renewedAtMillis(lease) < partition.atMillis() && !isPreserved(lease)) {
+                affected.putIfAbsent(instance.key().service(), partition);
+            }
         }
+        affected.forEach(this::preserveIfTooFewLive);
+    }
+
+    /** Returns a new partition if the recent expiries of a zone show one, the ongoing one if the zone is silent, and otherwise null. */
+    private @Nullable DetectedPartition partitionOf(String zone) {
+        if (appearsPartitioned(zone)) {
+            return context.featureLevel() >= FeatureLevel.RECENT_EVIDENCE
+                    ? new DetectedPartition(zone, context.timeMillis())
+                    : DetectedPartition.NONE;
+        }
+        DetectedPartition ongoing = ongoingPartition(zone);
+        return ongoing != null && isSilentSince(ongoing, zone) ? ongoing : null;
+    }
+
+    /** Services that join a partition do not change its time, so they cannot prolong it. */
+    private @Nullable DetectedPartition ongoingPartition(String zone) {
+        return preservation.latestPartition(
+                zone, context.timeMillis() - context.settings().maxPreservationMillis());
+    }
+
+    /** A lease that was renewed after the partition began shows that its zone is reachable, until its next renewal is overdue. */
+    private boolean isSilentSince(DetectedPartition partition, String zone) {
+        ToLongFunction<Lease> sinceMillis =
+                lease -> Math.max(partition.atMillis(), context.timeMillis() - lease.ttlMillis() / 2);
+        return catalog.liveness().isSilent(zone, key -> renewedSince(sinceMillis, key, zone));
     }
 
     private boolean appearsPartitioned(String zone) {
         int minExpiries = context.settings().massExpiryMinLeases();
         ZoneLiveness liveness = catalog.liveness();
+        // A renewal in the first half of the TTL may precede the failure, because a client renews only every third of
+        // it.
+        ToLongFunction<Lease> sinceMillis = lease -> context.timeMillis() - longestTtlMillis / 2;
         return liveness.isUnresponsive(zone, minExpiries)
                 || (context.featureLevel() >= FeatureLevel.MIXED_TTL_PARTITIONS
-                        && liveness.hasStoppedRenewing(zone, minExpiries, key -> renewedSinceFailure(key, zone)));
+                        && liveness.hasStoppedRenewing(zone, minExpiries, key -> renewedSince(sinceMillis, key, zone)));
     }
 
-    /**
-     * Returns the instances that were renewed in the second half of the TTL of the leases that just expired. An earlier renewal may
-     * precede the failure, because a client renews only every third of its TTL.
-     */
-    private Stream<Instance> renewedSinceFailure(ServiceKey key, String zone) {
-        long sinceMillis = context.timeMillis() - longestTtlMillis / 2;
+    /** Returns the live instances of a service in a zone whose leases were renewed at or after the given time. */
+    private Stream<Instance> renewedSince(ToLongFunction<Lease> sinceMillis, ServiceKey key, String zone) {
         return Objects.requireNonNull(catalog.find(key)).instances().values().stream()
-                .filter(instance -> ZoneLiveness.isLiveIn(zone, instance)
-                        && renewedAtMillis(Objects.requireNonNull(leases.table().find(instance.leaseId())))
-                                >= sinceMillis);
+                .filter(instance -> ZoneLiveness.isLiveIn(zone, instance))
+                .filter(instance -> {
+                    Lease lease = Objects.requireNonNull(leases.table().find(instance.leaseId()));
+                    return renewedAtMillis(lease) >= sinceMillis.applyAsLong(lease);
+                });
     }
 
     private static long renewedAtMillis(Lease lease) {
         return lease.deadlineMillis() - lease.ttlMillis();
     }
 
-    private void preserveIfTooFewLive(ServiceKey key) {
+    private void preserveIfTooFewLive(ServiceKey key, DetectedPartition partition) {
         Service service =
                 Objects.requireNonNull(catalog.find(key), "an expired instance stays registered until it is removed");
         List<RecentLeaseExpiry> expiries = preservation.expiriesOf(key);
@@ -194,7 +238,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
                 () -> oldestRenewalMillis(expiries),
                 context.settings().massExpiryPercent());
         if (minLive != SelfPreservationPeriod.ALL) {
-            preserve(key, minLive);
+            preserve(key, minLive, partition);
         }
     }
 
@@ -206,10 +250,11 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
                 .orElseThrow();
     }
 
-    private void preserve(ServiceKey service, long minLive) {
+    private void preserve(ServiceKey service, long minLive, DetectedPartition partition) {
         touchPreserved(service, instance -> instance.touched(context.stamp(), ChangeReason.HELD));
-        preservation.preserve(new SelfPreservationPeriod(
-                service, context.timeMillis() + context.settings().maxPreservationMillis(), minLive));
+        long untilMillis = context.timeMillis() + context.settings().maxPreservationMillis();
+        preservation.preserve(
+                new SelfPreservationPeriod(service, untilMillis, minLive, partition), context.timeMillis());
     }
 
     /**

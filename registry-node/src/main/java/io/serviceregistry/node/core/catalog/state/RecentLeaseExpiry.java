@@ -8,8 +8,8 @@ import io.serviceregistry.node.core.common.ServiceKey;
 /**
  * A recent lease expiry, recorded to detect mass expiry.
  *
- * @param countsUntilMillis the end of the period in which it counts toward a mass expiry: one TTL after the lease expired. It keeps
- *     counting while its service is in self-preservation
+ * @param countsUntilMillis the end of the period in which it counts toward a mass expiry: one TTL after the lease expired.
+ *     Self-preservation that started below {@link FeatureLevel#RECENT_EVIDENCE} prolongs it
  * @param removed true if the instance has been removed; it still counts toward the size of its service
  * @param zone the instance's zone; empty if it had none, and below {@link FeatureLevel#PARTITION_DETECTION}
  */

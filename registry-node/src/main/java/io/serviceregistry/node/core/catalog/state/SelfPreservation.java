@@ -10,11 +10,14 @@ import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
@@ -29,6 +32,9 @@ import org.pcollections.TreePMap;
  * failure, and {@link SelfPreservationThreshold} determines whether a service needs self-preservation. A partition shows only gradually, as leases with
  * different TTLs expire. So an expiry stays recorded after it stops counting, and a service with a short TTL is preserved along with the
  * others.
+ *
+ * <p>From {@link io.serviceregistry.node.core.common.FeatureLevel#RECENT_EVIDENCE}, a retained expiry stops counting like any other. Each
+ * period names the {@link DetectedPartition} instead, which leases can join if they expire later because of it.
  *
  * <p>The expiries and the preserved services are replicated. Counts and queues are derived from them, and are the same after a restart.
  */
@@ -52,6 +58,13 @@ final class SelfPreservation {
     /** The expiries that no longer count toward a mass expiry, but are still recorded. */
     private final NavigableSet<RecentLeaseExpiry> aged = new TreeSet<>(BY_END);
 
+    /** The expiries that still count, of the services that are in self-preservation because of a known partition. */
+    private final NavigableSet<RecentLeaseExpiry> countingPreserved = new TreeSet<>(BY_END);
+
+    /** The number of services in self-preservation for each partition, by zone and then by time. */
+    private final NavigableMap<DetectedPartition, Integer> partitions =
+            new TreeMap<>(Comparator.comparing(DetectedPartition::zone).thenComparingLong(DetectedPartition::atMillis));
+
     private final ZoneLiveness liveness;
 
     SelfPreservation(
@@ -62,7 +75,10 @@ final class SelfPreservation {
             long nowMillis) {
         this.expiries =
                 new FingerprintedMap<>(EXPIRY, expiries, (expiry, sign) -> quotas.addExpiry(sign * expiry.heapBytes()));
-        this.preserved = new FingerprintedMap<>(PRESERVED, preserved);
+        this.preserved = new FingerprintedMap<>(
+                PRESERVED,
+                preserved,
+                (period, sign) -> partitions.merge(period.partition(), sign, (a, b) -> a + b == 0 ? null : a + b));
         this.liveness = liveness;
         expiries.values().forEach(expiry -> count(expiry, nowMillis));
     }
@@ -127,7 +143,10 @@ final class SelfPreservation {
             RecentLeaseExpiry over = counting.first();
             counting.remove(over);
             aged.add(over);
-            liveness.counted(over, -1);
+            liveness.addExpiry(over, -1, 0);
+        }
+        while (!countingPreserved.isEmpty() && countingPreserved.first().countsUntilMillis() <= nowMillis) {
+            removeEvidence(countingPreserved.first());
         }
     }
 
@@ -139,19 +158,44 @@ final class SelfPreservation {
     }
 
     /**
-     * Returns the services that are not in self-preservation and have a recorded expiry of a still registered instance in one of the zones.
+     * Returns the services that are not in self-preservation and have a recorded expiry of a still registered instance in one of the zones,
+     * each with the partition of the first such zone.
      */
-    SortedSet<ServiceKey> affectedServices(SortedSet<String> zones) {
-        boolean everywhere = zones.contains(ZoneLiveness.ALL_ZONES);
-        SortedSet<ServiceKey> affected = new TreeSet<>();
-        for (NavigableSet<RecentLeaseExpiry> queue : List.of(counting, aged)) {
-            for (RecentLeaseExpiry expiry : queue) {
-                if (!expiry.removed() && (everywhere || zones.contains(expiry.zone()))) {
-                    affected.add(expiry.service());
+    SortedMap<ServiceKey, DetectedPartition> affectedServices(SortedMap<String, DetectedPartition> zones) {
+        SortedMap<ServiceKey, String> firstZones = new TreeMap<>();
+        if (!zones.isEmpty()) {
+            boolean everywhere = zones.containsKey(ZoneLiveness.ALL_ZONES);
+            for (NavigableSet<RecentLeaseExpiry> queue : List.of(counting, aged)) {
+                for (RecentLeaseExpiry expiry : queue) {
+                    String zone = everywhere ? ZoneLiveness.ALL_ZONES : expiry.zone();
+                    if (!expiry.removed() && zones.containsKey(zone)) {
+                        firstZones.merge(expiry.service(), zone, BinaryOperator.minBy(Comparator.naturalOrder()));
+                    }
                 }
             }
         }
+        SortedMap<ServiceKey, DetectedPartition> affected = new TreeMap<>();
+        firstZones.forEach((service, zone) -> affected.put(service, Objects.requireNonNull(zones.get(zone))));
         return affected;
+    }
+
+    /**
+     * Returns the latest partition of a zone or of the whole registry that was detected after the given time, and because of which a
+     * service is still in self-preservation. Returns null if there is none.
+     */
+    @Nullable
+    DetectedPartition latestPartition(String zone, long afterMillis) {
+        DetectedPartition latest = null;
+        for (String domain : List.of(ZoneLiveness.ALL_ZONES, zone)) {
+            DetectedPartition last = partitions.floorKey(new DetectedPartition(domain, Long.MAX_VALUE));
+            if (last != null
+                    && last.isKnown()
+                    && last.zone().equals(domain)
+                    && last.atMillis() > (latest == null ? afterMillis : latest.atMillis())) {
+                latest = last;
+            }
+        }
+        return latest;
     }
 
     /** Returns true if enough of a service's leases have expired to start self-preservation, given its current number of instances. */
@@ -171,22 +215,20 @@ final class SelfPreservation {
         return count == null ? List.of() : List.copyOf(count.expiries.values());
     }
 
-    /** Starts self-preservation for a service. All its recorded expiries count until self-preservation ends. */
-    void preserve(SelfPreservationPeriod preserve) {
-        preserved.put(preserve.service(), preserve);
-        for (RecentLeaseExpiry expiry : expiriesOf(preserve.service())) {
-            counting.remove(expiry);
-            if (aged.remove(expiry)) {
-                liveness.counted(expiry, 1);
-            }
-        }
+    /** Starts self-preservation for a service. */
+    void preserve(SelfPreservationPeriod period, long nowMillis) {
+        List<RecentLeaseExpiry> recorded = expiriesOf(period.service());
+        recorded.forEach(this::removeEvidence);
+        preserved.put(period.service(), period);
+        recorded.forEach(expiry -> addEvidence(expiry, nowMillis));
     }
 
     /** Raises the time limit of a service, unless it is later already. Returns false if the service is not in self-preservation. */
     boolean extend(ServiceKey service, long untilMillis) {
         SelfPreservationPeriod period = preserved.find(service);
         if (period != null && period.untilMillis() < untilMillis) {
-            preserved.put(service, new SelfPreservationPeriod(service, untilMillis, period.minLive()));
+            preserved.put(
+                    service, new SelfPreservationPeriod(service, untilMillis, period.minLive(), period.partition()));
         }
         return period != null;
     }
@@ -234,23 +276,39 @@ final class SelfPreservation {
         ServiceExpiries count = counts.computeIfAbsent(expiry.service(), service -> new ServiceExpiries());
         count.expiries.put(expiry.leaseId(), expiry);
         count.removed += expiry.removed() ? 1 : 0;
-        liveness.recorded(expiry, 1);
-        boolean held = preserved(expiry.service());
-        if (held || expiry.countsUntilMillis() > nowMillis) {
-            liveness.counted(expiry, 1);
+        addEvidence(expiry, nowMillis);
+    }
+
+    private void addEvidence(RecentLeaseExpiry expiry, long nowMillis) {
+        boolean recent = expiry.countsUntilMillis() > nowMillis;
+        if (!preserved(expiry.service())) {
+            (recent ? counting : aged).add(expiry);
+            liveness.addExpiry(expiry, recent ? 1 : 0, 1);
+        } else if (countsUntilReleased(expiry)) {
+            liveness.addExpiry(expiry, 1, 1);
+        } else if (recent) {
+            countingPreserved.add(expiry);
+            liveness.addExpiry(expiry, 1, 1);
         }
-        if (!held) {
-            (expiry.countsUntilMillis() > nowMillis ? counting : aged).add(expiry);
+    }
+
+    private void removeEvidence(RecentLeaseExpiry expiry) {
+        if (counting.remove(expiry) || countingPreserved.remove(expiry) || countsUntilReleased(expiry)) {
+            liveness.addExpiry(expiry, -1, -1);
+        } else if (aged.remove(expiry)) {
+            liveness.addExpiry(expiry, 0, -1);
         }
+    }
+
+    /** Returns true if self-preservation retains the expiry by the rule of the lower feature levels. */
+    private boolean countsUntilReleased(RecentLeaseExpiry expiry) {
+        SelfPreservationPeriod period = preserved.find(expiry.service());
+        return period != null && !period.partition().isKnown();
     }
 
     private void evict(RecentLeaseExpiry expiry) {
         expiries.remove(expiry.leaseId());
-        counting.remove(expiry);
-        liveness.recorded(expiry, -1);
-        if (!aged.remove(expiry)) {
-            liveness.counted(expiry, -1);
-        }
+        removeEvidence(expiry);
         ServiceExpiries count = counts.get(expiry.service());
         if (count != null) {
             count.expiries.remove(expiry.leaseId());

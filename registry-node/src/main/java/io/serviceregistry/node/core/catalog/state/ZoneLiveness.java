@@ -58,16 +58,12 @@ final class ZoneLiveness {
         byZone.forEach((zone, live) -> add(zone, service, live, 0, 0));
     }
 
-    /** Adds a lease expiry to (1), or removes it from (-1), those that count toward a mass expiry. */
-    void counted(RecentLeaseExpiry expiry, int delta) {
-        add(expiry.zone(), expiry.service(), 0, delta, 0);
-    }
-
     /**
-     * Adds a lease expiry to (1), or removes it from (-1), the recorded ones. An expiry stays recorded for a while after it stops counting.
+     * Adds a lease expiry to (1), or removes it from (-1), those that count toward a mass expiry and the recorded ones. An expiry stays
+     * recorded for a while after it stops counting.
      */
-    void recorded(RecentLeaseExpiry expiry, int delta) {
-        add(expiry.zone(), expiry.service(), 0, 0, delta);
+    void addExpiry(RecentLeaseExpiry expiry, int counted, int recorded) {
+        add(expiry.zone(), expiry.service(), 0, counted, recorded);
     }
 
     /**
@@ -87,13 +83,21 @@ final class ZoneLiveness {
      * Returns true if two or more services in a zone are unresponsive, and hardly any lease in it was renewed since they failed. This detects
      * a partition while the leases with a longer TTL are still live.
      *
-     * <p>Renewals are not indexed, so this scans instances until it has found enough renewed ones.
-     *
      * @param renewed returns a lazy stream of the instances of a service that were renewed in this zone since the failure
      */
     boolean hasStoppedRenewing(String zone, int minExpiries, Function<ServiceKey, Stream<Instance>> renewed) {
         ZoneCounts counts = zones.get(zone);
-        if (counts == null || counts.counted < minExpiries || counts.unresponsive < 2) {
+        return counts != null && counts.counted >= minExpiries && counts.unresponsive >= 2 && isSilent(zone, renewed);
+    }
+
+    /**
+     * Returns true if hardly any lease in a zone was renewed, compared with the number of its expiries that count.
+     *
+     * <p>Renewals are not indexed, so this scans instances until it has found enough renewed ones.
+     */
+    boolean isSilent(String zone, Function<ServiceKey, Stream<Instance>> renewed) {
+        ZoneCounts counts = zones.get(zone);
+        if (counts == null) {
             return false;
         }
         long tolerated = counts.counted / EXPIRIES_PER_SURVIVOR;
