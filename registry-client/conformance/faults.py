@@ -52,7 +52,8 @@ class Application:
         client("watch", service="held")
         for ttl, names in (0, "abcd"), (5, "uvwxyz"):
             for name in names:
-                self.space.add(name, ttl, service="held", zone=self.space.name)
+                uri = f"http://{name}.{self.space.name}.test"  # a reused endpoint would end self-preservation
+                self.space.add(name, ttl, service="held", uri=uri, zone=self.space.name)
         eventually(lambda: self.space.cluster.api("GET", f"{self.space.services}/held/instances")["held"])
         client.await_instances("a b c d")
         equal(client("lookup", service="held"), list("abcd"))

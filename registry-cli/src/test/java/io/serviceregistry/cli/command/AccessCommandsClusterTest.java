@@ -161,7 +161,7 @@ class AccessCommandsClusterTest {
         for (int i = 0; i <= 10; i++) {
             String body = """
     {"instance": {"key": {"instance_id": "i%d"}, "zone": "z%d", "lease": {"ttl_millis": 2000},
-     "endpoints": [{"uri": "http://127.0.0.7:80"}]}}""".formatted(i, i / 5);
+     "endpoints": [{"uri": "http://127.0.0.7:%d"}]}}""".formatted(i, i / 5, i < 5 ? 80 : 81);
             String path = "/v1/namespaces/outage/services/" + (i < 5 ? "one" : "two") + "/instances";
             HttpRequest request = request(path, "ana.token")
                     .POST(HttpRequest.BodyPublishers.ofString(body))

@@ -60,7 +60,8 @@ final class CatalogRecordCodec {
                 .setReason(instance.reason().number())
                 .setLapses(instance.expiryCount())
                 .setWarmupStartedAtMillis(instance.weighting().warmupStartedAtMillis())
-                .setWarmupMillis(instance.weighting().warmupMillis());
+                .setWarmupMillis(instance.weighting().warmupMillis())
+                .setEndpointAgeMillis(instance.endpointAgeMillis());
         Integer overriddenWeight = instance.overriddenWeight();
         if (overriddenWeight != null) {
             proto.setOverriddenWeight(overriddenWeight);
@@ -101,7 +102,8 @@ final class CatalogRecordCodec {
                 reason(proto.getReason(), proto),
                 proto.getLapses(),
                 proto.hasLapsedAtMillis() ? proto.getLapsedAtMillis() : Instance.NOT_EXPIRED,
-                new WeightState(null, proto.getWarmupStartedAtMillis(), proto.getWarmupMillis()));
+                new WeightState(null, proto.getWarmupStartedAtMillis(), proto.getWarmupMillis()),
+                proto.getEndpointAgeMillis());
         return proto.hasOverriddenWeight() ? instance.weighted(instance.spec(), proto.getOverriddenWeight()) : instance;
     }
 

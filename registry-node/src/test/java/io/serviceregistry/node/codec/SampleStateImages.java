@@ -194,7 +194,8 @@ public final class SampleStateImages {
             InstanceSpec canary = spec(new InstanceKey(payments, "canary"), DeclaredInstanceStatus.UP);
             contents.put(new Instance(canary, 30, 2, 3, 4, 86_300_000, ChangeReason.OVERRIDDEN, 0, Instance.NOT_EXPIRED)
                     .weighted(canary, 5)
-                    .withWarmup(86_290_000, 60_000));
+                    .withWarmup(86_290_000, 60_000)
+                    .withEndpointAge(featureLevel >= FeatureLevel.REUSED_ENDPOINTS ? 3 : 0));
             contents.leases.put(30L, new Lease(30, canary.key(), 15_000, 86_410_000, 0));
         }
         contents.comparison = new DigestComparison(

@@ -101,6 +101,9 @@ public final class StateInvariants {
         assertThat(instance.registeredRevision()).isLessThanOrEqualTo(instance.modifiedRevision());
         assertThat(instance.registeredAtMillis()).isLessThanOrEqualTo(instance.modifiedAtMillis());
         assertThat(instance.modifiedAtMillis()).isLessThanOrEqualTo(image.timeMillis());
+        assertThat(instance.endpointAgeMillis())
+                .isBetween(
+                        0L, image.featureLevel() < FeatureLevel.REUSED_ENDPOINTS ? 0 : instance.registeredAtMillis());
         Lease lease = require(image.leases().get(instance.leaseId()), instance);
         assertThat(InstanceKey.ownerOf(lease)).isEqualTo(instance.key());
         assertThat(lease.ttlMillis()).isEqualTo(instance.spec().ttlMillis());

@@ -106,8 +106,14 @@ record LeaseModel(
     }
 
     private void preserve(ModelServiceKey service, long requiredAlive, Partition partition) {
-        touchExpired(service);
-        preservation.activate(service, requiredAlive, partition);
+        List<InstanceRecord> expired = expiredInstances(service);
+        List<InstanceRecord> reused =
+                expired.stream().filter(preservation::isReused).toList();
+        reused.forEach(instance -> preservation.recovered(instance.getLeaseId()));
+        if (reused.isEmpty() || reused.size() < expired.size()) {
+            touchExpired(service);
+            preservation.activate(service, requiredAlive, partition);
+        }
     }
 
     private Optional<LeaseRecord> findIfNotRenewed(LeaseRef seen) {
@@ -124,6 +130,9 @@ record LeaseModel(
                 instance.toBuilder().setLapses(instance.getLapses() + 1).setLapsedAtMillis(state.nowMillis),
                 ChangeReason.CHANGE_REASON_LAPSED);
         preservation.onExpired(lease, instance.getSpec().getZone());
+        if (preservation.preserves(instance) && preservation.isReused(instance)) {
+            preservation.recovered(lease.getLeaseId());
+        }
         return true;
     }
 

@@ -61,10 +61,15 @@ record RegistrationModel(
                 .setModifiedRevision(changes.revisionAfter())
                 .setRegisteredAtMillis(state.nowMillis)
                 .setModifiedAtMillis(state.nowMillis)
+                .setEndpointAgeMillis(preservation.endpointAgeMillis(previous, command))
                 .setReason(reason.getNumber());
         Optional<InstanceRecord> ready =
                 previous.filter(old -> conditional && !old.hasLapsedAtMillis() && weights.isReady(old));
         state.put(weights.derive(ready, registered).build());
+        for (InstanceRecord displaced : preservation.displacedBy(state.instance(name))) {
+            changes.modify(displaced.toBuilder(), ChangeReason.CHANGE_REASON_HELD);
+            preservation.recovered(displaced.getLeaseId());
+        }
         leases.releaseIfRecovered(name.service());
         return Outcome.newBuilder().setRegisteredLeaseId(leaseId).build();
     }

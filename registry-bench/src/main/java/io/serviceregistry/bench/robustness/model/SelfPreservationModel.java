@@ -3,12 +3,15 @@ package io.serviceregistry.bench.robustness.model;
 import io.serviceregistry.proto.log.v1.ExtendHold;
 import io.serviceregistry.proto.log.v1.HoldRecord;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.InstanceSpec;
 import io.serviceregistry.proto.log.v1.LapseRecord;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
 import io.serviceregistry.proto.log.v1.Outcome;
+import io.serviceregistry.proto.log.v1.RegisterInstance;
 import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,6 +21,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,6 +36,8 @@ record SelfPreservationModel(ModelState state) {
     private static final int RECENT_RENEWALS_LEVEL = 11;
 
     private static final int PARTITION_LEVEL = 12;
+    private static final int REUSE_LEVEL = 12;
+    private static final Pattern URI = Pattern.compile("(?:(.*?)://)?([^/]*?)(:[0-9]+)?(/.*?)??/?", Pattern.DOTALL);
     private static final long RETENTION_MILLIS = 60_000;
 
     /** The failure domain and the time of the mass expiry that a hold refers to. The time is 0 below level 12. */
@@ -83,6 +90,81 @@ record SelfPreservationModel(ModelState state) {
                 release(service);
             }
         }
+    }
+
+    /** Returns the age of the endpoints of an instance that is being registered. */
+    long endpointAgeMillis(Optional<InstanceRecord> previous, RegisterInstance command) {
+        if (state.level < REUSE_LEVEL) {
+            return 0;
+        }
+        if (previous.isEmpty()) {
+            return command.getPreviousLeaseId() >= Math.max(1, state.bootstrapId) ? state.nowMillis : 0;
+        }
+        return addresses(previous.get().getSpec()).containsAll(addresses(command.getSpec()))
+                ? state.nowMillis - sinceMillis(previous.get())
+                : 0;
+    }
+
+    /** Returns the held instances at the addresses that a registration has just given to its service. */
+    List<InstanceRecord> displacedBy(InstanceRecord registered) {
+        if (state.level < REUSE_LEVEL || state.holds.isEmpty() || registered.getEndpointAgeMillis() != 0) {
+            return List.of();
+        }
+        return addresses(registered.getSpec()).stream()
+                .filter(address -> firstOfService(registered, address).equals(registered))
+                .flatMap(this::instancesAt)
+                .filter(this::preserves)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns true if another service has registered an address of an expired instance since its last renewal. */
+    boolean isReused(InstanceRecord expired) {
+        long renewedAtMillis = renewedAtMillis(expired.getLeaseId());
+        return state.level >= REUSE_LEVEL
+                && addresses(expired.getSpec()).stream().anyMatch(address -> {
+                    InstanceRecord latest =
+                            instancesAt(address).max(byEndpointTime()).orElseThrow();
+                    long contactMillis = latest.getSpec().getTtlMillis() == 0
+                            ? latest.getRegisteredAtMillis()
+                            : renewedAtMillis(latest.getLeaseId());
+                    return sinceMillis(firstOfService(latest, address)) > renewedAtMillis
+                            && contactMillis
+                                    > renewedAtMillis + expired.getSpec().getTtlMillis() / 2;
+                });
+    }
+
+    private InstanceRecord firstOfService(InstanceRecord instance, String address) {
+        return state.members(ModelInstanceKey.of(instance).service()).values().stream()
+                .filter(each -> addresses(each.getSpec()).contains(address))
+                .min(byEndpointTime())
+                .orElseThrow();
+    }
+
+    private Stream<InstanceRecord> instancesAt(String address) {
+        return state.allInstances().filter(each -> addresses(each.getSpec()).contains(address));
+    }
+
+    private static Comparator<InstanceRecord> byEndpointTime() {
+        return Comparator.comparingLong(SelfPreservationModel::sinceMillis)
+                .thenComparingLong(InstanceRecord::getLeaseId);
+    }
+
+    private static long sinceMillis(InstanceRecord instance) {
+        return instance.getRegisteredAtMillis() - instance.getEndpointAgeMillis();
+    }
+
+    private static List<String> addresses(InstanceSpec spec) {
+        return spec.getEndpointsList().stream()
+                .filter(endpoint -> !endpoint.getName().startsWith("check-"))
+                .map(endpoint -> URI.matcher(endpoint.getUri().toLowerCase(Locale.ROOT)))
+                .filter(Matcher::matches)
+                .map(uri -> uri.group(2)
+                        + Objects.requireNonNullElse(
+                                uri.group(3),
+                                "http".equals(uri.group(1)) ? ":80" : "https".equals(uri.group(1)) ? ":443" : "")
+                        + Objects.requireNonNullElse(uri.group(4), ""))
+                .toList();
     }
 
     boolean isMassExpiry(ModelServiceKey service) {

@@ -88,7 +88,7 @@ public final class IncidentLogger {
         }
         return now.remainingMillis() == 0
                 ? "its time limit has passed"
-                : "it was released, or its expired instances were deregistered";
+                : "it was released, or its expired instances were deregistered or lost their endpoints";
     }
 
     private static long lastChangeMillis(CatalogView view) {

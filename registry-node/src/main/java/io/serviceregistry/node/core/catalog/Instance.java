@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason the reason for the last change
  * @param expiryCount the number of times that this lease has expired
  * @param expiredAtMillis the registry time at which the lease expired, or {@link #NOT_EXPIRED} if it is live
+ * @param endpointAgeMillis how long the instance already had its endpoints when this lease was granted, or 0 if they were new
  */
 public record Instance(
         InstanceSpec spec,
@@ -25,7 +26,8 @@ public record Instance(
         ChangeReason reason,
         int expiryCount,
         long expiredAtMillis,
-        WeightState weighting)
+        WeightState weighting,
+        long endpointAgeMillis)
         implements Fingerprint.Part {
     public static final long NOT_EXPIRED = -1;
     public static final long NO_REMOVAL = Long.MAX_VALUE;
@@ -55,7 +57,8 @@ public record Instance(
                 reason,
                 expiryCount,
                 expiredAtMillis,
-                WeightState.NONE);
+                WeightState.NONE,
+                0);
     }
 
     /** Returns a newly registered instance. */
@@ -94,6 +97,10 @@ public record Instance(
         return with(
                 spec,
                 new WeightState(weighting.declaredWeight(), millis > 0 ? startedAtMillis : 0, Math.max(0, millis)));
+    }
+
+    public Instance withEndpointAge(long millis) {
+        return millis == endpointAgeMillis ? this : with(spec, weighting, millis);
     }
 
     /** Returns true if the lease has expired and has not been renewed since. */
@@ -154,10 +161,15 @@ public record Instance(
                 why,
                 newExpiryCount,
                 newExpiredAtMillis,
-                weighting);
+                weighting,
+                endpointAgeMillis);
     }
 
     private Instance with(InstanceSpec newSpec, WeightState newWeighting) {
+        return with(newSpec, newWeighting, endpointAgeMillis);
+    }
+
+    private Instance with(InstanceSpec newSpec, WeightState newWeighting, long newEndpointAgeMillis) {
         return new Instance(
                 newSpec,
                 leaseId,
@@ -168,7 +180,8 @@ public record Instance(
                 reason,
                 expiryCount,
                 expiredAtMillis,
-                newWeighting);
+                newWeighting,
+                newEndpointAgeMillis);
     }
 
     @Override
@@ -178,7 +191,7 @@ public record Instance(
 
     /** Adds every field but the spec to a fingerprint, and returns that fingerprint. */
     public Fingerprint addStateTo(Fingerprint fingerprint) {
-        return fingerprint
+        fingerprint
                 .add(leaseId)
                 .add(registeredRevision)
                 .add(modifiedRevision)
@@ -188,5 +201,7 @@ public record Instance(
                 .add(expiryCount)
                 .add(expiredAtMillis)
                 .add(weighting);
+        // Keeps the digest of lower feature levels, which record no age.
+        return endpointAgeMillis == 0 ? fingerprint : fingerprint.add(endpointAgeMillis);
     }
 }

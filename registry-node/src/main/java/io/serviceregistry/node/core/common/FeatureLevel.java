@@ -87,6 +87,9 @@ public final class FeatureLevel {
     /** The feature level from which self-preservation does not prolong the time for which an expiry counts toward a mass expiry. */
     public static final int RECENT_EVIDENCE = 12;
 
+    /** The feature level from which self-preservation does not retain an instance whose endpoint another service has newly registered. */
+    public static final int REUSED_ENDPOINTS = 12;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 12;
 

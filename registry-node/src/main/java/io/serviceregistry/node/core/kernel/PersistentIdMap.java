@@ -73,6 +73,24 @@ public final class PersistentIdMap<V> extends AbstractMap<Long, V> {
         return get(key) != null;
     }
 
+    /** Returns the value of the highest key below the given one, or null if there is none. */
+    @SuppressWarnings("unchecked") // leaves contain only values of type V
+    public @Nullable V lower(long id) {
+        return (V) lower(root, id);
+    }
+
+    private static @Nullable Object lower(@Nullable Node node, long id) {
+        if (node == null || (!node.covers(id) && node.prefix > id)) {
+            return null;
+        }
+        int highest = node.covers(id) ? digit(id, node.shift) - (node.shift == 0 ? 1 : 0) : WIDTH - 1;
+        Object found = null;
+        for (int digit = highest; digit >= 0 && found == null; digit--) {
+            found = node.shift == 0 ? node.slots[digit] : lower((Node) node.slots[digit], id);
+        }
+        return found;
+    }
+
     /** Returns a copy of the map in which the key has the given value. */
     public PersistentIdMap<V> plus(long id, V value) {
         return new PersistentIdMap<>(with(root, id, value), get(id) == null ? size + 1 : size);

@@ -194,7 +194,8 @@ public final class BackupRestorer {
                         instance.reason(),
                         instance.expiryCount(),
                         instance.expired() ? nowMillis : Instance.NOT_EXPIRED,
-                        instance.weighting())
+                        instance.weighting(),
+                        instance.endpointAgeMillis())
                 .withWarmup(
                         shifted(instance.weighting().warmupStartedAtMillis()),
                         instance.weighting().warmupMillis());

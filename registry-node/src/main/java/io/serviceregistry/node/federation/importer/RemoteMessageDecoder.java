@@ -87,7 +87,8 @@ final class RemoteMessageDecoder {
                             reason(message.getReason()),
                             (int) FieldValidator.number("lapses", message.getLapses(), 0, Integer.MAX_VALUE),
                             expired ? modifiedAtMillis : Instance.NOT_EXPIRED,
-                            weighting(message)),
+                            weighting(message),
+                            0),
                     message.hasOverride() ? override(spec.key(), message.getOverride()) : null,
                     expired && message.getHeld());
             if (InstanceProtoMapper.status(view.status()) != message.getStatus()) {

@@ -25,6 +25,8 @@ class PersistentIdMapPropertyTest {
             for (int step = 0; step < 400; step++) {
                 long id = CENTERS[random.nextInt(centers)] + random.nextInt(-16, 16);
                 assertThat(map.get(id)).isEqualTo(sorted.get(id));
+                Long lowerId = sorted.lowerKey(id);
+                assertThat(map.lower(id)).isEqualTo(lowerId == null ? null : sorted.get(lowerId));
                 boolean grows = random.nextInt(200) > step % 200;
                 map = grows ? map.plus(id, step) : map.minus(id);
                 sorted = grows ? sorted.plus(id, step) : sorted.minus(id);

@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.EndpointAddresses;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -13,6 +14,7 @@ import io.serviceregistry.node.core.catalog.command.RemoveCritical;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.lock.CloseSession;
@@ -100,6 +102,12 @@ final class LeaseInvariantChecker {
         }
         switch (change.reason()) {
             case LAPSED -> checkExpiry(before, after);
+            case HELD -> {
+                if (command instanceof RegisterInstance register
+                        && !register.spec().key().service().equals(change.key().service())) {
+                    checkDisplaced(register.spec(), Objects.requireNonNull(current), after);
+                }
+            }
             case EXPIRED -> {
                 if (command instanceof RemoveCritical) {
                     checkCritical(before, after);
@@ -109,6 +117,15 @@ final class LeaseInvariantChecker {
             }
             default -> {}
         }
+    }
+
+    /** Asserts that a registration changed an instance of another service only by ending its retention at the same address. */
+    private static void checkDisplaced(InstanceSpec registered, InstanceView displaced, StateImage after) {
+        assertThat(after.featureLevel()).isGreaterThanOrEqualTo(FeatureLevel.REUSED_ENDPOINTS);
+        assertThat(EndpointAddresses.of(displaced.instance().spec()))
+                .containsAnyElementsOf(EndpointAddresses.of(registered));
+        assertThat(displaced.instance().expired()).isTrue();
+        assertThat(displaced.preserved()).isFalse();
     }
 
     /** Asserts that a lease did not expire before max(deadline, min(graceUntil, deadline + TTL)). */

@@ -28,6 +28,10 @@ class RegistryStatePropertyTest {
     private static final int ENTRIES = 400;
     private static final String LOOKUP_CACHES = ".*\\.last(Key|Value|Service)";
 
+    /** Indexes that a query loads first. The tests that restart the state show that no result depends on how much was loaded. */
+    private static final String LOADED_ON_DEMAND =
+            ".*\\.endpoints\\.(recent|byService|loadedServices|lowestRecentLeaseId|neededAtMillis|catalog|leases)";
+
     /** The handlers' references to tables, which need not be compared a second time. */
     private static final String HANDLER_TABLES =
             "catalog\\.(collector|expiry|\\w+Commands)\\.(catalog|overrides|preservation|leases|changes|expiry)";
@@ -90,7 +94,7 @@ class RegistryStatePropertyTest {
                                     "keys.topics",
                                     "keys.bootstrapId")
                             .ignoringFields("keys.tombstones.onEvicted", "keys.prefixTombstones.onEvicted")
-                            .ignoringFieldsMatchingRegexes(HANDLER_TABLES, LOOKUP_CACHES)
+                            .ignoringFieldsMatchingRegexes(HANDLER_TABLES, LOOKUP_CACHES, LOADED_ON_DEMAND)
                             .isEqualTo(live);
                 }
             }

@@ -27,6 +27,7 @@ import io.serviceregistry.node.core.kernel.Domain;
 import io.serviceregistry.node.core.lease.state.LeaseDomain;
 import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.List;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /** The catalog domain: services and their instances, overrides, self-preservation, and the history of instance changes. */
@@ -36,6 +37,7 @@ public final class CatalogDomain implements Domain {
     private final InstanceCatalog catalog;
     private final OverrideTable overrides;
     private final SelfPreservation preservation;
+    private final ReusedEndpoints endpoints;
     private final ChangeHistoryTable history;
     private final ChangeCollector collector;
     private final InstanceLeaseHandler expiry;
@@ -60,11 +62,17 @@ public final class CatalogDomain implements Domain {
         this.preservation = new SelfPreservation(expiries, preserved, catalog.liveness(), quotas, context.timeMillis());
         this.history = new ChangeHistoryTable(history);
         collector = new ChangeCollector(catalog, this.overrides, preservation);
-        expiry = new InstanceLeaseHandler(context, catalog, leases, preservation, collector);
+        endpoints = new ReusedEndpoints(catalog, leases.table());
+        preserved.keySet().stream()
+                .flatMap(key -> Stream.ofNullable(services.get(key)))
+                .flatMap(service -> service.instances().values().stream())
+                .filter(preservation::retains)
+                .forEach(endpoints::onRetained);
+        expiry = new InstanceLeaseHandler(context, catalog, leases, preservation, endpoints, collector);
         weights = new InstanceWeightHandler(
                 context, catalog, new WeightOverrideTable(weightOverrides, quotas), collector);
-        instanceCommands = new InstanceCommandHandler(
-                context, catalog, leases.table(), preservation, collector, expiry, weights, this.history);
+        instanceCommands =
+                new InstanceCommandHandler(context, catalog, leases.table(), collector, expiry, weights, this.history);
         overrideCommands = new OverrideCommandHandler(context, catalog, this.overrides, collector, weights);
         leases.registerOwner(InstanceKey.class, expiry);
     }
@@ -86,6 +94,9 @@ public final class CatalogDomain implements Domain {
     @Override
     public void onEntry() {
         preservation.age(context.timeMillis());
+        if (preservation.preserved().isEmpty()) {
+            endpoints.freeIfUnused(context.timeMillis());
+        }
         // Old records are otherwise evicted only by the next expiry, which may never come if they keep new instances
         // out.
         if (quotas.countsExpiries()) {

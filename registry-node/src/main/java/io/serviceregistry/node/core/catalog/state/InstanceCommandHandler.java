@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.EndpointAddresses;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -25,7 +26,6 @@ final class InstanceCommandHandler {
     private final ApplyContext context;
     private final InstanceCatalog catalog;
     private final LeaseTable leases;
-    private final SelfPreservation preservation;
     private final ChangeCollector changes;
     private final InstanceLeaseHandler expiry;
     private final InstanceWeightHandler weights;
@@ -35,7 +35,6 @@ final class InstanceCommandHandler {
             ApplyContext context,
             InstanceCatalog catalog,
             LeaseTable leases,
-            SelfPreservation preservation,
             ChangeCollector changes,
             InstanceLeaseHandler expiry,
             InstanceWeightHandler weights,
@@ -43,7 +42,6 @@ final class InstanceCommandHandler {
         this.context = context;
         this.catalog = catalog;
         this.leases = leases;
-        this.preservation = preservation;
         this.changes = changes;
         this.expiry = expiry;
         this.weights = weights;
@@ -75,16 +73,18 @@ final class InstanceCommandHandler {
         changes.touch(key, reason);
         if (previous != null) {
             leases.replace(previous.leaseId(), key, context.featureLevel());
-            preservation.recovered(previous.leaseId());
+            expiry.onWithdrawn(previous);
         }
         InstanceSpec spec = requested.toBuilder()
                 .key(previous == null ? catalog.internKey(key) : previous.key())
                 .build();
         Lease lease = leases.grant(spec.key(), spec.ttlMillis(), context.timeMillis());
-        catalog.put(weights.afterWrite(
+        Instance registered = weights.afterWrite(
                 previous != null && isSameProcess(previous, command) ? previous : null,
-                Instance.registered(spec, lease.id(), context.stamp(), reason)));
-        expiry.releaseIfRecovered(key.service());
+                Instance.registered(spec, lease.id(), context.stamp(), reason)
+                        .withEndpointAge(endpointAgeMillis(previous, command)));
+        catalog.put(registered);
+        expiry.afterRegistration(registered);
         return new CommandOutcome.Registered(lease.id());
     }
 
@@ -100,6 +100,21 @@ final class InstanceCommandHandler {
         return overQuota != null && previous == null && history.hasRemoval(spec.key())
                 ? catalog.checkQuota(null, spec, Growth.UPKEEP)
                 : overQuota;
+    }
+
+    /** A client that returns after this cluster removed its instance has had its endpoints for an unknown time, which counts as always. */
+    private long endpointAgeMillis(@Nullable Instance previous, RegisterInstance command) {
+        if (context.featureLevel() < FeatureLevel.REUSED_ENDPOINTS) {
+            return 0;
+        }
+        if (previous == null) {
+            boolean returns = command.condition() == Condition.PREVIOUS_LEASE
+                    && command.previousLeaseId() >= Math.max(1, leases.bootstrapId());
+            return returns ? context.timeMillis() : 0;
+        }
+        boolean kept = previous.spec().endpoints().equals(command.spec().endpoints())
+                || EndpointAddresses.of(previous.spec()).containsAll(EndpointAddresses.of(command.spec()));
+        return kept ? context.timeMillis() - previous.registeredAtMillis() + previous.endpointAgeMillis() : 0;
     }
 
     /** Consul and Eureka clients, agents and bridges change a running instance by registering it again, with a condition. */
@@ -198,7 +213,7 @@ final class InstanceCommandHandler {
             return reject(instance, command.leaseId());
         }
         changes.touch(command.key(), ChangeReason.DEREGISTERED);
-        preservation.recovered(instance.leaseId());
+        expiry.onWithdrawn(instance);
         leases.remove(instance.leaseId());
         catalog.remove(instance.key(), context.stamp().revision());
         return CommandOutcome.DONE;

@@ -32,6 +32,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     private final InstanceCatalog catalog;
     private final LeaseDomain leases;
     private final SelfPreservation preservation;
+    private final ReusedEndpoints endpoints;
     private final ChangeCollector changes;
 
     // The services, zones and leases that the current batch of renewals or expiries has affected. Empty between
@@ -48,11 +49,13 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
             InstanceCatalog catalog,
             LeaseDomain leases,
             SelfPreservation preservation,
+            ReusedEndpoints endpoints,
             ChangeCollector changes) {
         this.context = context;
         this.catalog = catalog;
         this.leases = leases;
         this.preservation = preservation;
+        this.endpoints = endpoints;
         this.changes = changes;
     }
 
@@ -67,6 +70,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         changes.touch(instance.key(), ChangeReason.RECOVERED);
         catalog.put(instance.recovered(context.stamp()));
         preservation.recovered(lease.id());
+        endpoints.onReleased(instance);
         services.add(instance.key().service());
     }
 
@@ -88,6 +92,9 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         changes.touch(instance.key(), ChangeReason.LAPSED);
         catalog.put(instance.expired(context.stamp()));
         preservation.expired(lease, detectsPartitions() ? zone : ZoneLiveness.ALL_ZONES, context.timeMillis());
+        if (isPreserved(lease)) {
+            retainUnlessReused(instance);
+        }
         services.add(instance.key().service());
         zones.add(zone);
         expired.add(lease);
@@ -122,7 +129,28 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         InstanceKey key = InstanceKey.ownerOf(lease);
         changes.touch(key, ChangeReason.EXPIRED);
         preservation.removed(lease.id());
+        endpoints.onRemoved(instanceOf(lease));
         catalog.remove(key, context.stamp().revision());
+    }
+
+    /** Must be called when a client replaces or deregisters an instance. */
+    void onWithdrawn(Instance instance) {
+        preservation.recovered(instance.leaseId());
+        endpoints.onRemoved(instance);
+    }
+
+    /** Stops retaining the instances whose address a registration has taken, and ends the self-preservation that it makes unnecessary. */
+    void afterRegistration(Instance registered) {
+        endpoints.onAdded(registered);
+        if (context.featureLevel() >= FeatureLevel.REUSED_ENDPOINTS) {
+            for (Instance displaced : endpoints.displacedBy(registered)) {
+                changes.touch(displaced.key(), ChangeReason.HELD);
+                catalog.put(displaced.touched(context.stamp(), ChangeReason.HELD));
+                preservation.recovered(displaced.leaseId());
+                endpoints.onReleased(displaced);
+            }
+        }
+        releaseIfRecovered(registered.key().service());
     }
 
     void removeCritical(RemoveCritical command) {
@@ -251,21 +279,38 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     }
 
     private void preserve(ServiceKey service, long minLive, DetectedPartition partition) {
+        boolean retainsAny = false;
+        for (Lease lease : expiredLeases(service)) {
+            retainsAny |= retainUnlessReused(instanceOf(lease));
+        }
+        if (!retainsAny) {
+            return;
+        }
         touchPreserved(service, instance -> instance.touched(context.stamp(), ChangeReason.HELD));
         long untilMillis = context.timeMillis() + context.settings().maxPreservationMillis();
         preservation.preserve(
                 new SelfPreservationPeriod(service, untilMillis, minLive, partition), context.timeMillis());
     }
 
+    /** Discards the expiry of an instance and returns false if its address was reused, because the instance is then known to be gone. */
+    private boolean retainUnlessReused(Instance instance) {
+        if (context.featureLevel() >= FeatureLevel.REUSED_ENDPOINTS
+                && endpoints.isReused(instance, context.timeMillis())) {
+            preservation.recovered(instance.leaseId());
+            return false;
+        }
+        endpoints.onRetained(instance);
+        return true;
+    }
+
     /**
      * Ends self-preservation if the service has enough live instances again. The remaining expired instances may be about to recover too,
      * so their removal delay restarts.
      */
-    void releaseIfRecovered(ServiceKey key) {
+    private void releaseIfRecovered(ServiceKey key) {
         Service service = catalog.find(key);
         if (service != null && preservation.hasRecovered(service)) {
-            touchPreserved(key, instance -> instance.preservationEnded(context.stamp()));
-            preservation.release(key);
+            release(key, instance -> instance.preservationEnded(context.stamp()));
         }
     }
 
@@ -274,14 +319,11 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
      * the previous state. An instance that expired in this same command keeps that change reason.
      */
     private void touchPreserved(ServiceKey service, UnaryOperator<Instance> touched) {
-        for (RecentLeaseExpiry expiry : preservation.expiriesOf(service)) {
-            Lease lease = leases.table().find(expiry.leaseId());
-            if (lease != null) {
-                changes.touch(InstanceKey.ownerOf(lease), ChangeReason.HELD);
-                Instance instance = instanceOf(lease);
-                if (instance.modifiedRevision() != context.stamp().revision()) {
-                    catalog.put(touched.apply(instance));
-                }
+        for (Lease lease : expiredLeases(service)) {
+            changes.touch(InstanceKey.ownerOf(lease), ChangeReason.HELD);
+            Instance instance = instanceOf(lease);
+            if (instance.modifiedRevision() != context.stamp().revision()) {
+                catalog.put(touched.apply(instance));
             }
         }
     }
@@ -301,8 +343,20 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     }
 
     void release(ServiceKey service) {
-        touchPreserved(service, instance -> instance.touched(context.stamp(), ChangeReason.HELD));
+        release(service, instance -> instance.touched(context.stamp(), ChangeReason.HELD));
+    }
+
+    private void release(ServiceKey service, UnaryOperator<Instance> touched) {
+        touchPreserved(service, touched);
+        expiredLeases(service).forEach(lease -> endpoints.onReleased(instanceOf(lease)));
         preservation.release(service);
+    }
+
+    /** Returns the leases of a service that have a recorded expiry. */
+    private List<Lease> expiredLeases(ServiceKey service) {
+        return preservation.expiriesOf(service).stream()
+                .flatMap(expiry -> Stream.ofNullable(leases.table().find(expiry.leaseId())))
+                .toList();
     }
 
     private Instance instanceOf(Lease lease) {

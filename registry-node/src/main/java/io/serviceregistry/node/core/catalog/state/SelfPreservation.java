@@ -123,7 +123,7 @@ final class SelfPreservation {
     }
 
     /**
-     * Discards the expiry of a lease that was renewed, replaced or deregistered. Ends self-preservation if this was the service's last
+     * Discards the expiry of a lease that was renewed, replaced or deregistered, or whose address was reused. Ends self-preservation if this was the service's last
      * retained instance.
      */
     void recovered(long leaseId) {

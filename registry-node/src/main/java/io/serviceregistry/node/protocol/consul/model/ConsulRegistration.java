@@ -9,6 +9,7 @@ import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.EndpointAddresses;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -250,7 +251,9 @@ public record ConsulRegistration(
         List<HealthCheck> named = new ArrayList<>();
         for (ConsulCheckDefinition check : checks) {
             String key = check.label().key(named.size());
-            String endpoint = check.target().isEmpty() || check.target().equals(primary) ? "" : "check-" + key;
+            String endpoint = check.target().isEmpty() || check.target().equals(primary)
+                    ? ""
+                    : EndpointAddresses.CHECK_PREFIX + key;
             if (!endpoint.isEmpty()) {
                 endpoints.add(new Endpoint(endpoint, check.target()));
             }

@@ -1,0 +1,35 @@
+package io.serviceregistry.node.core.catalog;
+
+import java.util.List;
+import java.util.Locale;
+
+/** Converts endpoints to the form in which apply compares them. Changing this form requires a new feature level. */
+public final class EndpointAddresses {
+    /** Starts the name of an endpoint that is only the target of a health check, and may belong to another program. */
+    public static final String CHECK_PREFIX = "check-";
+
+    private EndpointAddresses() {}
+
+    /**
+     * Returns the URIs at which an instance accepts requests: in lower case, with the port of HTTP or HTTPS, and without the scheme or a final
+     * slash. Protocols give different schemes to one port, whereas a path distinguishes the services behind one gateway.
+     */
+    public static List<String> of(InstanceSpec spec) {
+        return spec.endpoints().stream()
+                .filter(endpoint -> !endpoint.name().startsWith(CHECK_PREFIX))
+                .map(endpoint -> address(endpoint.uri().toLowerCase(Locale.ROOT)))
+                .toList();
+    }
+
+    private static String address(String uri) {
+        int separator = uri.indexOf("://");
+        String rest = separator < 0 ? uri : uri.substring(separator + 3);
+        int slash = rest.indexOf('/');
+        String authority = slash < 0 ? rest : rest.substring(0, slash);
+        String path = slash < 0 ? "" : rest.substring(slash, rest.length() - (rest.endsWith("/") ? 1 : 0));
+        if (authority.lastIndexOf(':') > authority.lastIndexOf(']')) {
+            return authority + path;
+        }
+        return authority + (uri.startsWith("https:") ? ":443" : uri.startsWith("http:") ? ":80" : "") + path;
+    }
+}

@@ -1,0 +1,210 @@
+package io.serviceregistry.node.core.catalog.state;
+
+import static io.serviceregistry.node.testkit.Fixtures.REMOVE_AFTER_MILLIS;
+import static io.serviceregistry.node.testkit.Fixtures.TTL_MILLIS;
+import static io.serviceregistry.node.testkit.Fixtures.atEndpoint;
+import static io.serviceregistry.node.testkit.Fixtures.deregister;
+import static io.serviceregistry.node.testkit.Fixtures.inZone;
+import static io.serviceregistry.node.testkit.Fixtures.key;
+import static io.serviceregistry.node.testkit.Fixtures.register;
+import static io.serviceregistry.node.testkit.Fixtures.spec;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.cluster.FoundCluster;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
+import io.serviceregistry.node.testkit.StateMachineDriver;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that self-preservation stops retaining an instance if another service registers its endpoint. {@code pay} is alone in its zone. */
+class ReusedEndpointsTest {
+    private static final int SIZE = 6;
+    private static final String FIRST = "http://pod-0:80";
+
+    private StateMachineDriver registry = StateMachineDriver.started();
+    private List<LeaseExpiryCandidate> pay = startPay(FeatureLevel.NEWEST);
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRegistrationEndsTheRetentionOfThatInstanceOnly(boolean restart) {
+        expirePay();
+        if (restart) {
+            registry.restart();
+        }
+        start("orders/new", FIRST);
+        assertThat(registry.healthy("pay")).hasSize(SIZE - 1).doesNotContain("i-0");
+        assertThat(registry.lastChanges())
+                .extracting(InstanceChange::key, InstanceChange::reason)
+                .containsExactly(
+                        tuple(key("orders/new"), ChangeReason.REGISTERED), tuple(key("pay/i-0"), ChangeReason.HELD));
+    }
+
+    @Test
+    void theLevelOfTheLastReleaseKeepsItsRule() {
+        registry = StateMachineDriver.started();
+        pay = startPay(FeatureLevel.MIXED_TTL_PARTITIONS);
+        expirePay();
+        start("orders/new", FIRST);
+        assertThat(registry.healthy("pay")).hasSize(SIZE);
+
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
+        start("orders/newer", "http://pod-1:80");
+        assertThat(registry.healthy("pay")).hasSize(SIZE - 1);
+    }
+
+    @Test
+    void aRenewalBringsTheInstanceBack() {
+        expirePay();
+        start("orders/new", FIRST);
+        registry.renew(pay.get(0));
+        assertThat(registry.healthy("pay")).hasSize(SIZE);
+
+        registry.advance(TTL_MILLIS);
+        registry.expire(registry.seen(pay.get(0)));
+        assertThat(registry.healthy("pay")).as("both have used the endpoint").hasSize(SIZE);
+    }
+
+    @Test
+    void selfPreservationEndsWithItsLastEndpoint() {
+        expirePay();
+        startOrdersAtAllEndpoints();
+        assertThat(registry.holds("pay")).isFalse();
+        registry.advance(REMOVE_AFTER_MILLIS);
+        registry.expire(pay);
+        assertThat(registry.find("pay/i-0")).isNull();
+    }
+
+    @Test
+    void anInstanceIsNotRetainedIfItsEndpointWasReusedBeforeItExpired() {
+        registry.advance(1_000);
+        LeaseExpiryCandidate first = start("orders/a", FIRST);
+        LeaseExpiryCandidate last = start("orders/b", "http://pod-5:80");
+        registry.advance(TTL_MILLIS - 1_000);
+        registry.renew(first, last);
+        registry.expire(pay.subList(0, SIZE - 1));
+        assertThat(registry.holds("pay")).isTrue();
+        registry.expire(pay.get(SIZE - 1));
+        assertThat(registry.healthy("pay")).containsExactly("i-1", "i-2", "i-3", "i-4");
+    }
+
+    @Test
+    void selfPreservationDoesNotStartIfAllEndpointsWereReused() {
+        registry.advance(TTL_MILLIS - 1_000);
+        startOrdersAtAllEndpoints();
+        registry.advance(1_000);
+        registry.expire(pay);
+        assertThat(registry.holds("pay")).isFalse();
+    }
+
+    @Test
+    void aRestartAtAnotherEndpointIsANewRegistrationOfIt() {
+        start("orders/a", "http://elsewhere:80");
+        expirePay();
+        start("orders/a", FIRST);
+        assertThat(registry.healthy("pay")).doesNotContain("i-0");
+    }
+
+    @Test
+    void aServiceThatSharedTheEndpointMayRegisterAgain() {
+        start("metrics/a", FIRST);
+        registry.advance(TTL_MILLIS - 1_000);
+        start("metrics/a", FIRST);
+        start("metrics/b", FIRST);
+        registry.restart();
+        registry.advance(1_000);
+        registry.expire(pay);
+        assertThat(registry.healthy("pay")).hasSize(SIZE);
+
+        start("metrics/a", FIRST);
+        start("metrics/c", FIRST);
+        assertThat(registry.healthy("pay")).hasSize(SIZE);
+    }
+
+    @Test
+    void aSecondServiceOfAProcessThatIsThenPartitionedDisplacesNothing() {
+        registry.advance(TTL_MILLIS / 3);
+        start("metrics/a", FIRST);
+        registry.advance(TTL_MILLIS);
+        registry.expire(pay);
+        assertThat(registry.healthy("pay")).hasSize(SIZE);
+    }
+
+    @Test
+    void aRemovedClientThatReturnsDisplacesNothingUnlessItsLeaseIsOfAnotherBootstrap() {
+        registry.apply(new FoundCluster(1_000));
+        LeaseExpiryCandidate removed = start("metrics/a", FIRST);
+        registry.apply(deregister("metrics/a", removed.id()));
+        expirePay();
+        registry.register(new RegisterInstance(elsewhere("metrics/a", FIRST), Condition.PREVIOUS_LEASE, removed.id()));
+        assertThat(registry.healthy("pay")).hasSize(SIZE);
+
+        registry.register(new RegisterInstance(elsewhere("orders/a", FIRST), Condition.PREVIOUS_LEASE, 999));
+        assertThat(registry.healthy("pay")).hasSize(SIZE - 1);
+    }
+
+    @Test
+    void theSameServiceDisplacesNothing() {
+        expirePay();
+        start("pay/new", FIRST);
+        assertThat(registry.healthy("pay")).hasSize(SIZE + 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "grpc, tcp://pod-0:80, true",
+        "'', HTTP://Pod-0/, true",
+        "'', https://pod-0, false",
+        "'', http://pod-0:81, false",
+        "'', http://pod-0:80/orders, false",
+        "check-1, http://pod-0:80, false"
+    })
+    void endpointsAreComparedByHostPortAndPath(String name, String uri, boolean same) {
+        expirePay();
+        registry.register(register(elsewhere("orders/new", uri).toBuilder()
+                .endpoints(List.of(new Endpoint("", "http://[::1]"), new Endpoint(name, uri)))
+                .build()));
+        assertThat(registry.healthy("pay")).hasSize(same ? SIZE - 1 : SIZE);
+    }
+
+    private List<LeaseExpiryCandidate> startPay(int level) {
+        registry.apply(new RaiseFeatureLevel(registry.term(), level));
+        List<LeaseExpiryCandidate> leases = new ArrayList<>();
+        for (int i = 0; i < SIZE; i++) {
+            leases.add(registry.register(register(atEndpoint("http://pod-" + i + ":80", spec("pay/i-" + i)))));
+        }
+        return leases;
+    }
+
+    private void expirePay() {
+        registry.advance(TTL_MILLIS);
+        registry.expire(pay);
+        assertThat(registry.healthy("pay")).hasSize(SIZE);
+    }
+
+    private void startOrdersAtAllEndpoints() {
+        for (int i = 0; i < SIZE; i++) {
+            start("orders/i-" + i, "http://pod-" + i + ":80");
+        }
+    }
+
+    private LeaseExpiryCandidate start(String path, String uri) {
+        return registry.register(register(elsewhere(path, uri)));
+    }
+
+    private static InstanceSpec elsewhere(String path, String uri) {
+        return inZone("zone-b", atEndpoint(uri, spec(path)));
+    }
+}
