@@ -119,7 +119,7 @@ class Transport:
 
     def _after_fork(self) -> None:
         for inherited in list(self._sockets):
-            with suppress(OSError):
+            with suppress(OSError, ValueError):  # it may be closed, for which gevent raises ValueError
                 os.close(inherited.detach())  # sends nothing, so the parent's connection is unaffected
         self._idle = {node: [] for node in self.nodes}
 

@@ -41,6 +41,11 @@ class ViewTest(RegistryTest):
         with patch("os.getpid", return_value=os.getpid() + 1), patch("service_registry._view.MAX_CATCH_UP", 0.01):
             self.assertEqual(view.choose().instance.uri, NEW)
 
+    def test_a_closed_socket_does_not_fail_the_new_process(self):
+        view = self.view(OLD)
+        with patch("os.getpid", return_value=os.getpid() + 1), patch("os.close", side_effect=ValueError):  # as gevent
+            self.assertEqual(uris(view), [OLD])
+
     def test_a_dead_thread_is_reported_and_restarted(self):
         def exit_once(view):
             if not deaths:
