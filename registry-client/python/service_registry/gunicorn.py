@@ -72,6 +72,8 @@ class _Master:
         # gunicorn has no hook before it closes its sockets, and `hooks` does not return the one for a reload.
         self._handle_term, arbiter.handle_term = arbiter.handle_term, self._on_term
         self._load_configuration, arbiter.app.reload = arbiter.app.reload, self._on_reload
+        if "gevent.monkey" in sys.modules:
+            self._check_workers, arbiter.murder_workers = arbiter.murder_workers, self._run_event_loop
         _start_native_thread(self._run)
 
     def close(self) -> None:
@@ -89,6 +91,14 @@ class _Master:
         self._load_configuration()
         unchanged = self.generation.client, self.generation.spec  # a configuration in a module is not run again
         self.generation = _Generation(*(_declared[self._index] if self._index < len(_declared) else unchanged))
+
+    def _run_event_loop(self) -> None:
+        """gevent delivers SIGCHLD through its event loop, which the master of gunicorn 25 does not run while it waits.
+
+        It would not replace workers that exit, and the instance would stay registered without any.
+        """
+        time.sleep(0.001)
+        self._check_workers()
 
     def _run(self) -> None:
         generation = self.generation

@@ -107,9 +107,12 @@ class ServerTest(RegistryTest):
         )
         self.addCleanup(self.kill)
 
+    def log(self):
+        return (self.directory / "log").read_text()
+
     def kill(self):
         if self.process.returncode is None:
-            print((self.directory / "log").read_text())
+            print(self.log())
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.process.pid, signal.SIGKILL)
         self.process.wait()
@@ -150,8 +153,7 @@ class ServerTest(RegistryTest):
         eventually(lambda: [status for _, status, _ in self.registry.listed()], ["DRAINING"])
         self.assertIn(self.process.wait(60), (0, -signal.SIGTERM))
         self.assertEqual(self.registry.listed(), [])
-        log = (self.directory / "log").read_text()
-        self.assertFalse("Traceback" in log, log)
+        self.assertFalse("Traceback" in self.log(), self.log())
 
     def test_gunicorn_is_healthy_only_after_each_lifespan_start(self):
         self.configure_gunicorn()
@@ -176,6 +178,7 @@ class ServerTest(RegistryTest):
         self.start(application, "gunicorn", "--worker-class=gevent", "--preload", "--max-requests=15", "app:app")
         self.finish_start_up()
         self.expect_workers_to_follow()
+        eventually(lambda: bool(urlopen(self.uri, timeout=30).read()) and self.log().count("Booting worker") > 4)
         eventually(lambda: len(self.registry.renewal_ports) > 5)
         self.stop()
 
