@@ -37,7 +37,7 @@ class Upload {
       for (let index = 0; attempt === this.#attempt; index++) {
         const {done, value} = await (index < this.#reads ? this.#retained[index] : this.#read());
         if (done) return;
-        yield value;
+        if (value.length !== 0) yield value; // fetch would wait forever after an empty chunk
       }
       throw new Error('the request was sent to another instance');
     } finally {

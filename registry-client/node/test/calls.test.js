@@ -43,6 +43,7 @@ const streams = {
   'a Readable': () => Readable.from(PARTS),
   'a ReadableStream': () => new Blob(PARTS).stream(),
   'a generator': reusingOneBuffer,
+  'a ReadableStream with empty chunks': () => Readable.toWeb(Readable.from(PARTS.flatMap((part) => [Buffer.alloc(0), Buffer.from(part)]))),
 };
 for (const [name, open] of Object.entries(streams)) {
   test(`fetch fails over with the whole of ${name}`, async (t) => {
