@@ -13,8 +13,25 @@ import (
 	"time"
 )
 
-// A later cancellation is taken for a deadline. A proxy sees no more than that if the deadline of its client passes.
 const minCancelledTime = 100 * time.Millisecond
+
+// cancellations decides which cancellations of one view count as deadlines. A proxy sees no more than a cancellation if
+// the deadline of its client passes.
+type cancellations struct {
+	mu          sync.Mutex
+	lastCounted time.Time
+}
+
+// count ignores an early cancellation, and counts a burst once, because one event may cancel the calls to all instances.
+func (c *cancellations) count(started, now time.Time) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if min(now.Sub(started), now.Sub(c.lastCounted)) < minCancelledTime {
+		return false
+	}
+	c.lastCounted = now
+	return true
+}
 
 // attempt is one try of a request, and records how far it got.
 type attempt struct {
@@ -33,6 +50,7 @@ func newAttempt(req *http.Request, body io.ReadCloser) *attempt {
 		ConnectStart: func(_, _ string) { a.contacted.Store(true) },
 		GotConn:      func(httptrace.GotConnInfo) { a.contacted.Store(true) },
 	}))
+	a.request.Header = req.Header.Clone() // a base transport that adds a header must not add it twice
 	a.request.Body = body
 	if body != nil && body != http.NoBody && req.GetBody == nil {
 		a.body = &lentBody{source: body}
@@ -42,18 +60,16 @@ func newAttempt(req *http.Request, body io.ReadCloser) *attempt {
 }
 
 // instanceFailed reports whether an error counts against the instance. An error of the caller, or an unknown one, does not.
-func (a *attempt) instanceFailed(err error) bool {
-	ctx := a.request.Context()
-	cancelled := errors.Is(ctx.Err(), context.Canceled) && !errors.Is(context.Cause(ctx), context.DeadlineExceeded)
-	var network *net.OpError
-	switch {
-	case a.body != nil && a.body.stalled.Load(), isLocal(err), cancelled && time.Since(a.started) < minCancelledTime:
+func (a *attempt) instanceFailed(err error, cancelled *cancellations) bool {
+	if a.body != nil && a.body.stalled.Load() || isLocal(err) {
 		return false
-	case a.contacted.Load(), errors.As(err, &network):
-		return true
-	default: // it was invalid, it waited for a full pool, or the base transport reports no events
-		return !a.queued.Load() && (ctx.Err() != nil || errors.Is(err, context.DeadlineExceeded))
 	}
+	ended := a.request.Context().Err()
+	var network *net.OpError
+	failed := a.contacted.Load() || errors.As(err, &network) ||
+		!a.queued.Load() && (ended != nil || errors.Is(err, context.DeadlineExceeded)) // the base transport may report no events
+	// The cause of a cancellation is ignored, because an errgroup passes on the timeout of another call.
+	return failed && (!errors.Is(ended, context.Canceled) || cancelled.count(a.started, time.Now()))
 }
 
 // isLocal recognizes a lack of sockets, and a body that differs from its declared length, for which net/http has no type.

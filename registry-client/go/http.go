@@ -94,7 +94,7 @@ func (t *balancedTransport) send(attempt *attempt, choice Choice) (*http.Respons
 	resp, err := t.base.RoundTrip(req)
 	if err == nil && (resp.StatusCode < http.StatusBadGateway || resp.StatusCode > http.StatusGatewayTimeout) {
 		choice.Succeeded()
-	} else if err == nil || attempt.instanceFailed(err) {
+	} else if err == nil || attempt.instanceFailed(err, &t.view.cancellations) {
 		choice.Failed()
 	}
 	return resp, err

@@ -177,7 +177,40 @@ func TestAnEarlyCancellationIsNotCounted(t *testing.T) {
 	a := newAttempt(httptest.NewRequest("GET", "/", nil).WithContext(ctx), nil)
 	a.contacted.Store(true)
 	a.started = time.Now().Add(time.Hour)
-	expect(t, a.instanceFailed(ctx.Err()), false)
+	expect(t, a.instanceFailed(ctx.Err(), &cancellations{}), false)
+}
+
+func TestABurstOfCancellationsCountsOnce(t *testing.T) {
+	var cancelled cancellations
+	started := time.Now()
+	now := started.Add(time.Second)
+	expect(t, cancelled.count(started, now), true)
+	expect(t, cancelled.count(started, now.Add(minCancelledTime-1)), false)
+	expect(t, cancelled.count(started, now.Add(minCancelledTime)), true)
+}
+
+func TestTheTimeoutOfAnotherCallIsACancellation(t *testing.T) {
+	ctx, cancel := context.WithCancelCause(context.Background())
+	view := viewOf("http://a")
+	view.cancellations.lastCounted = time.Now().Add(time.Hour)
+	base := roundTripFunc(func(*http.Request) (*http.Response, error) {
+		cancel(context.DeadlineExceeded)
+		return nil, context.Cause(ctx)
+	})
+	req, _ := http.NewRequestWithContext(ctx, "GET", "http://orders/", nil)
+	expect(t, text(view.Transport(base).RoundTrip(req)), "failed")
+	expect(t, view.balancer.histories[0].failures, 0)
+}
+
+func TestAHeaderOfTheBaseTransportArrivesOnce(t *testing.T) {
+	live := start(t, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Header["Note"]) }).URL
+	base := roundTripFunc(func(req *http.Request) (*http.Response, error) {
+		req.Header.Add("Note", "added")
+		return http.DefaultTransport.RoundTrip(req)
+	})
+	req, _ := http.NewRequest("GET", "http://orders/", nil)
+	expect(t, text(viewOf(deadURI(), live).Transport(base).RoundTrip(req)), "[added]")
+	expect(t, len(req.Header), 0)
 }
 
 func TestWaitingForAFullPoolIsNotCounted(t *testing.T) {

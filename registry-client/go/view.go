@@ -22,6 +22,7 @@ type View struct {
 	service, path string
 	cancel        context.CancelFunc
 	balancer      balancer
+	cancellations cancellations
 
 	mu                   monitor
 	synced, live, closed bool // written only by the goroutine

@@ -4,7 +4,7 @@
 const {diagnostics} = require('./builtins');
 
 const MAX_CAUSES = 8; // ends the search in a cyclic chain
-const MIN_CANCELLED_MS = 100; // a later cancellation is taken for a deadline, because a timer that aborts a controller looks the same
+const MIN_CANCELLED_MS = 100;
 
 // Errors of the caller's machine, such as EMFILE or the ENOENT of an upload, are absent.
 const NETWORK_CODES = [
@@ -52,16 +52,31 @@ function isUnavailable(outcome) {
   return [502, 503, 504].includes(response?.status ?? response?.statusCode);
 }
 
+/** Decides which cancellations of one view count as deadlines, which look the same if a timer aborts a controller. */
+class Cancellations {
+  #lastCounted = -Infinity;
+
+  /** Ignores an early cancellation, and counts a burst once, because one event may cancel the calls to all instances. */
+  count(started) {
+    const now = performance.now();
+    if (now - Math.max(started, this.#lastCounted) < MIN_CANCELLED_MS) return false;
+    this.#lastCounted = now;
+    return true;
+  }
+}
+
 /** One attempt of a call, which reports its outcome to the choice. */
 class Attempt {
   #choice;
   #signal;
+  #cancellations;
   #started = performance.now();
   #inFlight = false;
 
-  constructor(choice, signal) {
+  constructor(choice, signal, cancellations) {
     this.#choice = choice;
     this.#signal = signal;
+    this.#cancellations = cancellations;
     // A deadline that had already passed ends the call before the event loop turns.
     setImmediate(() => (this.#inFlight = true));
   }
@@ -85,8 +100,8 @@ class Attempt {
     const reasons = [...chain, ...signals.flatMap((signal) => causes(signal.reason))];
     if (reasons.some((each) => /timed? ?out|deadline/i.test(`${each.name} ${each.code} ${typeof each === 'string' ? each : each.message}`))) return true;
     const cancelled = signals.length > 0 || chain.some(({name}) => /^(Abort|Cancel(l?ed)?)Error$/.test(name));
-    return cancelled && performance.now() - this.#started >= MIN_CANCELLED_MS;
+    return cancelled && this.#cancellations.count(this.#started);
   }
 }
 
-module.exports = {Attempt, hadStream, isConnectFailure};
+module.exports = {Attempt, Cancellations, hadStream, isConnectFailure};

@@ -4,7 +4,7 @@ const {EventEmitter} = require('./builtins').events;
 const {Balancer, trafficRule} = require('./balancer');
 const {Condition, emitChange} = require('./condition');
 const {RegistryError, check} = require('./model');
-const {Attempt, hadStream, isConnectFailure} = require('./outcome');
+const {Attempt, Cancellations, hadStream, isConnectFailure} = require('./outcome');
 const {MIN_TIMEOUT_MS, Retry, between, decodeError} = require('./transport');
 const {Upload} = require('./upload');
 const {Replica, readEvents} = require('./watch');
@@ -24,6 +24,7 @@ class View extends EventEmitter {
   #logger;
   #retry;
   #balancer;
+  #cancellations = new Cancellations();
   #replica = new Replica();
   #changed = new Condition();
   #closer = new AbortController();
@@ -99,7 +100,7 @@ class View extends EventEmitter {
     const tried = [];
     for (let choice = this.choose(); ; ) {
       signal?.throwIfAborted();
-      const attempt = new Attempt(choice, signal);
+      const attempt = new Attempt(choice, signal, this.#cancellations);
       try {
         const result = await request(choice.instance);
         attempt.returned(result);

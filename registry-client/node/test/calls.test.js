@@ -130,6 +130,24 @@ for (const [waitedMs, outcome] of [[99, 'ignored'], [100, 'failure']]) {
   });
 }
 
+for (const [apartMs, remaining] of [[0, 2], [100, 1]]) {
+  test(`cancellations that are ${apartMs} ms apart leave ${remaining} of 2 instances`, async (t) => {
+    let now = 0;
+    t.mock.method(performance, 'now', () => now);
+    const view = await viewOf(t, 'http://a', 'http://b');
+    const controllers = Array.from({length: 10}, () => new AbortController());
+    const calls = controllers.map(({signal}) => view.call(() => once(view, 'never', {signal})));
+    await new Promise(setImmediate);
+    now += 1000;
+    for (const [index, controller] of controllers.entries()) {
+      now += apartMs;
+      controller.abort();
+      await assert.rejects(calls[index]);
+    }
+    assert.equal(new Set([view.choose().instance, view.choose().instance]).size, remaining);
+  });
+}
+
 test('a view is stale by the clock, before any timer has run', async (t) => {
   const advance = manualClock(t);
   const view = await viewOf(t);

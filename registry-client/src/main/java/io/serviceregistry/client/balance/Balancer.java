@@ -108,7 +108,7 @@ public final class Balancer {
                 choice.succeeded();
                 return response;
             } catch (Exception failure) {
-                if (!alreadyInterrupted && ConnectFailures.isTransportFailure(failure)) {
+                if (!alreadyInterrupted && countsAgainstInstance(failure)) {
                     choice.failed();
                 }
                 if (attempt == maxAttempts || !ConnectFailures.wasNotSent(failure)) {
@@ -124,6 +124,11 @@ public final class Balancer {
                 choice.close();
             }
         }
+    }
+
+    private boolean countsAgainstInstance(Exception failure) {
+        return ConnectFailures.isTransportFailure(failure)
+                && (outliers == null || !ConnectFailures.isCancellation(failure) || outliers.countCancellation());
     }
 
     /**

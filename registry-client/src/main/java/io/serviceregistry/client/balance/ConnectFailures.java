@@ -58,6 +58,14 @@ public final class ConnectFailures {
                         || causes(failure).anyMatch(cause -> cause instanceof IOException || endsCallInFlight(cause)));
     }
 
+    /** Returns true if an interrupt or a cancellation ended the call, and no timeout is named as its reason. */
+    static boolean isCancellation(Throwable failure) {
+        return causes(failure)
+                        .anyMatch(cause ->
+                                cause instanceof InterruptedException || cause instanceof CancellationException)
+                && causes(failure).noneMatch(cause -> cause.getClass().getName().endsWith("TimeoutException"));
+    }
+
     /** Libraries are recognized by name, because they are optional, and their timeouts have no common superclass. */
     private static boolean endsCallInFlight(Throwable cause) {
         String message = String.valueOf(cause.getMessage());

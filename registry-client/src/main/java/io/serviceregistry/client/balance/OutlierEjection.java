@@ -34,6 +34,8 @@ public final class OutlierEjection implements Stage, CallListener {
     /** The {@link Selection#verdict} if at least one instance is ejected. */
     public static final String EJECTED = "ejected";
 
+    private static final long CANCELLATION_BURST_NANOS = 100_000_000;
+
     private final OutlierLimits limits;
     private final LongSupplier nanoTime;
 
@@ -42,6 +44,8 @@ public final class OutlierEjection implements Stage, CallListener {
     private final AtomicLong epoch = new AtomicLong();
     private volatile boolean anyEjected;
     private volatile long nextReturnNanos; // valid only while an instance is ejected
+    private boolean anyCancelled;
+    private long lastCancelledNanos;
 
     /** Creates an outlier ejection stage with the given limits and monotonic nanosecond clock, such as {@code System::nanoTime}. */
     public OutlierEjection(OutlierLimits limits, LongSupplier nanoTime) {
@@ -88,6 +92,17 @@ public final class OutlierEjection implements Stage, CallListener {
         if (after.ejections() > before.ejections()) {
             advanceEpoch(now);
         }
+    }
+
+    /** Returns whether a cancellation counts as a failure. A burst counts once, because one event may cancel the calls to all instances. */
+    synchronized boolean countCancellation() {
+        long now = nanoTime.getAsLong();
+        if (anyCancelled && now - lastCancelledNanos < CANCELLATION_BURST_NANOS) {
+            return false;
+        }
+        anyCancelled = true;
+        lastCancelledNanos = now;
+        return true;
     }
 
     @Override

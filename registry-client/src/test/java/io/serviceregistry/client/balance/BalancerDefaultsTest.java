@@ -93,7 +93,21 @@ class BalancerDefaultsTest {
     void anyDeadlineEjectsAHungInstance(Exception deadline) {
         snapshot = snapshot(up(2));
 
-        assertThat(failuresOf100(balancer, deadline)).isEqualTo(5);
+        assertThat(failuresOf100(withCallsOf(Duration.ofMillis(100)), deadline)).isEqualTo(5);
+    }
+
+    @Test
+    void aBurstOfCancellationsEjectsNothing() {
+        snapshot = snapshot(up(2));
+
+        assertThat(failuresOf100(withCallsOf(Duration.ZERO), new InterruptedException()))
+                .isEqualTo(50);
+    }
+
+    /** Returns a balancer whose clock advances by the given time with each call. */
+    private Balancer withCallsOf(Duration duration) {
+        OutlierEjection outliers = new OutlierEjection(OutlierLimits.DEFAULT, () -> called.size() * duration.toNanos());
+        return Balancer.over(() -> snapshot).outliers(outliers).build();
     }
 
     static Stream<Exception> errorsOfTheCaller() {
