@@ -73,6 +73,9 @@ public final class AbandonedImportExpirer implements LeaderTask {
             if (instance.spec().status() != DeclaredInstanceStatus.DOWN
                     && abandoned.contains(instance.spec().metadata().getOrDefault(KubeImportMarks.SOURCE_KEY, ""))) {
                 settled = Set.of();
+                if (timeMillis - instance.modifiedAtMillis() < Reconciler.MAX_COPY_AGE.toMillis()) {
+                    continue; // a bridge that may not renew its own instance can still import
+                }
                 updates.add(new UpdateInstance(
                         instance.key(),
                         instance.leaseId(),

@@ -69,6 +69,19 @@ class AbandonedImportExpirerTest {
     }
 
     @Test
+    void anInstanceThatTheBridgeStillWritesGetsTheFullTime() {
+        runAfter(MAX_AGE_MILLIS);
+        runAfter(1);
+        registerPod("prod", PODS);
+
+        runAfter(MAX_AGE_MILLIS - AbandonedImportExpirer.POLL_MILLIS);
+        assertThat(down()).isEqualTo(PODS);
+
+        runAfter(AbandonedImportExpirer.POLL_MILLIS);
+        assertThat(down()).isEqualTo(PODS + 1);
+    }
+
+    @Test
     void anExpiredNamesakeInAnotherNamespaceHasNoEffect() {
         registerBridge("other", "prod", InstanceSpec.NO_TTL);
 
