@@ -17,6 +17,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +77,11 @@ public final class Main {
         System.getProperties().putIfAbsent("org.apache.ratis.thirdparty.io.netty.leakDetection.level", "disabled");
         // Netty would initialize Flight Recorder with the first buffer, which takes 80 ms.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        // The JDK ignores this option of the launcher, because its java.security file sets the property to 10 s.
+        String negativeTtl = System.getProperty("sun.net.inetaddr.negative.ttl");
+        if (negativeTtl != null) {
+            Security.setProperty("networkaddress.cache.negative.ttl", negativeTtl);
+        }
     }
 
     private static void run(NodeArguments arguments) throws StartException, InterruptedException {
