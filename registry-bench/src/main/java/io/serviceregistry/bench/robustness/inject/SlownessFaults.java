@@ -118,6 +118,15 @@ public final class SlownessFaults {
             FaultTargetCluster target, String node, Duration period, double pausedShare) {
         target.markFaulty(node);
         ServerProcess victim = target.process(node);
+        ServerProcess shell = pauseRepeatedly(victim, target.cluster().directory(), period, pausedShare);
+        return () -> {
+            shell.kill();
+            victim.resume();
+        };
+    }
+
+    /** Returns the process that sends the signals. The victim may be paused when that process ends. */
+    static ServerProcess pauseRepeatedly(ServerProcess victim, Path directory, Duration period, double pausedShare) {
         double seconds = period.toMillis() / 1e3;
         String loop = String.format(
                 Locale.ROOT,
@@ -125,12 +134,6 @@ public final class SlownessFaults {
                 victim.pid(),
                 seconds * pausedShare,
                 seconds * (1 - pausedShare));
-        Path directory = target.cluster().directory();
-        ServerProcess shell = ServerProcess.start(
-                "pauses", List.of("/bin/sh", "-c", loop), directory, directory.resolve("pauses.log"));
-        return () -> {
-            shell.kill();
-            victim.resume();
-        };
+        return ServerProcess.start("pauses", List.of("/bin/sh", "-c", loop), directory, directory.resolve("pauses.log"));
     }
 }
