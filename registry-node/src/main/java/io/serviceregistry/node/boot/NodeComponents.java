@@ -239,7 +239,8 @@ final class NodeComponents {
                         "completion",
                         completions::getCompletedTaskCount,
                         () -> !completions.getQueue().isEmpty());
-        NodeConditions conditions = new NodeConditions(raft, diskMonitor, stalls, quotas.clients().reconnects().shedding(), replica);
+        NodeConditions conditions = new NodeConditions(
+                raft, diskMonitor, stalls, quotas.clients().reconnects().shedding(), replica);
         Duration electionTimeout = config.raft().electionTimeoutMax();
         StaleReadPolicy staleReads = new StaleReadPolicy(
                 raft.storedEntries(), raft.consensus(), views, electionTimeout, clock, threads.disk());

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Provides the facts that a node's readiness and status are derived from. */
-record NodeConditions(RatisNode raft, DiskMonitor diskMonitor, ThreadWatchdog stalls, ClientShedding shedding, Replica replica)
+record NodeConditions(
+        RatisNode raft, DiskMonitor diskMonitor, ThreadWatchdog stalls, ClientShedding shedding, Replica replica)
         implements ReadinessPolicy.Conditions, NodeStatusProvider.StorageStatus {
     @Override
     public boolean isAlive() {

@@ -152,7 +152,8 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
                 .setOrigin(origin.to(leaderId))
                 .setOverloaded(true)
                 .build();
-        return call(leaderId, PeerServiceGrpc.getPeerStatusMethod(), request, timeout).thenApply(PeerStatusResponse::getMajorityKeepsUp);
+        return call(leaderId, PeerServiceGrpc.getPeerStatusMethod(), request, timeout)
+                .thenApply(PeerStatusResponse::getMajorityKeepsUp);
     }
 
     @Override

@@ -128,10 +128,15 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
             if (request.getStopping()) {
                 onPeerStopping.accept(request.getOrigin().getNodeId());
             }
-            boolean majorityKeepsUp = request.getOverloaded() && onPeerOverloaded.test(request.getOrigin().getNodeId());
+            boolean majorityKeepsUp = request.getOverloaded()
+                    && onPeerOverloaded.test(request.getOrigin().getNodeId());
             var status = NodeStatusMapper.toSchema(ownStatus.get(), headers);
             PeerResponses.send(
-                    observer, PeerStatusResponse.newBuilder().setStatus(status).setMajorityKeepsUp(majorityKeepsUp).build());
+                    observer,
+                    PeerStatusResponse.newBuilder()
+                            .setStatus(status)
+                            .setMajorityKeepsUp(majorityKeepsUp)
+                            .build());
         }
     }
 

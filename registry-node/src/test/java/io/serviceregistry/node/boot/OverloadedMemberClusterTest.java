@@ -45,7 +45,8 @@ class OverloadedMemberClusterTest {
     private final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor();
     private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final NodeTestHooks hooks = new NodeTestHooks() {
         @Override
         public PortQuotas quotas(NodeConfig config, Clock clock) {
@@ -64,7 +65,8 @@ class OverloadedMemberClusterTest {
                     .getHeader()
                     .getLeaderId();
             String follower = cluster.others(leader).get(0);
-            var earlier = RegistrationServiceGrpc.newBlockingV2Stub(cluster.channel(follower)).keepAlive();
+            var earlier = RegistrationServiceGrpc.newBlockingV2Stub(cluster.channel(follower))
+                    .keepAlive();
             await().atMost(TIMEOUT).until(() -> isReady(cluster, follower));
             assertThat(renew(earlier)).isEqualTo(ErrorReason.ERROR_REASON_UNSPECIFIED);
             assertThat(renewOverHttp(cluster.http(follower))).isEqualTo(200);
@@ -81,7 +83,8 @@ class OverloadedMemberClusterTest {
             assertThat(instance(cluster).getLapses()).isZero();
             assertThat(renew(earlier)).isEqualTo(ErrorReason.ERROR_REASON_NOT_READY);
             assertThatThrownBy(earlier::read).hasMessageContaining("behind with its clients");
-            assertThat(renew(RegistrationServiceGrpc.newBlockingV2Stub(cluster.channel(follower)).keepAlive()))
+            assertThat(renew(RegistrationServiceGrpc.newBlockingV2Stub(cluster.channel(follower))
+                            .keepAlive()))
                     .as("a client that has no other node")
                     .isEqualTo(ErrorReason.ERROR_REASON_UNSPECIFIED);
             assertThat(renewOverHttp(cluster.http(follower))).isEqualTo(503);

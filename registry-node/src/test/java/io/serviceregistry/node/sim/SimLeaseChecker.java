@@ -326,9 +326,11 @@ final class SimLeaseChecker {
         for (long nanos = SUSPEND_WITHIN_NANOS; nanos < durationNanos; nanos += SECOND_NANOS) {
             boolean protectsFollower = !alone || nanos < allowanceNanos;
             cluster.world()
-                    .after(nanos, () -> cluster.leader()
-                            .filter(leader -> protectsFollower || leader == node)
-                            .ifPresent(leader -> checkSuspension(node, leader)));
+                    .after(
+                            nanos,
+                            () -> cluster.leader()
+                                    .filter(leader -> protectsFollower || leader == node)
+                                    .ifPresent(leader -> checkSuspension(node, leader)));
         }
     }
 

@@ -147,7 +147,12 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
         ClientBacklog backlog = new ClientBacklog(this);
         backlog.attach(List.of(this::executeClientCall), () -> false);
         OverloadReporter overload = new OverloadReporter(
-                backlog, new ClientShedding(this), raft, () -> false, id -> onOverload(this), id -> notifyOfOverload(other(id)));
+                backlog,
+                new ClientShedding(this),
+                raft,
+                () -> false,
+                id -> onOverload(this),
+                id -> notifyOfOverload(other(id)));
         world.after(world.between(0, 500), this, () -> tickOverload(overload));
     }
 

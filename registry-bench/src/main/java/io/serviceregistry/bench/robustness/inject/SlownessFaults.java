@@ -134,6 +134,7 @@ public final class SlownessFaults {
                 victim.pid(),
                 seconds * pausedShare,
                 seconds * (1 - pausedShare));
-        return ServerProcess.start("pauses", List.of("/bin/sh", "-c", loop), directory, directory.resolve("pauses.log"));
+        return ServerProcess.start(
+                "pauses", List.of("/bin/sh", "-c", loop), directory, directory.resolve("pauses.log"));
     }
 }

@@ -38,7 +38,9 @@ class StarvedFollowerClusterTest {
     private final List<RegistryClient> clients = new ArrayList<>();
 
     StarvedFollowerClusterTest(@TempDir Path directory) {
-        nodes = NodeProcesses.planned(3, directory, NodeEnvironment.LOOPBACK).withHttp(3).startAndAwait();
+        nodes = NodeProcesses.planned(3, directory, NodeEnvironment.LOOPBACK)
+                .withHttp(3)
+                .startAndAwait();
     }
 
     @AfterEach
@@ -51,18 +53,23 @@ class StarvedFollowerClusterTest {
         RegistryClient observer = connect(RegistryClient.builder().addresses(nodes.addresses()));
         await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(RegistryException.class)
-                .until(() -> nodes.addresses().stream().allMatch(address -> observer.status(address).ready()));
+                .until(() -> nodes.addresses().stream()
+                        .allMatch(address -> observer.status(address).ready()));
         MemberAddresses leader =
                 nodes.member(observer.discover(ServiceQuery.of("live")).header().leaderId());
         MemberAddresses follower = nodes.member(leader.id().equals("n1") ? "n2" : "n1");
-        RegistryClient atLeader = connect(RegistryClient.builder().addresses(leader.grpc()).learnMembers(false));
+        RegistryClient atLeader =
+                connect(RegistryClient.builder().addresses(leader.grpc()).learnMembers(false));
         try (PartitionableTcpProxy balancer =
                 new PartitionableTcpProxy(new InetSocketAddress("127.0.0.1", 0), grpcOf(follower))) {
             List<Registration> registrations = new ArrayList<>();
             List<DistributedLock> locks = new ArrayList<>();
             for (int i = 0; i < 10; i++) {
                 RegistryClient client = connect(RegistryClient.builder()
-                        .addresses(i % 2 == 0 ? follower.grpc() : "127.0.0.1:" + balancer.address().getPort())
+                        .addresses(
+                                i % 2 == 0
+                                        ? follower.grpc()
+                                        : "127.0.0.1:" + balancer.address().getPort())
                         .learnMembers(i % 2 == 0));
                 registrations.add(client.keepRegistered(InstanceSpec.of("live", "i" + i, "http://h:1")));
                 registrations.get(i).awaitRegistered(TIMEOUT);

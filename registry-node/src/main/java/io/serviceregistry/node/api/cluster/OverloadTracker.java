@@ -23,10 +23,7 @@ public final class OverloadTracker {
 
     /** @param isReady returns true if a follower runs and serves clients */
     public OverloadTracker(
-            ConsensusView consensus,
-            Predicate<String> isReady,
-            Consumer<MemberOverload> suspendExpiry,
-            Clock clock) {
+            ConsensusView consensus, Predicate<String> isReady, Consumer<MemberOverload> suspendExpiry, Clock clock) {
         this.consensus = consensus;
         this.isReady = isReady;
         this.suspendExpiry = suspendExpiry;

@@ -128,6 +128,7 @@ public final class HandshakePacer {
 
     private void publishQueue() {
         queued = queue.size();
-        oldestTick = queue.isEmpty() ? Long.MAX_VALUE : queue.firstEntry().getValue().arrivalTick();
+        oldestTick =
+                queue.isEmpty() ? Long.MAX_VALUE : queue.firstEntry().getValue().arrivalTick();
     }
 }

@@ -110,7 +110,9 @@ public final class ReconnectPolicy {
     private OptionalLong findOutageStart(@Nullable String authority) {
         OptionalLong start = node.leaderlessSince().get();
         boolean lasting = start.isPresent() && nowNanos() - start.getAsLong() >= node.electionNanos();
-        return lasting && !isDirect(authority) && node.othersMayHaveQuorum().getAsBoolean() ? start : OptionalLong.empty();
+        return lasting && !isDirect(authority) && node.othersMayHaveQuorum().getAsBoolean()
+                ? start
+                : OptionalLong.empty();
     }
 
     private boolean isDirect(@Nullable String authority) {

@@ -65,8 +65,8 @@ public final class ReconnectInterceptor implements ServerInterceptor {
             return next.startCall(observed, headers);
         }
         long openedNanos = policy.nowNanos();
-        StreamClosing closing =
-                new StreamClosing(() -> policy.closesStream(call.getAuthority()), () -> policy.shedsRenewals(openedNanos));
+        StreamClosing closing = new StreamClosing(
+                () -> policy.closesStream(call.getAuthority()), () -> policy.shedsRenewals(openedNanos));
         return Contexts.interceptCall(Context.current().withValue(CLOSING, closing), observed, headers, next);
     }
 
@@ -83,7 +83,7 @@ public final class ReconnectInterceptor implements ServerInterceptor {
         Channel connection = Objects.requireNonNull(call.getAttributes().get(ClientConnectionNegotiator.CONNECTION));
         ConnectionSlot slot = ConnectionAcceptor.slotOf(connection);
         if ((lacksLeader && policy.closesConnection(call.getAuthority(), slot.openedNanos()))
- || policy.shedsConnection(call.getAuthority(), slot.openedNanos())) {
+                || policy.shedsConnection(call.getAuthority(), slot.openedNanos())) {
             TlsDetectionHandler.closeGracefully(connection, slot.age(), tls);
         }
     }

@@ -52,8 +52,11 @@ final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
             return overloaded(reason);
         }
         Optional<String> rejection = slot.findRejection();
-        boolean shedsRenewal = reconnects.shedsRenewals(slot.openedNanos()) && ctx.path().equals(RENEW_PATH);
-        if (rejection.isPresent() || shedsRenewal || reconnects.shedsConnection(request.authority(), slot.openedNanos())) {
+        boolean shedsRenewal =
+                reconnects.shedsRenewals(slot.openedNanos()) && ctx.path().equals(RENEW_PATH);
+        if (rejection.isPresent()
+                || shedsRenewal
+                || reconnects.shedsConnection(request.authority(), slot.openedNanos())) {
             ctx.setAdditionalResponseHeader(HttpHeaderNames.CONNECTION, "close");
         }
         if (rejection.isPresent() && !EXEMPT_PATHS.contains(ctx.path())) {
@@ -63,7 +66,8 @@ final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
         if (shedsRenewal) {
             // Only an error makes a client try its next node. The renewal proceeds, in case it has none.
             return HttpResponse.of(response.aggregate()
-                    .thenApply(renewed -> ProblemDetails.of(HttpStatus.SERVICE_UNAVAILABLE, "NOT_READY", ClientShedding.REASON)
+                    .thenApply(renewed -> ProblemDetails.of(
+                                    HttpStatus.SERVICE_UNAVAILABLE, "NOT_READY", ClientShedding.REASON)
                             .toHttpResponse()));
         }
         if (ctx.sessionProtocol().isMultiplex() || !reconnects.isLeaderless()) {

@@ -38,7 +38,6 @@ public final class ExpirySuspension {
     /** A cause uses up its allowance only for the time that no earlier one covers. */
     private final List<Cause> causes;
 
-
     private volatile String reason = "";
     private long totalNanos;
 

@@ -24,12 +24,7 @@ class OverloadReporterTest {
     private final List<String> reports = new ArrayList<>();
     private final ClientShedding shedding = new ClientShedding(clock);
     private final OverloadReporter reporter = new OverloadReporter(
-            backlog,
-            shedding,
-            consensus,
-            () -> this.starting,
-            id -> reports.add("suspend for " + id),
-            id -> {
+            backlog, shedding, consensus, () -> this.starting, id -> reports.add("suspend for " + id), id -> {
                 reports.add("notify " + id);
                 return this.response;
             });

@@ -31,7 +31,8 @@ class ExpirySuspensionTest {
     void endlessOverloadDelaysExpiryByFiveMinutesAndThenByATenth() {
         assertThat(registrySeconds(300, () -> suspension.onOverload(MAJORITY))).isZero();
 
-        assertThat(registrySeconds(3_600, () -> suspension.onOverload(MAJORITY))).isBetween(3_240L, 3_300L);
+        assertThat(registrySeconds(3_600, () -> suspension.onOverload(MAJORITY)))
+                .isBetween(3_240L, 3_300L);
     }
 
     @Test

@@ -188,7 +188,8 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
         if (renewed == null) {
             Throwable thrown = failure == null ? new IllegalStateException("neither renewed nor failed") : failure;
             ErrorReason reason = UnaryResponder.reason(thrown);
-            boolean leaves = reason == ErrorReason.ERROR_REASON_NO_LEADER && closing.withoutLeader().getAsBoolean();
+            boolean leaves = reason == ErrorReason.ERROR_REASON_NO_LEADER
+                    && closing.withoutLeader().getAsBoolean();
             if (ApiErrors.cause(thrown) instanceof RuntimeException cause && (leaves || isCredentialFailure(cause))) {
                 setCloseCause(cause);
             }
