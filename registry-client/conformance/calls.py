@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 
 from harness import PATIENCE, equal, free_port
@@ -98,7 +99,10 @@ def five_deadlines_eject_a_hung_instance(client: Session, offer: Offer) -> None:
     servers = ScriptedNodes(2)
     offer(servers.urls)
     # Both instances hang, so that no call has to finish within the deadline. Only one of two is ejected.
-    calls = [client.start("call", body="42", timeout=2) for _ in range(10)]
+    calls = []
+    for _ in range(10):
+        calls.append(client.start("call", body="42", timeout=2))
+        time.sleep(0.4)  # a deadline of asyncio is a cancellation, and a burst of those counts once
     assert all(call.exception(PATIENCE) for call in calls)
     equal(len(client("choose", count=2)), 1)
 

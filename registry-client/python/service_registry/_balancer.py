@@ -17,6 +17,7 @@ MAX_LOAD_FACTOR = 4  # the multiple of its normal load that an instance with a v
 MAX_FAILURES = 5
 EJECTION_TIME = 10
 MAX_EJECTION_TIME = 300
+MIN_CANCEL_WAIT = 0.1  # asyncio does not tell a deadline from another cancellation, so only the time can
 WARMUP_STEPS = 10
 GOLDEN_RATIO = 0.618033988749895  # its multiples modulo 1 are evenly spread, so shares are accurate after few calls
 
@@ -84,6 +85,7 @@ class Balancer:
         self._histories: dict[str, FailureHistory] = {}  # by lease id
         self._stages: list[list[Instance]] = []  # the candidates, and then the fallbacks for retries
         self._picker: Picker | None = None
+        self._cancelled_at = -math.inf  # of the last cancellation that counted
 
     def replace(self, instances: list[Instance]) -> None:
         with self._lock:
@@ -122,6 +124,14 @@ class Balancer:
                 duration = min(EJECTION_TIME << (history.failures - MAX_FAILURES), MAX_EJECTION_TIME)
                 history.ejected_until = history.excluded_until = now + duration
                 self._picker = None
+
+    def count_cancellation(self, started: float, now: float) -> bool:
+        """Ignores an early cancellation, and counts a burst once: one event may cancel the calls to all instances."""
+        with self._lock:
+            if now - max(started, self._cancelled_at) < MIN_CANCEL_WAIT:
+                return False
+            self._cancelled_at = now
+            return True
 
     def _select(self, now: float) -> Picker:
         known = [each for each in self.instances if each.endpoints]

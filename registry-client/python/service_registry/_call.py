@@ -50,3 +50,5 @@ class Call:
             self.choice.succeeded()
         elif outcome == "failure":
             self.choice.failed()
+        elif outcome == "cancelled" and self._balancer.count_cancellation(self._started, time.monotonic()):
+            self.choice.failed()

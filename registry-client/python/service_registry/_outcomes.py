@@ -12,10 +12,9 @@ from traceback import walk_tb
 from types import FrameType
 from typing import Literal
 
-Outcome = Literal["success", "failure", "none"]
+Outcome = Literal["success", "failure", "cancelled", "none"]
 
 MIN_DEADLINE_WAIT = 0.005  # a deadline that ends a call sooner had passed before the call
-MIN_CANCEL_WAIT = 0.1  # asyncio does not tell a deadline from another cancellation, so only the time can
 
 FAILURE_STATUSES = (502, 503, 504)
 CONNECT_ERRORS = {
@@ -81,6 +80,8 @@ def judge_error(chain: list[BaseException], waited: float) -> Outcome:
     """Returns the outcome of a call that has raised an error with these causes after `waited` seconds."""
     if any(map(_is_callers_fault, chain)):
         return "none"
+    if chain and not isinstance(chain[0], Exception) and not _is_deadline(chain[0]):
+        return "cancelled"  # its causes prove nothing: every wait for TLS data has an SSLWantReadError
     responses = [each if _is_any(each, STATUS_ERRORS) else _attribute(each, "response") for each in chain]
     if any(_status(each) in FAILURE_STATUSES for each in (*responses, *chain)):
         return "failure"
@@ -140,11 +141,13 @@ def _is_network_error(error: BaseException) -> bool:
 
 
 def _is_interruption(error: BaseException, waited: float) -> bool:
-    """Returns true if something ended the wait for the instance: a timeout, a signal handler or a cancellation."""
-    named = any(re.search("(?i)timeout|timelimit|deadline", each.__name__) for each in type(error).__mro__)
-    if named or any(SOCKET_MODULES.fullmatch(_module(frame)) for frame in _frames(error)):
-        return waited >= MIN_DEADLINE_WAIT
-    return not isinstance(error, Exception) and waited >= MIN_CANCEL_WAIT
+    """Returns true if a timeout or a signal handler ended the wait for the instance."""
+    in_socket = any(SOCKET_MODULES.fullmatch(_module(frame)) for frame in _frames(error))
+    return (in_socket or _is_deadline(error)) and waited >= MIN_DEADLINE_WAIT
+
+
+def _is_deadline(error: BaseException) -> bool:
+    return any(re.search("(?i)timeout|timelimit|deadline", each.__name__) for each in type(error).__mro__)
 
 
 def _status(response: object) -> int:

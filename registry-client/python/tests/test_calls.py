@@ -4,6 +4,8 @@ import asyncio
 import io
 import signal
 import socket
+import ssl
+from unittest.mock import patch
 from urllib.request import urlopen
 
 import httpx
@@ -204,3 +206,48 @@ class OutcomeTest(RegistryTest):
 
     def test_an_unknown_error_is_no_success(self):
         self.assert_outcomes("none", unknown=calling(lambda uri: {}[uri]))
+
+
+class CancellationTest(RegistryTest):
+    def cancel(self, view, delays, request=lambda it: asyncio.Event().wait()):
+        """Starts one call for each delay, cancels each after its delay on a manual clock, and counts the failures."""
+
+        async def run():
+            calls = [asyncio.ensure_future(view.acall(request)) for _ in delays]
+            await asyncio.sleep(0)
+            for call, delay in zip(calls, delays):
+                clock.monotonic.return_value += delay
+                call.cancel()
+                await asyncio.wait([call])
+
+        with patch("service_registry._call.time") as clock:
+            clock.monotonic.return_value = 0
+            asyncio.run(run())
+        return sum(each.failures for each in view._balancer._histories.values())
+
+    def test_a_burst_counts_once(self):
+        self.assertEqual(self.cancel(self.view("http://a", "http://b"), [1] + [0.01] * 9), 1)
+
+    def test_separate_cancellations_all_count(self):
+        self.assertEqual(self.cancel(self.view("http://a", "http://b"), [0.125] * 10), 10)
+
+    def test_an_early_cancellation_is_ignored_during_a_tls_read(self):
+        async def read(instance):  # as in anyio and gevent
+            try:
+                raise ssl.SSLWantReadError
+            except ssl.SSLWantReadError:
+                await asyncio.Event().wait()
+
+        self.assertEqual(self.cancel(self.view("http://a"), [0.09], read), 0)
+
+    def test_an_early_cancellation_is_ignored_in_httpx(self):
+        async def run(view):
+            call = asyncio.ensure_future(async_client(view).get(f"{SERVICE}/stall"))
+            await asyncio.wait([call], timeout=0.2)
+            clock.monotonic.return_value = 0.09
+            call.cancel()
+            await call
+
+        with patch("service_registry._call.time") as clock:
+            clock.monotonic.return_value = 0
+            self.assert_outcomes("none", transport=lambda view: asyncio.run(run(view)))
