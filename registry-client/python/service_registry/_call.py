@@ -7,7 +7,7 @@ import time
 from urllib.parse import urlsplit
 
 from ._balancer import Balancer, Choice
-from ._outcomes import Outcome, causes, had_stream, is_connect_failure, judge_error, judge_result
+from ._outcomes import Outcome, causes, had_stream, is_unsent, judge_error, judge_result
 
 MAX_ATTEMPTS = 3
 
@@ -39,7 +39,7 @@ class Call:
     def fail_over(self, error: BaseException) -> bool:
         """Chooses another instance if the error shows that no connection was made. Returns true if it has."""
         self._tried.append(self.choice.instance.id)
-        unsent = isinstance(error, Exception) and any(map(is_connect_failure, causes(error, self._outer)))
+        unsent = isinstance(error, Exception) and is_unsent(causes(error, self._outer))
         if unsent and len(self._tried) < MAX_ATTEMPTS and (other := self._balancer.choose(self._tried)):
             self.choice, self._started = other, time.monotonic()
             return True

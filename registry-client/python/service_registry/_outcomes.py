@@ -60,6 +60,14 @@ BODY_ARGUMENTS = {
     ("requests.adapters", "send"): "request",
     ("urllib3.connectionpool", "urlopen"): "body",
 }
+# The local variables that are set once an HTTP client follows a redirect.
+REDIRECT_VARIABLES = {
+    ("aiohttp.client", "_request"): "history",
+    ("httpx._client", "_send_handling_redirects"): "response",
+    ("requests.sessions", "resolve_redirects"): "hist",
+    ("urllib.request", "http_error_302"): "newurl",
+    ("urllib3.poolmanager", "urlopen"): "redirect_location",
+}
 
 
 def causes(error: BaseException | None, outer: BaseException | None) -> list[BaseException]:
@@ -78,7 +86,7 @@ def judge_result(result: object) -> Outcome:
 
 def judge_error(chain: list[BaseException], waited: float) -> Outcome:
     """Returns the outcome of a call that has raised an error with these causes after `waited` seconds."""
-    if any(map(_is_callers_fault, chain)):
+    if any(map(_is_callers_fault, chain)) or (any(map(_is_connect_failure, chain)) and _was_redirected(chain)):
         return "none"
     if chain and not isinstance(chain[0], Exception) and not _is_deadline(chain[0]):
         return "cancelled"  # its causes prove nothing: every wait for TLS data has an SSLWantReadError
@@ -90,7 +98,20 @@ def judge_error(chain: list[BaseException], waited: float) -> Outcome:
     return "success" if any(map(_status, responses)) else "none"
 
 
-def is_connect_failure(error: BaseException) -> bool:
+def is_unsent(chain: list[BaseException]) -> bool:
+    """Returns true if an error with these causes shows that the instance has not received the request."""
+    return any(map(_is_connect_failure, chain)) and not _was_redirected(chain)
+
+
+def _was_redirected(chain: list[BaseException]) -> bool:
+    for frame in (frame for error in chain for frame in _frames(error)):
+        name = REDIRECT_VARIABLES.get((_module(frame), frame.f_code.co_name))
+        if name and frame.f_locals.get(name):
+            return True
+    return False
+
+
+def _is_connect_failure(error: BaseException) -> bool:
     # urllib sets `reason` only if the request could not be sent.
     no_route = _attribute(_attribute(error, "reason"), "errno") in NO_ROUTE
     return no_route or isinstance(error, (ConnectionRefusedError, socket.gaierror)) or _is_any(error, CONNECT_ERRORS)

@@ -32,6 +32,7 @@ class Server(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), handler)
         self.uri = f"http://127.0.0.1:{self.server_port}"
         self.closed = threading.Event()
+        self.received = []  # the sizes of the uploads
         threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
 
     def handle_error(self, request, address):
@@ -73,11 +74,22 @@ class Backend(Handler):
             self.server.closed.wait()
         elif self.path == "/redirect":
             self.respond("", 302, location="/target")
+        elif self.path.endswith("/folder"):  # as Flask and Starlette add a slash
+            self.respond("", 308, location=f"http://{self.headers['host']}{self.path}/")
+        elif self.path.endswith("/folder/"):
+            self.respond(f"{self.path} {self.headers['authorization']} {self.headers['proxy-authorization']}")
         else:
             self.respond(f"{self.headers['host']}{self.path}", int(self.path[1:]) if self.path[1:].isdigit() else 200)
 
     def do_POST(self):
-        self.respond(str(self.read_body().count(b"\0")))
+        size = self.read_body().count(b"\0")
+        self.server.received.append(size)
+        if self.path == "/redirect":
+            self.respond("", 307, location="/target")
+        elif self.path == "/away":
+            self.respond("", 303, location=f"http://127.0.0.1:{free_port()}/")
+        else:
+            self.respond(str(size))
 
 
 class Registry(Server):
@@ -170,6 +182,14 @@ class RegistryTest(unittest.TestCase):
 
     def assert_outcomes(self, expected, **actions):
         self.assertEqual({name: self.outcome(each) for name, each in actions.items()}, dict.fromkeys(actions, expected))
+
+    def assert_redirect_is_final(self, upload):
+        """The upload is redirected to a closed port, for which the instance is not to blame."""
+        other = self.closing(Server(Backend))
+        self.backend.received.clear()
+        with self.view(self.backend.uri, other.uri) as view, contextlib.suppress(Exception):
+            upload(view)
+        self.assertEqual((self.backend.received + other.received, view._balancer._histories), ([100_000], {}))
 
     def uploads(self, upload):
         """Returns the sorted results of two uploads, one of which goes to a dead instance first."""

@@ -95,6 +95,17 @@ class FailoverTest(RegistryTest):
         self.assertRaises(OSError, session(view).post, SERVICE, source())
         self.assertRaises(OSError, client(view).post, SERVICE, content=source())
 
+    def test_a_redirected_request_is_not_repeated(self):
+        file = io.BytesIO(DATA)
+        for name, request in {
+            "urllib": lambda uri: urlopen(f"{uri}/away", DATA),
+            "urllib3": lambda uri: urllib3.PoolManager().request("POST", f"{uri}/away", body=DATA),
+            "requests": lambda uri: requests.post(f"{uri}/away", files={"file": file}),
+            "httpx": lambda uri: httpx.post(f"{uri}/away", content=DATA, follow_redirects=True, verify=False),
+        }.items():
+            with self.subTest(name):
+                self.assert_redirect_is_final(calling(request))
+
 
 class AdapterTest(RegistryTest):
     def test_only_the_name_of_the_service_is_replaced(self):

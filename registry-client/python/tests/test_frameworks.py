@@ -69,6 +69,9 @@ class AiohttpTest(RegistryTest):
                 upload = with_aiohttp(lambda http, uri, body=body: http.post(uri, **body()))
                 self.assertEqual(self.uploads(upload), expected)
 
+    def test_a_redirected_request_is_not_repeated(self):
+        self.assert_redirect_is_final(with_aiohttp(lambda http, uri: http.post(f"{uri}/away", data=DATA)))
+
     def test_outcomes(self):
         async def in_a_full_pool(http, uri):
             async with http.get(f"{uri}/stall"):
