@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 import time
+from collections.abc import MutableMapping
 from urllib.parse import urlsplit
 
 from ._balancer import Balancer, Choice
@@ -26,6 +27,12 @@ class Call:
         """Returns the URL of a path on the chosen instance. It has https if the request or the instance has."""
         base = urlsplit(self.choice.instance.uri)
         return f"{'https' if base.scheme == 'https' else scheme}://{base.netloc}{base.path.rstrip('/')}{path}"
+
+    def relocate(self, status: int, headers: MutableMapping[str, str], scheme: str, netloc: str) -> None:
+        """Points a redirect to the instance at the service. HTTP clients drop the credentials if the host changes."""
+        location, base = headers.get("location", ""), self.url(scheme, "/")
+        if 300 <= status < 400 and location.startswith(base):
+            headers["location"] = f"{scheme}://{netloc}/{location.removeprefix(base)}"
 
     def returned(self, result: object) -> None:
         self._report(judge_result(result))

@@ -79,6 +79,8 @@ class _Exchange:
         return httpx.Request(request.method, url, headers=headers, stream=self._upload, extensions=request.extensions)
 
     def responded(self, response: httpx.Response) -> httpx.Response:
+        url = self._request.url
+        self._call.relocate(response.status_code, response.headers, url.scheme, url.netloc.decode())
         # An instance may also hang after the headers. A body without a length may be endless, so that proves nothing.
         if "content-length" in response.headers and not response.is_closed:
             response.stream = _Download(self._call, response)

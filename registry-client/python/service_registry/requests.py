@@ -14,6 +14,7 @@ from . import RegistryError, View
 
 MAX_POOLS = 100  # one for each instance; with the default of 10, a larger service would reuse no connection
 CHUNK_BYTES = 1 << 16
+READ_ONCE = "the body of the request can be read only once"
 
 
 class Adapter(HTTPAdapter):
@@ -40,17 +41,22 @@ class Adapter(HTTPAdapter):
         url = urlsplit(request.url or "")
         if url.hostname != self._view.service.lower():
             return super().send(request, stream, timeout, verify, cert, proxies)
+        if isinstance(request.body, _Upload):
+            raise requests.exceptions.UnrewindableBodyError(READ_ONCE, request=request)
         try:
             call = self._view._begin()
         except RegistryError as error:
             raise requests.ConnectionError(error, request=request) from error
-        attempt, upload = request.copy(), _Upload(request.body)
-        if not (request.body is None or isinstance(request.body, (str, bytes, bytearray, memoryview))):
-            attempt.body = upload
+        upload = _Upload(request.body)
         while True:
+            attempt = request.copy()
+            if not (request.body is None or isinstance(request.body, (str, bytes, bytearray, memoryview))):
+                attempt.body = upload
             attempt.url = call.url(url.scheme, request.path_url)
             # The session has selected the proxies for the name of the service, which no_proxy may not list.
             direct = proxies and should_bypass_proxies(attempt.url, proxies.get("no_proxy"))
+            if direct or (proxies and attempt.url.startswith("https:")):
+                attempt.headers.pop("Proxy-Authorization", None)  # the session adds it after a redirect
             try:
                 response = super().send(attempt, stream, timeout, verify, cert, None if direct else proxies)
                 if not stream:
@@ -64,8 +70,11 @@ class Adapter(HTTPAdapter):
                     raise
             else:
                 call.returned(response)
-                # Relative redirects and authentication continue with the service.
+                # Redirects and authentication continue with the service.
                 response.url, response.request = request.url, request
+                call.relocate(response.status_code, response.headers, url.scheme, url.netloc)
+                if upload.started and isinstance(request.body, Iterator) and not hasattr(request.body, "seek"):
+                    request.body = upload  # they would otherwise send the exhausted iterator as an empty body
                 return response
 
 
@@ -84,11 +93,14 @@ class _Upload:
     def __iter__(self) -> Iterator[bytes]:
         try:
             if self.started and not isinstance(self._source, (list, tuple)) and not hasattr(self._source, "seek"):
-                raise requests.exceptions.UnrewindableBodyError("the body of the request can be read only once")
+                raise requests.exceptions.UnrewindableBodyError(READ_ONCE)
             self.started = True
             for chunk in self._read() if hasattr(self._source, "read") else self._source:
-                yield chunk.encode() if isinstance(chunk, str) else chunk
-        except Exception:
+                if len(chunk):  # old versions of requests send an empty chunk as the end of the body
+                    yield chunk.encode() if isinstance(chunk, str) else chunk
+        except GeneratorExit:  # the reader has stopped
+            raise
+        except BaseException:
             self.failed = True
             raise
 

@@ -5,13 +5,14 @@ import io
 import signal
 import socket
 import ssl
+import time
 from unittest.mock import patch
 from urllib.request import urlopen
 
 import httpx
 import requests
 import urllib3
-from fixtures import RegistryTest
+from fixtures import RegistryTest, free_port
 from service_registry import NoInstanceError
 from service_registry.httpx import AsyncTransport, Transport
 from service_registry.requests import Adapter
@@ -108,6 +109,27 @@ class FailoverTest(RegistryTest):
 
 
 class AdapterTest(RegistryTest):
+    def test_a_redirect_to_the_instance_keeps_the_credentials(self):
+        view = self.view(f"{self.backend.uri}/base")
+        for http, options in (session(view), {}), (client(view), {"follow_redirects": True}):
+            response = http.get(f"{SERVICE}/folder", headers={"authorization": "token"}, **options)
+            self.assertEqual((response.text, str(response.url)), ("/base/folder/ token None", f"{SERVICE}/folder/"))
+
+    def test_the_credentials_of_a_bypassed_proxy_do_not_reach_the_instance(self):
+        proxies = {"http": f"http://user:secret@127.0.0.1:{free_port()}", "no_proxy": "127.0.0.1"}
+        response = session(self.view(self.backend.uri)).get(f"{SERVICE}/folder", proxies=proxies)
+        self.assertEqual(response.text, "/folder/ None None")
+
+    def test_a_redirect_repeats_a_body_whole_or_fails(self):
+        http, file = session(self.view(self.backend.uri)), io.BytesIO(bytes(7) + DATA)
+        file.seek(7)
+        self.assertEqual(http.post(f"{SERVICE}/redirect", file).text, "100000")
+        self.assertRaises(requests.exceptions.UnrewindableBodyError, http.post, f"{SERVICE}/redirect", iter([DATA]))
+        self.assertEqual(self.backend.received, [100_000] * 3)
+
+    def test_an_empty_chunk_does_not_end_an_upload(self):
+        self.assertEqual(session(self.view(self.backend.uri)).post(SERVICE, iter([b"", DATA])).text, "100000")
+
     def test_only_the_name_of_the_service_is_replaced(self):
         view, host = self.view(f"{self.backend.uri}/base/"), self.backend.uri.removeprefix("http://")
         for http in session(view), client(view):
@@ -202,8 +224,17 @@ class OutcomeTest(RegistryTest):
         async def with_a_deadline_at_a_semaphore(view):
             await asyncio.wait_for(view.acall(lambda it: asyncio.Semaphore(0).acquire()), 0.15)
 
+        def stalled_source():
+            class Timeout(BaseException):  # as gevent's
+                pass
+
+            yield b"a part"
+            time.sleep(0.01)
+            raise Timeout
+
         self.assert_outcomes(
             "none",
+            stalled_body=lambda view: session(view).post(SERVICE, stalled_source()),
             semaphore=lambda view: asyncio.run(with_a_deadline_at_a_semaphore(view)),
             urllib_header=calling(lambda uri: urlopen(f"{uri}/a b")),
             requests_header=calling(lambda uri: requests.get(uri, headers={"note": "two\nlines"})),
