@@ -5,7 +5,7 @@ const {cluster, events} = require('./builtins');
 const {Condition} = require('./condition');
 const {check, checkKeys, checkName, decodeInstance, encodeSpec, parseUrl} = require('./model');
 const {Registration} = require('./registration');
-const {Connections, uriOf} = require('./server');
+const {Connections, checkKillTimeout, uriOf} = require('./server');
 const {Retry, Transport, segment} = require('./transport');
 const {View} = require('./view');
 const {SharedRegistration} = require('./workers');
@@ -77,6 +77,7 @@ class Client {
     check(typeof server?.listening === 'boolean', 'server', typeof server, 'an http.Server, such as the result of app.listen()');
     checkKeys('options', options, ['signal']);
     const {signal} = options;
+    checkKillTimeout(this.#transport.logger);
     const connections = new Connections(server);
     let registration;
     try {

@@ -8,6 +8,15 @@ const {check} = require('./model');
 const MAX_SHUTDOWN_MS = 30_000;
 const RETIRE_MS = 2000; // for busy callers to get a response that closes their connection
 const SWEEP_INTERVAL_MS = 100;
+const MIN_KILL_TIMEOUT_MS = 5000;
+
+/** Only warns, because the server works until it is stopped, and the lease of a killed process expires. */
+function checkKillTimeout(logger) {
+  const {pm_id: pm2, kill_timeout: killTimeout = process.env.PM2_KILL_TIMEOUT} = process.env;
+  if (pm2 && !(Number(killTimeout) >= MIN_KILL_TIMEOUT_MS)) {
+    logger.warn('PM2 will kill this process before it has finished its requests; start it with --kill-timeout 45000');
+  }
+}
 
 /** Returns the URI at which a server listens. */
 function uriOf(server) {
@@ -55,4 +64,4 @@ class Connections {
   }
 }
 
-module.exports = {Connections, uriOf};
+module.exports = {Connections, checkKillTimeout, uriOf};

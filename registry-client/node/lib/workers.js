@@ -6,7 +6,6 @@ const {Condition} = require('./condition');
 const MAX_SETTLE_MS = 2000; // for a pending registration, whose lease the successor needs
 const MAX_ELECTION_MS = 500;
 const POLL_INTERVAL_MS = 20;
-const MIN_KILL_TIMEOUT_MS = 5000;
 
 /** The keys in use in this process. Clients of different registries may have the same one. */
 const keys = new Set();
@@ -48,10 +47,6 @@ class SharedRegistration extends events.EventEmitter {
     this.#address = socketAddress(key);
     this.#register = register;
     this.#logger = logger;
-    const {pm_id: pm2, kill_timeout: killTimeout = process.env.PM2_KILL_TIMEOUT} = process.env;
-    if (pm2 && !(Number(killTimeout) >= MIN_KILL_TIMEOUT_MS)) {
-      logger.warn('PM2 will kill this worker before it has finished its requests; start it with --kill-timeout 45000');
-    }
     this.#running = this.#run();
   }
 

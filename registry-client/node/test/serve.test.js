@@ -9,11 +9,11 @@ const {test} = require('node:test');
 const {ScriptedNode, manualClock} = require('./fixtures');
 
 /** Serves until `stop` is called, which resolves once the server has stopped listening. */
-async function serve(t, server, host = '127.0.0.1') {
+async function serve(t, server, host = '127.0.0.1', logger = undefined) {
   const advance = manualClock(t);
   const node = await ScriptedNode.start(t);
   const controller = new AbortController();
-  const served = node.client(t).serve(server.listen(0, host), {service: 'orders'}, {signal: controller.signal});
+  const served = node.client(t, logger).serve(server.listen(0, host), {service: 'orders'}, {signal: controller.signal});
   await Promise.race([served, node.until(() => node.writes.length)]);
   const stop = async () => {
     controller.abort();
@@ -23,6 +23,19 @@ async function serve(t, server, host = '127.0.0.1') {
     }
   };
   return {node, served, stop, advance, uri: node.writes[0].instance.endpoints[0].uri};
+}
+
+for (const [timeout, expected] of [['1600', 1], ['45000', 0]]) {
+  test(`a kill timeout of ${timeout} ms in PM2's fork mode registers with ${expected} warnings`, async (t) => {
+    const {env} = process;
+    t.after(() => (process.env = env));
+    process.env = {...env, pm_id: '0', kill_timeout: timeout};
+    const warnings = [];
+    const {served, stop} = await serve(t, http.createServer(), '127.0.0.1', {info() {}, warn: (message) => warnings.push(message)});
+    await stop();
+    await served;
+    assert.equal(warnings.filter((each) => each.includes('--kill-timeout')).length, expected);
+  });
 }
 
 test('an upgraded connection is destroyed at the time limit', async (t) => {
