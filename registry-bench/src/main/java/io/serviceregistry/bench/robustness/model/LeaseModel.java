@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -71,25 +73,26 @@ record LeaseModel(
             return ModelOutcomes.DONE;
         }
         preservation.evictOld();
+        Set<ModelServiceKey> consulted = new TreeSet<>();
         List<LeaseRecord> expired = new ArrayList<>();
         for (LeaseRef seen : command.getLeasesList()) {
             findIfNotRenewed(seen)
                     .filter(LeaseRecord::hasKey)
-                    .filter(this::expireIfDue)
+                    .filter(lease -> expireIfDue(lease, consulted))
                     .ifPresent(expired::add);
         }
         if (preservation.usesZoneRule() && !expired.isEmpty()) {
             preservation.affectedServices(expired).forEach((service, partition) -> {
                 long requiredAlive = preservation.requiredAlive(service);
                 if (requiredAlive != 0) {
-                    preserve(service, requiredAlive, partition);
+                    preserve(service, requiredAlive, partition, consulted);
                 }
             });
         } else {
             for (LeaseRecord lease : expired) {
                 ModelServiceKey service = ModelInstanceKey.of(lease.getKey()).service();
                 if (!preservation.isActive(service) && preservation.isMassExpiry(service)) {
-                    preserve(service, 0, Partition.NONE);
+                    preserve(service, 0, Partition.NONE, consulted);
                 }
             }
         }
@@ -105,10 +108,12 @@ record LeaseModel(
         return ModelOutcomes.DONE;
     }
 
-    private void preserve(ModelServiceKey service, long requiredAlive, Partition partition) {
+    private void preserve(
+            ModelServiceKey service, long requiredAlive, Partition partition, Set<ModelServiceKey> consulted) {
         List<InstanceRecord> expired = expiredInstances(service);
-        List<InstanceRecord> reused =
-                expired.stream().filter(preservation::isReused).toList();
+        List<InstanceRecord> reused = expired.stream()
+                .filter(instance -> preservation.isReused(instance, consulted))
+                .toList();
         reused.forEach(instance -> preservation.recovered(instance.getLeaseId()));
         if (reused.isEmpty() || reused.size() < expired.size()) {
             touchExpired(service);
@@ -121,7 +126,7 @@ record LeaseModel(
                 .filter(lease -> lease.getRenewals() == seen.getRenewals());
     }
 
-    private boolean expireIfDue(LeaseRecord lease) {
+    private boolean expireIfDue(LeaseRecord lease, Set<ModelServiceKey> consulted) {
         InstanceRecord instance = state.instance(lease);
         if (instance.hasLapsedAtMillis() || state.expiresAt(lease) > state.nowMillis) {
             return false;
@@ -130,7 +135,7 @@ record LeaseModel(
                 instance.toBuilder().setLapses(instance.getLapses() + 1).setLapsedAtMillis(state.nowMillis),
                 ChangeReason.CHANGE_REASON_LAPSED);
         preservation.onExpired(lease, instance.getSpec().getZone());
-        if (preservation.preserves(instance) && preservation.isReused(instance)) {
+        if (preservation.preserves(instance) && preservation.isReused(instance, consulted)) {
             preservation.recovered(lease.getLeaseId());
         }
         return true;

@@ -9,6 +9,7 @@ import io.serviceregistry.proto.log.v1.LeaseRecord;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.log.v1.RegisterInstance;
 import io.serviceregistry.proto.v1.ErrorReason;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +38,11 @@ record SelfPreservationModel(ModelState state) {
 
     private static final int PARTITION_LEVEL = 12;
     private static final int REUSE_LEVEL = 12;
+    private static final long RECENT_LEASE_IDS = 50_000;
+    private static final long BUDGET_INSTANCES = 100_000;
+    private static final int MAX_HELD_AT_ADDRESS = 100;
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(localhost|127(\\.\\d+){3}|\\[[0:]+1])([:/].*)?", Pattern.DOTALL);
     private static final Pattern URI = Pattern.compile("(?:(.*?)://)?([^/]*?)(:[0-9]+)?(/.*?)??/?", Pattern.DOTALL);
     private static final long RETENTION_MILLIS = 60_000;
 
@@ -110,35 +116,60 @@ record SelfPreservationModel(ModelState state) {
         if (state.level < REUSE_LEVEL || state.holds.isEmpty() || registered.getEndpointAgeMillis() != 0) {
             return List.of();
         }
-        return addresses(registered.getSpec()).stream()
-                .filter(address -> firstOfService(registered, address).equals(registered))
-                .flatMap(this::instancesAt)
-                .filter(this::preserves)
-                .distinct()
-                .toList();
+        Set<ModelServiceKey> consulted = new TreeSet<>();
+        List<InstanceRecord> displaced = new ArrayList<>();
+        for (String address : addresses(registered.getSpec())) {
+            List<InstanceRecord> held = instancesAt(address)
+                    .filter(this::preserves)
+                    .sorted(byEndpointTime())
+                    .toList();
+            if (!held.isEmpty()
+                    && held.size() <= MAX_HELD_AT_ADDRESS
+                    && consult(registered, address, consulted).size() == 1) {
+                held.stream()
+                        .filter(each -> consult(each, address, consulted).size() == 1)
+                        .forEach(displaced::add);
+            }
+        }
+        return displaced.stream().distinct().toList();
     }
 
     /** Returns true if another service has registered an address of an expired instance since its last renewal. */
-    boolean isReused(InstanceRecord expired) {
+    boolean isReused(InstanceRecord expired, Set<ModelServiceKey> consulted) {
         long renewedAtMillis = renewedAtMillis(expired.getLeaseId());
+        long overdueAtMillis = renewedAtMillis + expired.getSpec().getTtlMillis() / 2;
         return state.level >= REUSE_LEVEL
-                && addresses(expired.getSpec()).stream().anyMatch(address -> {
-                    InstanceRecord latest =
-                            instancesAt(address).max(byEndpointTime()).orElseThrow();
-                    long contactMillis = latest.getSpec().getTtlMillis() == 0
-                            ? latest.getRegisteredAtMillis()
-                            : renewedAtMillis(latest.getLeaseId());
-                    return sinceMillis(firstOfService(latest, address)) > renewedAtMillis
-                            && contactMillis
-                                    > renewedAtMillis + expired.getSpec().getTtlMillis() / 2;
-                });
+                && addresses(expired.getSpec()).stream()
+                        .anyMatch(address -> instancesAt(address)
+                                .filter(each -> each.getLeaseId() >= state.nextLeaseId - RECENT_LEASE_IDS)
+                                .max(byEndpointTime())
+                                .filter(latest -> sinceMillis(latest) > renewedAtMillis
+                                        && contactMillis(latest) > overdueAtMillis)
+                                .filter(latest ->
+                                        consult(expired, address, consulted).size() == 1)
+                                .flatMap(latest -> consult(latest, address, consulted).stream()
+                                        .min(byEndpointTime()))
+                                .filter(first -> sinceMillis(first) > renewedAtMillis)
+                                .isPresent());
     }
 
-    private InstanceRecord firstOfService(InstanceRecord instance, String address) {
-        return state.members(ModelInstanceKey.of(instance).service()).values().stream()
+    private long contactMillis(InstanceRecord instance) {
+        return instance.getSpec().getTtlMillis() == 0
+                ? instance.getRegisteredAtMillis()
+                : renewedAtMillis(instance.getLeaseId());
+    }
+
+    /** Returns the instances of the same service at an address, or none if the service exceeds the budget of the command. */
+    private List<InstanceRecord> consult(InstanceRecord instance, String address, Set<ModelServiceKey> consulted) {
+        ModelServiceKey service = ModelInstanceKey.of(instance).service();
+        if (consulted.add(service)
+                && consulted.stream().mapToLong(state::sizeOf).sum() > BUDGET_INSTANCES) {
+            consulted.remove(service);
+            return List.of();
+        }
+        return state.members(service).values().stream()
                 .filter(each -> addresses(each.getSpec()).contains(address))
-                .min(byEndpointTime())
-                .orElseThrow();
+                .toList();
     }
 
     private Stream<InstanceRecord> instancesAt(String address) {
@@ -164,6 +195,7 @@ record SelfPreservationModel(ModelState state) {
                                 uri.group(3),
                                 "http".equals(uri.group(1)) ? ":80" : "https".equals(uri.group(1)) ? ":443" : "")
                         + Objects.requireNonNullElse(uri.group(4), ""))
+                .filter(address -> !LOOPBACK.matcher(address).matches())
                 .toList();
     }
 

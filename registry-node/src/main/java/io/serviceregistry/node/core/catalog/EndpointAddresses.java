@@ -2,22 +2,27 @@ package io.serviceregistry.node.core.catalog;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** Converts endpoints to the form in which apply compares them. Changing this form requires a new feature level. */
 public final class EndpointAddresses {
     /** Starts the name of an endpoint that is only the target of a health check, and may belong to another program. */
     public static final String CHECK_PREFIX = "check-";
 
+    private static final Pattern LOOPBACK = Pattern.compile("(localhost|127(\\.[0-9]+){3}|\\[[0:]+1])([:/]|$)");
+
     private EndpointAddresses() {}
 
     /**
      * Returns the URIs at which an instance accepts requests: in lower case, with the port of HTTP or HTTPS, and without the scheme or a final
-     * slash. Protocols give different schemes to one port, whereas a path distinguishes the services behind one gateway.
+     * slash. Protocols give different schemes to one port, whereas a path distinguishes the services behind one gateway. Omits loopback addresses,
+     * because every host has its own.
      */
     public static List<String> of(InstanceSpec spec) {
         return spec.endpoints().stream()
                 .filter(endpoint -> !endpoint.name().startsWith(CHECK_PREFIX))
                 .map(endpoint -> address(endpoint.uri().toLowerCase(Locale.ROOT)))
+                .filter(address -> !LOOPBACK.matcher(address).lookingAt())
                 .toList();
     }
 

@@ -30,7 +30,7 @@ class RegistryStatePropertyTest {
 
     /** Indexes that a query loads first. The tests that restart the state show that no result depends on how much was loaded. */
     private static final String LOADED_ON_DEMAND =
-            ".*\\.endpoints\\.(recent|byService|loadedServices|lowestRecentLeaseId|neededAtMillis|catalog|leases)";
+            ".*\\.endpoints\\.(recent|byService|loadedServices|lowestRecentLeaseId|neededAtMillis|consulted.*|catalog|leases)";
 
     /** The handlers' references to tables, which need not be compared a second time. */
     private static final String HANDLER_TABLES =

@@ -82,6 +82,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
 
     @Override
     public void beforeExpiries() {
+        endpoints.resetBudget();
         preservation.evictOld(context.timeMillis(), detectsPartitions() ? SelfPreservation.RETENTION_MILLIS : 0);
     }
 

@@ -7,6 +7,7 @@ import static io.serviceregistry.node.testkit.Fixtures.deregister;
 import static io.serviceregistry.node.testkit.Fixtures.inZone;
 import static io.serviceregistry.node.testkit.Fixtures.key;
 import static io.serviceregistry.node.testkit.Fixtures.register;
+import static io.serviceregistry.node.testkit.Fixtures.service;
 import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -19,8 +20,14 @@ import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.LogEntryHeader;
+import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
+import io.serviceregistry.node.core.state.RegistryState;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.ArrayList;
 import java.util.List;
@@ -177,6 +184,93 @@ class ReusedEndpointsTest {
                 .endpoints(List.of(new Endpoint("", "http://[::1]"), new Endpoint(name, uri)))
                 .build()));
         assertThat(registry.healthy("pay")).hasSize(same ? SIZE - 1 : SIZE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAddressThatTheServiceSharesIsNoEvidence(boolean beforeExpiry) {
+        for (int i = 0; i < SIZE; i++) {
+            pay.set(i, registry.register(register(atEndpoint(FIRST, spec("pay/i-" + i)))));
+        }
+        registry.advance(TTL_MILLIS - 1_000);
+        if (beforeExpiry) {
+            start("mail/new", FIRST);
+        }
+        registry.advance(1_000);
+        registry.expire(pay);
+        registry.restart();
+        start("orders/new", FIRST);
+        assertThat(registry.healthy("pay")).hasSize(SIZE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"localhost:8080, true", "127.0.1.1, true", "[::1]:80/a, true", "localhost.example, false"})
+    void aLoopbackAddressIsNoEvidence(String address, boolean loopback) {
+        pay.set(0, registry.register(register(atEndpoint("http://" + address, spec("pay/i-0")))));
+        expirePay();
+        start("orders/new", "http://" + address);
+        assertThat(registry.healthy("pay")).hasSize(loopback ? SIZE : SIZE - 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99, false", "100, true"})
+    void anAddressWithManyRetainedInstancesIsNoEvidence(int others, boolean retained) {
+        for (int i = 0; i < others; i++) {
+            pay.add(registry.register(register(atEndpoint(FIRST, spec("mail/i-" + i)))));
+        }
+        expirePay();
+        start("orders/new", FIRST);
+        assertThat(registry.healthy("mail")).hasSize(others);
+        assertThat(registry.healthy("pay")).hasSize(retained ? SIZE : SIZE - 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"50000, false, false", "50000, true, false", "50001, false, true", "50001, true, true"})
+    void onlyTheNewestLeaseIdsAreSearched(long distance, boolean restart, boolean retained) {
+        registry.advance(TTL_MILLIS - 1_000);
+        LeaseExpiryCandidate orders = start("orders/a", "http://pod-5:80");
+        registry.advance(1_000);
+        registry.expire(pay.subList(0, SIZE - 1));
+        registry.apply(new FoundCluster(orders.id() + distance)); // sets the next lease id
+        if (restart) {
+            registry.restart();
+        }
+        registry.expire(pay.get(SIZE - 1));
+        assertThat(registry.healthy("pay")).hasSize(retained ? SIZE : SIZE - 1);
+    }
+
+    /** Bypasses the driver, which checks the whole state after each command. */
+    @Test
+    void eachCommandHasTheSameBudgetWhateverIsLoaded() {
+        pay.add(registry.register(register(atEndpoint("http://pod-6:80", spec("pay/i-6")))));
+        registry.advance(TTL_MILLIS - 1_000);
+        start("orders/a", "http://pod-1:80");
+        start("orders/b", "http://pod-6:80");
+        RegistryState state = new RegistryState(registry.image());
+        LogEntryHeader header = registry.nextHeader(registry.timeMillis());
+        state.beginEntry(header);
+        for (int i = 0; i < 100_000 - pay.size() - 2; i++) {
+            apply(state, register(elsewhere("large/i-" + i, "http://localhost")));
+        }
+        apply(state, register(elsewhere("large/a", FIRST)));
+        apply(state, register(elsewhere("large/b", "http://pod-5:80")));
+        state.beginEntry(new LogEntryHeader(
+                header.term(), header.logIndex() + 1, header.term(), header.timeMillis() + 1_000, 0));
+        apply(state, new ExpireLeases(header.term(), pay.subList(0, 5)));
+
+        for (RegistryState node : List.of(state, new RegistryState(state.image()))) {
+            node.beginEntry(new LogEntryHeader(
+                    header.term(), header.logIndex() + 2, header.term(), header.timeMillis() + 1_000, 0));
+            apply(node, new ExpireLeases(header.term(), pay.subList(5, 7)));
+            assertThat(new CatalogView(node.image()).instancesOf(service("pay")))
+                    .filteredOn(view -> !view.countsAsHealthy())
+                    .extracting(view -> view.instance().key())
+                    .containsExactly(key("pay/i-0"), key("pay/i-5"));
+        }
+    }
+
+    private static void apply(RegistryState state, Command command) {
+        state.apply(LoggedCommand.internal(command));
     }
 
     private List<LeaseExpiryCandidate> startPay(int level) {
