@@ -115,6 +115,7 @@ final class FullHeapCluster implements AutoCloseable {
         for (int from = 0; from < 1_000_000; from += batch) {
             List<String> failures = failures(IntStream.range(from, from + batch), write);
             nodes.processes().forEach(ServerProcess::requireAlive);
+            assertThat(failures).noneMatch(failure -> failure.contains("INVALID_ARGUMENT"));
             accepted += batch - failures.size();
             if (failures.stream().anyMatch(failure -> failure.contains(rejection))) {
                 log.info("Rejected after {} writes: {}", accepted, rejection);

@@ -186,7 +186,7 @@ class FullHeapClusterTest {
                         .setKey(instance.getKey())
                         .setStatus(EffectiveStatus.EFFECTIVE_STATUS_DOWN)
                         .setReason(text(i, 255))
-                        .setOwner(text(i, 255))
+                        .setOwner(text(i, 128))
                         .build());
     }
 
