@@ -48,6 +48,7 @@ import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Tests where the calls of an application go. The interoperability trial {@code starter} covers OpenFeign and Gateway. */
@@ -133,12 +134,30 @@ class LoadBalancingClusterTest {
                     .toFuture();
             int sent = calls;
             await().atMost(TIMEOUT)
-                    .pollInterval(Duration.ofMillis(5))
+                    .pollInterval(Duration.ofMillis(101)) // closer cancellations count once
                     .until(() -> received.size() == sent
                             && (response.isDone() || received.get(sent - 1).equals("b")));
             response.cancel(true);
         }
         assertThat(received).filteredOn("b"::equals).hasSize(5);
+    }
+
+    @Test
+    void aCancelledFanOutEjectsNoInstance() {
+        Stream.of("a", "b").forEach(id -> serve(spec("slow", id), exchange -> {}));
+        WebClient client =
+                application.getBean("reactive", WebClient.Builder.class).build();
+
+        for (int round = 1; round <= 2; round++) {
+            var calls = Flux.range(0, 12)
+                    .flatMap(i -> client.get().uri("http://slow/").retrieve().toBodilessEntity())
+                    .subscribe();
+            int sent = 12 * round;
+            await().atMost(TIMEOUT).until(() -> received.size() == sent);
+            calls.dispose();
+        }
+
+        assertThat(received).filteredOn("a"::equals).hasSize(12);
     }
 
     @Test

@@ -95,7 +95,7 @@ public final class OutlierEjection implements Stage, CallListener {
     }
 
     /** Returns whether a cancellation counts as a failure. A burst counts once, because one event may cancel the calls to all instances. */
-    synchronized boolean countCancellation() {
+    public synchronized boolean countCancellation() {
         long now = nanoTime.getAsLong();
         if (anyCancelled && now - lastCancelledNanos < CANCELLATION_BURST_NANOS) {
             return false;

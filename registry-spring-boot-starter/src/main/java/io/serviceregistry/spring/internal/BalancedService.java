@@ -79,6 +79,12 @@ public final class BalancedService {
         registeredAt(instance).forEach(failed ? outliers::failed : outliers::succeeded);
     }
 
+    void reportCancelled(ServiceInstance instance) {
+        if (outliers.countCancellation()) {
+            report(instance, true);
+        }
+    }
+
     static String address(ServiceInstance instance) {
         return instance.getHost() + ':' + instance.getPort();
     }

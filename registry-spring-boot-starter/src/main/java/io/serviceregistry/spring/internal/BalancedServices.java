@@ -16,6 +16,10 @@ public record BalancedServices(Function<String, Optional<BalancedService>> byNam
         return Optional.ofNullable(instance.getServiceId()).flatMap(byName);
     }
 
+    void reportCancelled(ServiceInstance instance) {
+        findOwner(instance).ifPresent(service -> service.reportCancelled(instance));
+    }
+
     void report(ServiceInstance instance, boolean failed) {
         findOwner(instance).ifPresent(service -> service.report(instance, failed));
     }

@@ -35,8 +35,7 @@ final class ReactiveFailover {
                             deferBound(call, () -> attempt.apply(call)),
                             failure -> call.failOver(services, method, failure))
                     .doOnTerminate(() -> call.setChosen(null))
-                    .doOnCancel(() ->
-                            Optional.ofNullable(call.chosen()).ifPresent(instance -> services.report(instance, true)));
+                    .doOnCancel(() -> Optional.ofNullable(call.chosen()).ifPresent(services::reportCancelled));
         });
     }
 
