@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.model;
 
+import io.netty.util.NetUtil;
 import io.serviceregistry.proto.log.v1.ExtendHold;
 import io.serviceregistry.proto.log.v1.HoldRecord;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
@@ -190,13 +191,24 @@ record SelfPreservationModel(ModelState state) {
                 .filter(endpoint -> !endpoint.getName().startsWith("check-"))
                 .map(endpoint -> URI.matcher(endpoint.getUri().toLowerCase(Locale.ROOT)))
                 .filter(Matcher::matches)
-                .map(uri -> uri.group(2)
+                .map(uri -> host(uri.group(2))
                         + Objects.requireNonNullElse(
                                 uri.group(3),
                                 "http".equals(uri.group(1)) ? ":80" : "https".equals(uri.group(1)) ? ":443" : "")
                         + Objects.requireNonNullElse(uri.group(4), ""))
                 .filter(address -> !LOOPBACK.matcher(address).matches())
                 .toList();
+    }
+
+    private static String host(String host) {
+        byte[] ip = host.startsWith("[") ? NetUtil.createByteArrayFromIpAddressString(host) : null;
+        if (ip == null) {
+            return host.replaceFirst("\\.$", "");
+        }
+        String text = NetUtil.bytesToIpAddress(ip);
+        return host.startsWith("[::ffff:") && host.contains(".")
+                ? host.substring(8, host.length() - 1)
+                : "[" + text + "]";
     }
 
     boolean isMassExpiry(ModelServiceKey service) {

@@ -1,7 +1,9 @@
 package io.serviceregistry.node.core.catalog;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Converts endpoints to the form in which apply compares them. Changing this form requires a new feature level. */
@@ -10,6 +12,9 @@ public final class EndpointAddresses {
     public static final String CHECK_PREFIX = "check-";
 
     private static final Pattern LOOPBACK = Pattern.compile("(localhost|127(\\.[0-9]+){3}|\\[[0:]+1])([:/]|$)");
+
+    private static final Pattern MAPPED_IPV4 = Pattern.compile("\\[::ffff:([0-9]+(\\.[0-9]+){3})]");
+    private static final Pattern LEADING_ZEROS = Pattern.compile("^0+(?=.)");
 
     private EndpointAddresses() {}
 
@@ -32,9 +37,29 @@ public final class EndpointAddresses {
         int slash = rest.indexOf('/');
         String authority = slash < 0 ? rest : rest.substring(0, slash);
         String path = slash < 0 ? "" : rest.substring(slash, rest.length() - (rest.endsWith("/") ? 1 : 0));
-        if (authority.lastIndexOf(':') > authority.lastIndexOf(']')) {
-            return authority + path;
+        int colon = authority.lastIndexOf(':');
+        if (colon > authority.lastIndexOf(']')) {
+            return host(authority.substring(0, colon)) + authority.substring(colon) + path;
         }
-        return authority + (uri.startsWith("https:") ? ":443" : uri.startsWith("http:") ? ":80" : "") + path;
+        return host(authority) + (uri.startsWith("https:") ? ":443" : uri.startsWith("http:") ? ":80" : "") + path;
+    }
+
+    /** Removes the final dot of a name, and expands an IPv6 address, which Java writes in full and most other languages do not. */
+    private static String host(String host) {
+        if (!host.startsWith("[") || !host.endsWith("]")) {
+            return host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+        }
+        Matcher mapped = MAPPED_IPV4.matcher(host);
+        if (mapped.matches()) {
+            return mapped.group(1);
+        }
+        List<String> groups =
+                new ArrayList<>(List.of(host.substring(1, host.length() - 1).split(":", -1)));
+        while (groups.size() < 8 && groups.contains("")) {
+            groups.add(groups.indexOf(""), "0");
+        }
+        groups.replaceAll(
+                group -> group.isEmpty() ? "0" : LEADING_ZEROS.matcher(group).replaceFirst(""));
+        return "[" + String.join(":", groups) + "]";
     }
 }

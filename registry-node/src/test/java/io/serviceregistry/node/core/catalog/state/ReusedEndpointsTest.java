@@ -213,6 +213,23 @@ class ReusedEndpointsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "[fd00::7]:90, [FD00:0:0:0:0:0:0:0007]:90, true",
+        "[fd00::]:90, [fd00:0::0]:90, true",
+        "[::7]:90, [0:0::7]:90, true",
+        "10.1.0.8:81, [::ffff:10.1.0.8]:81, true",
+        "host.test:80, host.test., true",
+        "[fd00::7]:90, [fd00::70]:90, false",
+        "[fd00::1:0]:90, [fd00::1]:90, false"
+    })
+    void spellingsOfOneHostAreOneAddress(String held, String registered, boolean same) {
+        pay.set(0, registry.register(register(atEndpoint("http://" + held, spec("pay/i-0")))));
+        expirePay();
+        start("orders/new", "http://" + registered);
+        assertThat(registry.healthy("pay")).hasSize(same ? SIZE - 1 : SIZE);
+    }
+
+    @ParameterizedTest
     @CsvSource({"99, false", "100, true"})
     void anAddressWithManyRetainedInstancesIsNoEvidence(int others, boolean retained) {
         for (int i = 0; i < others; i++) {
