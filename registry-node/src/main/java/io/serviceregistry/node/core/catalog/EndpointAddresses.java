@@ -3,18 +3,13 @@ package io.serviceregistry.node.core.catalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Converts endpoints to the form in which apply compares them. Changing this form requires a new feature level. */
 public final class EndpointAddresses {
     /** Starts the name of an endpoint that is only the target of a health check, and may belong to another program. */
     public static final String CHECK_PREFIX = "check-";
 
-    private static final Pattern LOOPBACK = Pattern.compile("(localhost|127(\\.[0-9]+){3}|\\[[0:]+1])([:/]|$)");
-
-    private static final Pattern MAPPED_IPV4 = Pattern.compile("\\[::ffff:([0-9]+(\\.[0-9]+){3})]");
-    private static final Pattern LEADING_ZEROS = Pattern.compile("^0+(?=.)");
+    private static final String MAPPED_IPV4 = "[::ffff:";
 
     private EndpointAddresses() {}
 
@@ -27,8 +22,19 @@ public final class EndpointAddresses {
         return spec.endpoints().stream()
                 .filter(endpoint -> !endpoint.name().startsWith(CHECK_PREFIX))
                 .map(endpoint -> address(endpoint.uri().toLowerCase(Locale.ROOT)))
-                .filter(address -> !LOOPBACK.matcher(address).lookingAt())
+                .filter(address -> !isLoopback(address))
                 .toList();
+    }
+
+    private static boolean isLoopback(String address) {
+        int end = 0;
+        while (end < address.length() && address.charAt(end) != ':' && address.charAt(end) != '/') {
+            end++;
+        }
+        String host = address.substring(0, end);
+        return address.startsWith("[0:0:0:0:0:0:0:1]")
+                || host.equals("localhost")
+                || (host.startsWith("127.") && host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9')));
     }
 
     private static String address(String uri) {
@@ -49,17 +55,23 @@ public final class EndpointAddresses {
         if (!host.startsWith("[") || !host.endsWith("]")) {
             return host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
         }
-        Matcher mapped = MAPPED_IPV4.matcher(host);
-        if (mapped.matches()) {
-            return mapped.group(1);
+        if (host.startsWith(MAPPED_IPV4) && host.contains(".")) {
+            return host.substring(MAPPED_IPV4.length(), host.length() - 1);
         }
         List<String> groups =
                 new ArrayList<>(List.of(host.substring(1, host.length() - 1).split(":", -1)));
         while (groups.size() < 8 && groups.contains("")) {
             groups.add(groups.indexOf(""), "0");
         }
-        groups.replaceAll(
-                group -> group.isEmpty() ? "0" : LEADING_ZEROS.matcher(group).replaceFirst(""));
+        groups.replaceAll(EndpointAddresses::withoutLeadingZeros);
         return "[" + String.join(":", groups) + "]";
+    }
+
+    private static String withoutLeadingZeros(String group) {
+        int start = 0;
+        while (group.startsWith("0", start)) {
+            start++;
+        }
+        return start == group.length() ? "0" : group.substring(start);
     }
 }
