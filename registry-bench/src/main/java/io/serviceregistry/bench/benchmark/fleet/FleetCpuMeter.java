@@ -32,9 +32,10 @@ final class FleetCpuMeter {
     }
 
     FleetPhaseResult.CpuUse read() {
-        double micros = seconds() * 1e6;
-        return new FleetPhaseResult.CpuUse(
-                (sampleServers() - serverStartMicros) / micros, (generatorMicros() - generatorStartMicros) / micros);
+        double elapsed = seconds();
+        double servers = (sampleServers() - serverStartMicros) / 1e6;
+        double generator = (generatorMicros() - generatorStartMicros) / 1e6;
+        return new FleetPhaseResult.CpuUse(servers / elapsed, generator / elapsed, servers, generator);
     }
 
     private static long generatorMicros() {

@@ -13,27 +13,27 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The machine of one simulated client: a loopback address of its own, and a share of an event loop.
  *
  * @param handshakes runs the cryptography of gRPC's TLS handshakes, which would otherwise delay the renewals of other clients
- * @param connections the established connections of the whole fleet
+ * @param sockets counts for the whole fleet
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Timers are never cancelled.
-public record FleetHost(int index, EventLoop loop, Executor handshakes, AtomicInteger connections)
+public record FleetHost(int index, EventLoop loop, Executor handshakes, FleetSockets sockets)
         implements SerialScheduler {
     /** Returns a socket that connects from this host's address, because nodes limit the connections from one address. */
     Channel newSocket() {
+        sockets.onDial();
         InetSocketAddress source = new InetSocketAddress("127.1." + (index >> 8) + '.' + (index & 255), 0);
         return new NioSocketChannel() {
             @Override
             protected boolean doConnect(SocketAddress remote, @Nullable SocketAddress unused) throws Exception {
                 boolean connected = super.doConnect(remote, source);
                 if (connected) {
-                    countUntilClosed(this);
+                    sockets.onConnected(this);
                 }
                 return connected;
             }
@@ -41,7 +41,7 @@ public record FleetHost(int index, EventLoop loop, Executor handshakes, AtomicIn
             @Override
             protected void doFinishConnect() throws Exception {
                 super.doFinishConnect();
-                countUntilClosed(this);
+                sockets.onConnected(this);
             }
         };
     }
@@ -81,10 +81,5 @@ public record FleetHost(int index, EventLoop loop, Executor handshakes, AtomicIn
     @Override
     public void schedule(long delayNanos, Runnable task) {
         loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-    }
-
-    private void countUntilClosed(Channel socket) {
-        connections.incrementAndGet();
-        socket.closeFuture().addListener(closed -> connections.decrementAndGet());
     }
 }

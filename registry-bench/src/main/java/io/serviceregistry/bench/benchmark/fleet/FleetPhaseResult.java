@@ -20,14 +20,18 @@ record FleetPhaseResult(
         @Nullable Double recoverySeconds,
         FleetLosses.Counts losses,
         CpuUse cpu,
+        SocketUse sockets,
         long generatorLagMillis,
         double connectionsPerClient,
         List<Long> residentMib,
         List<Long> clientsPerNode,
         List<String> errors) {
 
-    /** The mean CPU use from the start of a phase until the recovery. */
-    record CpuUse(double serverCores, double generatorCores) {}
+    /** The mean and the total CPU use from the start of a phase until the recovery. */
+    record CpuUse(double serverCores, double generatorCores, double serverSeconds, double generatorSeconds) {}
+
+    /** The connection attempts from the start of a phase until the recovery, and those of them that succeeded. */
+    record SocketUse(double dialsPerClient, double openedPerClient) {}
 
     /** Returns one line for each reason for which the phase failed. */
     List<String> failures() {
@@ -52,7 +56,11 @@ record FleetPhaseResult(
                 "conn/client",
                 "clients/node",
                 "generator cores",
-                "lag ms");
+                "lag ms",
+                "server CPU s",
+                "generator CPU s",
+                "dials/client",
+                "opened/client");
         for (FleetPhaseResult result : results) {
             table.row(
                     result.fleet + ' ' + result.phase,
@@ -65,7 +73,11 @@ record FleetPhaseResult(
                     result.connectionsPerClient,
                     perNode(result.clientsPerNode),
                     result.cpu.generatorCores(),
-                    result.generatorLagMillis);
+                    result.generatorLagMillis,
+                    result.cpu.serverSeconds(),
+                    result.cpu.generatorSeconds(),
+                    result.sockets.dialsPerClient(),
+                    result.sockets.openedPerClient());
         }
         return table;
     }

@@ -40,6 +40,7 @@ final class FleetRun {
     FleetPhaseResult run(FleetPhase phase, boolean last) {
         print.accept(kind + " " + phase);
         errors.clear();
+        var unused = fleet.threads().sockets().drain(fleet.size());
         meter = new FleetCpuMeter(cluster);
         List<String> killed = new ArrayList<>();
         attempt(() -> {
@@ -54,6 +55,7 @@ final class FleetRun {
         });
         Double recoverySeconds = errors.isEmpty() ? meter.seconds() : null;
         FleetPhaseResult.CpuUse cpu = meter.read();
+        FleetPhaseResult.SocketUse sockets = fleet.threads().sockets().drain(fleet.size());
         if (errors.isEmpty()) {
             attempt(() -> {
                 killed.forEach(cluster::start);
@@ -70,8 +72,9 @@ final class FleetRun {
                 recoverySeconds,
                 losses.drain(),
                 cpu,
+                sockets,
                 fleet.threads().drainMaxLag().toMillis(),
-                (double) fleet.threads().connections() / fleet.size(),
+                (double) fleet.threads().sockets().open() / fleet.size(),
                 cluster.processes().stream()
                         .map(server -> server.isAlive() ? server.residentBytes() >> 20 : 0)
                         .toList(),
@@ -166,7 +169,7 @@ final class FleetRun {
                         fleet.renewed(),
                         fleet.synced(),
                         fleet.size(),
-                        fleet.threads().connections(),
+                        fleet.threads().sockets().open(),
                         losses.peek().expired(),
                         fleet.threads().maxLag().toMillis());
     }

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
 
 /**
@@ -19,7 +18,7 @@ public final class FleetThreads implements AutoCloseable {
 
     private final EventLoopGroup loops;
     private final ExecutorService handshakes;
-    private final AtomicInteger connections = new AtomicInteger();
+    private final FleetSockets sockets = new FleetSockets();
     private final LongAccumulator maxLagNanos = new LongAccumulator(Math::max, 0);
 
     /** Starts this number of event loops, and as many threads for TLS handshakes. */
@@ -31,11 +30,11 @@ public final class FleetThreads implements AutoCloseable {
 
     /** Returns a host on the next event loop. */
     public FleetHost newHost(int index) {
-        return new FleetHost(index, loops.next(), handshakes, connections);
+        return new FleetHost(index, loops.next(), handshakes, sockets);
     }
 
-    int connections() {
-        return connections.get();
+    FleetSockets sockets() {
+        return sockets;
     }
 
     /** Returns the longest delay of a timer or a TLS handshake within the generator since the previous call. */

@@ -76,7 +76,7 @@ class FleetBenchmarkClusterTest {
             var loop = host.index() < CLIENTS - kinds.size() ? host.loop() : stalled.next();
             return factories
                     .get(host.index() % kinds.size())
-                    .create(new FleetHost(host.index(), loop, host.handshakes(), host.connections()));
+                    .create(new FleetHost(host.index(), loop, host.handshakes(), host.sockets()));
         };
         FleetTimingOptions timing = new FleetTimingOptions();
         timing.steadySeconds = 0;
