@@ -18,6 +18,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.CallExecutor;
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.call.NodeTransport;
 import io.serviceregistry.client.internal.call.RegistrationRpcs;
@@ -149,7 +150,8 @@ class ExceptionRecoveryTest {
                                     clock,
                                     ended -> {},
                                     () -> 0,
-                                    () -> {}),
+                                    () -> {},
+                                    ConnectionGate.OPEN),
                             new ListenerNotifier(executor, executor),
                             clock));
             fault.arm();
@@ -182,6 +184,7 @@ class ExceptionRecoveryTest {
                     List.of("a:1"),
                     selector,
                     fault.wrap(ClusterMemberLister.class, members),
+                    ConnectionGate.OPEN,
                     scheduler,
                     fault.wrap(RandomGenerator.class, new SplittableRandom(1))));
             fault.arm();

@@ -14,6 +14,7 @@ import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
@@ -136,7 +137,8 @@ class OpenHandleCountersTest {
                 () -> Instant.EPOCH,
                 ended -> {},
                 () -> 0,
-                () -> {});
+                () -> {},
+                ConnectionGate.OPEN);
         LiveServiceView view = new LiveServiceView(
                         query,
                         ClusterChoice.DEFAULT,

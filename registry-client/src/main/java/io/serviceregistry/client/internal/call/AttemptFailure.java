@@ -38,7 +38,7 @@ public final class AttemptFailure extends Exception {
         return trailers;
     }
 
-    boolean sent() {
+    public boolean sent() {
         return sent;
     }
 }

@@ -30,7 +30,7 @@ public record Backoff(Duration base, Duration max, RandomGenerator random) {
     }
 
     /** Returns the upper bound of the delay after the given number of failures. */
-    long boundNanos(int failures) {
+    public long boundNanos(int failures) {
         return ExponentialDelay.nanos(base.toNanos(), failures - 1, max.toNanos());
     }
 }

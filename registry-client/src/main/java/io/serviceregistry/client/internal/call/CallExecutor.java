@@ -35,6 +35,7 @@ public final class CallExecutor implements AutoCloseable {
     private static final long MIN_CHECK_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     final NodeTransport transport;
+    final ConnectionGate gate;
     final NodeSelector selector;
     private final SerialScheduler scheduler;
     private final Executor executor;
@@ -59,6 +60,7 @@ public final class CallExecutor implements AutoCloseable {
             RegistryTimeTracker registryTime) {
         this(
                 transport,
+                ConnectionGate.OPEN,
                 selector,
                 scheduler,
                 executor,
@@ -71,6 +73,7 @@ public final class CallExecutor implements AutoCloseable {
     /** Creates an executor whose counters and thread-safe list of observers may be shared with the executors of other clusters. */
     public CallExecutor(
             NodeTransport transport,
+            ConnectionGate gate,
             NodeSelector selector,
             SerialScheduler scheduler,
             Executor executor,
@@ -81,6 +84,7 @@ public final class CallExecutor implements AutoCloseable {
         this.counts = counts;
         this.observers = observers;
         this.transport = transport;
+        this.gate = gate;
         this.selector = selector;
         this.scheduler = scheduler;
         this.executor = executor;
@@ -116,13 +120,6 @@ public final class CallExecutor implements AutoCloseable {
             attempts.attempt();
         }
         return result;
-    }
-
-    /** Lets the calls that wait for a connection to another node use the one that was just established. */
-    public void onConnected(String address) {
-        if (selector.ring().contains(address)) {
-            inFlight.forEach(call -> call.onConnected(address));
-        }
     }
 
     public RpcCounters counts() {

@@ -61,7 +61,7 @@ public final class NodeSelector {
     private long decisions;
     private final Random random;
     private final Set<String> connected = new HashSet<>();
-    private final Set<String> connecting = new HashSet<>(); // without the nodes at which an attempt has timed out
+    private @Nullable String disconnected; // the node whose connection ended last
 
     /** A preferred node that has served a request. The number distinguishes it from earlier decisions for the same node. */
     public record Preference(String node, long number) {}
@@ -93,7 +93,7 @@ public final class NodeSelector {
     /** Returns the ring, rotated so that it starts with the node that a new stream should try first. */
     public synchronized List<String> ringFromPreferred() {
         List<String> rotated = new ArrayList<>(ring);
-        Collections.rotate(rotated, -ring.indexOf(findPendingConnection().orElse(sticky)));
+        Collections.rotate(rotated, -ring.indexOf(sticky));
         return rotated;
     }
 
@@ -111,13 +111,24 @@ public final class NodeSelector {
         return connected.contains(address);
     }
 
+    /** Returns a node of the ring to which the client is connected, preferably the preferred one. */
+    synchronized Optional<String> findConnected() {
+        return connected.contains(sticky) ? Optional.of(sticky) : next(connected::contains);
+    }
+
+    /** Returns the node whose connection ended last, if it has failed. Returns it only once. */
+    synchronized Optional<String> takeFailedConnection() {
+        Optional<String> node = Optional.ofNullable(disconnected).filter(this::hasFailed);
+        disconnected = null;
+        return node;
+    }
+
     /** Records the state of the connection to a node. A client without a connection continues with the first one that is established. */
     public synchronized void onConnectionState(String address, ConnectivityState state) {
-        connected.remove(address);
-        connecting.remove(address);
-        if (state == ConnectivityState.CONNECTING) {
-            connecting.add(address);
-        } else if (state == ConnectivityState.SHUTDOWN) {
+        if (connected.remove(address)) {
+            disconnected = address;
+        }
+        if (state == ConnectivityState.SHUTDOWN) {
             moveAwayFrom(address);
         } else if (state == ConnectivityState.READY) {
             if (preference == null && connected.isEmpty() && ring.contains(address) && !isWrongAddress(address)) {
@@ -172,10 +183,6 @@ public final class NodeSelector {
                 return onProbation(leader.get(), nowNanos);
             }
         }
-        Optional<String> pending = findPendingConnection();
-        if (pending.isPresent()) {
-            return pending.get();
-        }
         Optional<String> healthy = next(address -> !tried.contains(address) && isHealthy(address, nowNanos));
         if (healthy.isPresent()) {
             return onProbation(healthy.get(), nowNanos);
@@ -183,13 +190,6 @@ public final class NodeSelector {
         return next(address -> !tried.contains(address) && !isWrongAddress(address))
                 .or(() -> next(address -> !tried.contains(address)))
                 .orElse(sticky);
-    }
-
-    /** Returns a node whose handshake is in progress, if the client has no connection. Its calls and streams then wait for the same one. */
-    private Optional<String> findPendingConnection() {
-        return connected.isEmpty()
-                ? next(address -> connecting.contains(address) && !isWrongAddress(address))
-                : Optional.empty();
     }
 
     private Optional<String> next(Predicate<String> wanted) {
@@ -296,7 +296,6 @@ public final class NodeSelector {
     }
 
     private void moveAwayFrom(String address) {
-        connecting.remove(address);
         if (sticky.equals(address)) {
             preference = null;
             sticky = ring.get((ring.indexOf(sticky) + 1) % ring.size());

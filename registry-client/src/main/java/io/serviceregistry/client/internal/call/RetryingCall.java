@@ -44,7 +44,8 @@ final class RetryingCall<Q, R> {
             (thread, bug) -> result.completeExceptionally(GrpcExceptionMapper.clientBug(bug)));
     private final Queue<Attempt> pending = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Attempt awaited; // the pending attempt whose timeout starts the next one
-    private boolean retryScheduled;
+    private volatile @Nullable ConnectionWait connectionWait;
+    private boolean retryScheduled; // also while the call waits for a connection
     private @Nullable RegistryException finalError; // if set, the call only waits for its pending attempts
     private int timeouts;
     private int failures;
@@ -85,7 +86,14 @@ final class RetryingCall<Q, R> {
         events.execute(() -> {
             retryScheduled = false;
             if (!result.isDone() && finalError == null) {
-                attemptAt(nextAddress(caller.nowNanos()));
+                ConnectionWait wait = new ConnectionWait(nextAddress(caller.nowNanos()));
+                if (call.pinnedTo() == null && caller.gate.await(wait.address, wait)) {
+                    connectionWait = wait;
+                    retryScheduled = true;
+                    caller.checkTimeoutsAt(limits.deadlineAtNanos());
+                } else {
+                    attemptAt(wait.address);
+                }
             }
         });
     }
@@ -98,21 +106,83 @@ final class RetryingCall<Q, R> {
         } else if (attempt != null) {
             caller.checkTimeoutsAt(attempt.hedgeAtNanos);
         }
+        ConnectionWait wait = connectionWait;
+        if (wait != null && nowNanos - limits.deadlineAtNanos() >= 0) {
+            wait.onDeadline();
+        } else if (wait != null) {
+            caller.checkTimeoutsAt(limits.deadlineAtNanos());
+        }
     }
 
-    /** Hedges the latest attempt at a node that is now connected, if the attempt still waits for its own connection. Never blocks. */
-    void onConnected(String address) {
-        Attempt attempt = awaited;
-        if (attempt != null && !caller.selector.isConnected(attempt.address)) {
+    /** The wait for a connection. Each failed dial counts as an attempt that was not sent. */
+    private final class ConnectionWait implements ConnectionGate.Waiter {
+        private String address;
+        private @Nullable AttemptFailure lastFailure;
+        private int failedDials; // confined to the dialer's thread
+
+        ConnectionWait(String address) {
+            this.address = address;
+        }
+
+        @Override
+        public boolean isWaiting() {
+            return !result.isDone();
+        }
+
+        @Override
+        public long redialNanos(int dialFailures) {
+            return caller.backoff.boundNanos(1 + failedDials);
+        }
+
+        @Override
+        public long handshakeNanos(boolean outage) {
+            return caller.timeouts.nanos(limits, outage ? 1 : 0, caller.nowNanos());
+        }
+
+        @Override
+        public void onDialFailed(String dialed, AttemptFailure failure) {
+            failedDials++;
+            run(() -> recordFailure(dialed, failure));
+        }
+
+        @Override
+        public void onConnected(String connected, boolean slow) {
+            if (slow) {
+                caller.timeouts.onSlowCall(caller.nowNanos());
+            }
+            run(() -> {
+                connectionWait = null;
+                retryScheduled = false;
+                tried.add(connected);
+                attemptAt(connected);
+            });
+        }
+
+        void onDeadline() {
+            run(() -> {
+                AttemptFailure failure = lastFailure;
+                if (failure == null) {
+                    failure = new AttemptFailure(Status.DEADLINE_EXCEEDED, null, false);
+                    recordFailure(address, failure);
+                }
+                failCall(asException(address, failure, caller.nowNanos()));
+            });
+        }
+
+        private void recordFailure(String dialed, AttemptFailure failure) {
+            address = dialed;
+            lastFailure = failure;
+            tried.add(dialed);
+            counts.recordAttempt(failures > 0);
+            failed(new Attempt(dialed, CompletableFuture.failedFuture(failure), 0, 0), failure);
+        }
+
+        private void run(Runnable event) {
             caller.retryAfter(
                     0,
                     () -> events.execute(() -> {
-                        if (!result.isDone()
-                                && attempt.equals(awaited)
-                                && pending.stream().noneMatch(other -> other.address.equals(address))) {
-                            awaited = null;
-                            tried.add(address);
-                            attemptAt(address);
+                        if (equals(connectionWait) && finalError == null && !result.isDone()) {
+                            event.run();
                         }
                     }));
         }

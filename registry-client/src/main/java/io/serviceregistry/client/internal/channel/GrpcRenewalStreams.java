@@ -15,6 +15,7 @@ import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
@@ -58,6 +59,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
             ErrorReason.ERROR_REASON_STATE_DIVERGED);
 
     private final NodeChannelPool channels;
+    private final ConnectionGate gate;
     private final SerialScheduler scheduler;
     private final BiConsumer<String, ResponseHeader> headers;
     private final Map<String, NodeStream> streams = new HashMap<>();
@@ -68,8 +70,12 @@ public final class GrpcRenewalStreams implements RenewalStreams {
 
     /** Creates streams over {@code channels}. {@code headers} receives the node address and the header of every response. */
     public GrpcRenewalStreams(
-            NodeChannelPool channels, SerialScheduler scheduler, BiConsumer<String, ResponseHeader> headers) {
+            NodeChannelPool channels,
+            ConnectionGate gate,
+            SerialScheduler scheduler,
+            BiConsumer<String, ResponseHeader> headers) {
         this.channels = channels;
+        this.gate = gate;
         this.scheduler = scheduler;
         this.headers = headers;
     }
@@ -83,6 +89,12 @@ public final class GrpcRenewalStreams implements RenewalStreams {
     @Override
     public void onNodeUnavailable() {
         onUnavailable.run();
+    }
+
+    /** An open stream does not wait, because it outlives the GOAWAY of its connection. */
+    @Override
+    public boolean awaitConnection(String node, ConnectionGate.Waiter waiter) {
+        return !streams.containsKey(node) && gate.await(RenewalStreams.addressOf(node), waiter);
     }
 
     @Override

@@ -67,6 +67,11 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     private static final long MAX_UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_CHANNELS = 64; // limit for channels to addresses that were not configured
 
+    private static final AttemptFailure CLIENT_CLOSED =
+            new AttemptFailure(Status.CANCELLED.withDescription("client closed"), null, false);
+    private static final AttemptFailure CONNECTION_CLOSED =
+            new AttemptFailure(Status.UNAVAILABLE.withDescription("the connection was closed"), null, false);
+
     private final Set<String> configured;
     private final Executor executor;
     private final EventLoopGroup eventLoops = SharedEventLoops.acquire();
@@ -78,6 +83,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     private final AtomicLong certificateChanges = new AtomicLong();
     private final UnresolvedHostTracker names = new UnresolvedHostTracker();
     private final Map<String, SharedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<Boolean>> handshakes = new ConcurrentHashMap<>();
     private final Map<ManagedChannel, String> dedicated = new HashMap<>(); // to the address; guarded by this
     private boolean closed; // guarded by this; no channel is opened once it is set
     private final Set<ManagedChannel> draining =
@@ -183,12 +189,10 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         try {
             channel = source.get();
         } catch (RuntimeException e) {
-            Status status = Status.UNAVAILABLE.withDescription("no connection: " + e.getMessage());
-            return CompletableFuture.failedFuture(new AttemptFailure(status.withCause(e), null, false));
+            return CompletableFuture.failedFuture(noConnection(e));
         }
         if (channel == null) {
-            return CompletableFuture.failedFuture(
-                    new AttemptFailure(Status.CANCELLED.withDescription("client closed"), null, false));
+            return CompletableFuture.failedFuture(CLIENT_CLOSED);
         }
         ClientCall<Q, R> call = channel.newCall(
                 method,
@@ -199,6 +203,33 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         UnaryObserver<R> response = new UnaryObserver<>(call, trace, failure -> names.explain(failure, address));
         ClientCalls.asyncUnaryCall(call, request, response);
         return response.future;
+    }
+
+    /**
+     * Connects the shared channel to a node. The future completes after the handshake, or fails with an {@link AttemptFailure}. Cancelling
+     * it closes the channel, once the calls that wait for it have started.
+     */
+    public synchronized CompletableFuture<?> connect(String address) {
+        ManagedChannel channel;
+        try {
+            channel = channelTo(address);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(noConnection(e));
+        }
+        SharedChannel shared = channels.get(address);
+        if (channel == null || shared == null) {
+            return CompletableFuture.failedFuture(CLIENT_CLOSED);
+        }
+        if (channel.getState(true) == ConnectivityState.READY) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletableFuture<Boolean> handshake = handshakes.computeIfAbsent(address, key -> new CompletableFuture<>());
+        var unused = handshake.whenComplete((ready, error) -> {
+            if (handshakes.remove(address, handshake)) { // cancelled
+                discard(address, shared);
+            }
+        });
+        return handshake;
     }
 
     /** Sets the only listener for the states of the shared channels. It runs under this pool's lock, and must not block. */
@@ -234,7 +265,9 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     public synchronized void closeUnusedExcept(String preferred, long nowNanos) {
         channels.forEach((address, shared) -> {
             long allowedNanos = shared.isIn(ConnectivityState.READY) ? MAX_UNUSED_NANOS : 0;
-            if (shared.usage().pollIdleNanos(nowNanos) > allowedNanos && !address.equals(preferred)) {
+            if (shared.usage().pollIdleNanos(nowNanos) > allowedNanos
+                    && !address.equals(preferred)
+                    && !handshakes.containsKey(address)) {
                 discard(address, shared);
             }
         });
@@ -332,12 +365,48 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
             discard(address, shared);
         } else if (shared.equals(channels.get(address))) {
             listener.accept(address, state);
+            if (state != ConnectivityState.CONNECTING) {
+                endHandshake(address, shared, state);
+            }
             shared.channel().notifyWhenStateChanged(state, () -> onStateChanged(address, shared));
         }
     }
 
-    private void discard(String address, SharedChannel shared) {
+    /** Reports the result to the caller of {@link #connect}, if there is one. */
+    private void endHandshake(String address, SharedChannel shared, ConnectivityState state) {
+        CompletableFuture<Boolean> handshake = handshakes.remove(address);
+        if (handshake == null) {
+            return;
+        }
+        if (state == ConnectivityState.READY) {
+            handshake.complete(true);
+        } else if (state == ConnectivityState.TRANSIENT_FAILURE) {
+            // gRPC reveals the cause only to a call, which fails without being sent.
+            var unused = send(
+                            shared::channel,
+                            address,
+                            AdminServiceGrpc.getStatusMethod(),
+                            StatusRequest.getDefaultInstance(),
+                            MAX_UNUSED_NANOS)
+                    .whenComplete((status, error) -> handshake.completeExceptionally(
+                            error instanceof AttemptFailure failure && !failure.sent() ? failure : CONNECTION_CLOSED));
+        } else {
+            handshake.completeExceptionally(CONNECTION_CLOSED);
+        }
+    }
+
+    private static AttemptFailure noConnection(RuntimeException cause) {
+        return new AttemptFailure(
+                Status.UNAVAILABLE
+                        .withDescription("no connection: " + cause.getMessage())
+                        .withCause(cause),
+                null,
+                false);
+    }
+
+    private synchronized void discard(String address, SharedChannel shared) {
         if (channels.remove(address, shared)) {
+            endHandshake(address, shared, shared.channel().getState(false));
             draining.removeIf(ManagedChannel::isTerminated);
             draining.add(shared.channel());
             // A call that has no stream yet would report the shutdown, instead of why the connection failed.

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  *         --access denied--> sent to the next node on a new stream; after all nodes, waiting with increasing delays
  * </pre>
  *
+ * <p>While the client has no connection, due leases wait in {@link WaitingRenewals}.
+ *
  * <p>A late response still counts, so a renewal is not repeated at a node that has yet to respond to it. Times are measured from the
  * sending of a renewal, so the client never assumes that a lease lasts longer than it does in the registry.
  *
@@ -62,6 +64,7 @@ public final class LeaseRenewer {
     private final Map<Long, TrackedLease> leases = new HashMap<>();
     private final RenewalQueue dueQueue = new RenewalQueue();
     private final OutstandingRenewals outstanding;
+    private final WaitingRenewals disconnected;
     private final RenewalTimeouts timeouts = new RenewalTimeouts();
     private final RetryLog retries = new RetryLog(log, "renew leases");
 
@@ -100,6 +103,11 @@ public final class LeaseRenewer {
         this.nodes = new RenewalNodeSelector(nodes);
         this.streams = new RenewalStreamPool(streams, this.nodes, outstanding);
         this.random = random;
+        this.disconnected = new WaitingRenewals(loop, this::resume, (waiting, cause) -> {
+            counts.sent(waiting.size());
+            counts.unanswered(waiting.size());
+            reportUnreachable(waiting, cause);
+        });
     }
 
     /**
@@ -278,6 +286,9 @@ public final class LeaseRenewer {
     /** Handles a broken stream to a node by retrying its pending renewals on the next node. */
     public void onStreamBroken(String node) {
         loop.runStep(() -> {
+            if (node.equals(nodes.current())) {
+                nodes.clear(); // the client may have connected to another node by the next renewal
+            }
             failAttempts(node);
             scheduleTick();
         });
@@ -339,8 +350,24 @@ public final class LeaseRenewer {
         long now = loop.nowNanos();
         if (requested.stream().allMatch(lease -> outstanding.isOverdueAt(node, lease, now))) {
             continueRound(requested, node, turn, true);
-            return;
+        } else if (streams.awaitConnection(node, disconnected)) {
+            disconnected.add(requested, turn);
+        } else {
+            startAttempt(requested, node, turn);
         }
+    }
+
+    private void resume(List<TrackedLease> waiting, String node, int turn, boolean slow) {
+        if (slow) {
+            timeouts.onResponse(TrackedLease.MAX_ATTEMPT_NANOS);
+        }
+        nodes.select(node);
+        startAttempt(waiting, node, turn);
+        scheduleTick();
+    }
+
+    private void startAttempt(List<TrackedLease> requested, String node, int turn) {
+        long now = loop.nowNanos();
         long timeout = Long.MAX_VALUE;
         List<Long> ids = new ArrayList<>(requested.size());
         for (TrackedLease lease : requested) {
@@ -377,10 +404,14 @@ public final class LeaseRenewer {
             waiting.forEach(lease -> backOff(lease, jitter));
         }
         if (turn >= nodes.all().size()) {
-            retries.onFailure(loop.nowNanos(), streams.describeFailure());
-            for (TrackedLease lease : waiting) {
-                lease.notifyListener(listener -> listener.onUnreachable(lease.id, lease.renewedNanos));
-            }
+            reportUnreachable(waiting, streams.describeFailure());
+        }
+    }
+
+    private void reportUnreachable(List<TrackedLease> waiting, String cause) {
+        retries.onFailure(loop.nowNanos(), cause);
+        for (TrackedLease lease : waiting) {
+            lease.notifyListener(listener -> listener.onUnreachable(lease.id, lease.renewedNanos));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.lease;
 
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.concurrent.ClientLog;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +39,10 @@ final class RenewalStreamPool {
         if (standby.onStopped(lease)) {
             closeUnused();
         }
+    }
+
+    boolean awaitConnection(String node, ConnectionGate.Waiter waiter) {
+        return streams.awaitConnection(node, waiter);
     }
 
     /** Sends a request, and opens the stream if needed. Logs an exception, after which the attempt times out normally. */

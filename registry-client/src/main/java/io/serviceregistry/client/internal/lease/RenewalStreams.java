@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.lease;
 
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import java.util.List;
 
 /**
@@ -17,6 +18,11 @@ public interface RenewalStreams {
     static String addressOf(String node) {
         int separator = node.indexOf(STREAM_SEPARATOR);
         return separator < 0 ? node : node.substring(0, separator);
+    }
+
+    /** Returns false if a request can be sent to the node now. Otherwise the waiter waits at the {@link ConnectionGate}. */
+    default boolean awaitConnection(String node, ConnectionGate.Waiter waiter) {
+        return false;
     }
 
     /** Sends a renewal request on the stream to a node, and opens the stream if needed. Never blocks. */

@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.member;
 
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
@@ -48,6 +49,7 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     private final KnownNodeAddresses known;
     private final NodeSelector selector;
     private final ClusterMemberLister source;
+    private final ConnectionGate gate;
     private final RecoveringScheduler loop;
     private final RandomGenerator random;
     private final Set<String> loggedUnreachable = new HashSet<>();
@@ -64,11 +66,13 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
             List<String> configured,
             NodeSelector selector,
             ClusterMemberLister source,
+            ConnectionGate gate,
             SerialScheduler scheduler,
             RandomGenerator random) {
         this.known = new KnownNodeAddresses(configured);
         this.selector = selector;
         this.source = source;
+        this.gate = gate;
         this.loop = new RecoveringScheduler(scheduler, this::finishPoll);
         this.random = random;
     }
@@ -118,6 +122,12 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
 
     private void poll() {
         polling = true;
+        if (!gate.await(selector.ringFromPreferred().get(0), new WaitingPoll())) {
+            requestMembers();
+        }
+    }
+
+    private void requestMembers() {
         lastPollNanos = loop.nowNanos();
         CompletableFuture<?> unused = source.members()
                 .whenComplete((response, failure) -> loop.execute(() -> {
@@ -213,5 +223,32 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
 
     private long between(long shortest, long longest) {
         return shortest + random.nextLong(longest - shortest + 1);
+    }
+
+    /** A poll that waits for a connection, and then lets the renewals and watches go first. */
+    private final class WaitingPoll implements ConnectionGate.Waiter {
+        @Override
+        public boolean isWaiting() {
+            return !stopped;
+        }
+
+        @Override
+        public long redialNanos(int failures) {
+            return MAX_DELAY_NANOS;
+        }
+
+        @Override
+        public long handshakeNanos(boolean outage) {
+            return MIN_INTERVAL_NANOS;
+        }
+
+        @Override
+        public void onConnected(String address, boolean slow) {
+            loop.schedule(MAX_DELAY_NANOS, () -> {
+                if (!stopped) {
+                    requestMembers();
+                }
+            });
+        }
     }
 }

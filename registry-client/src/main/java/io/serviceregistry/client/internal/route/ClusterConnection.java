@@ -4,6 +4,7 @@ import io.grpc.ConnectivityState;
 import io.serviceregistry.client.internal.backup.BackupDownloader;
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.CallExecutor;
+import io.serviceregistry.client.internal.call.NodeDialer;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.call.RegistryTimeTracker;
@@ -58,6 +59,7 @@ public final class ClusterConnection implements AutoCloseable {
             new RequestIdAllocator(UUID.randomUUID().toString());
     private final NodeChannelPool channels;
     private final NodeSelector selector;
+    private final NodeDialer dialer;
     private final CallExecutor caller;
     private final NodeRebalancer rebalancer;
     private final RegistryRpcs calls;
@@ -77,9 +79,12 @@ public final class ClusterConnection implements AutoCloseable {
         channels =
                 new NodeChannelPool(seeds, callbacks, credentials.tls(), credentials.token(), shared.channelOptions());
         selector = new NodeSelector(seeds, new Random(), name);
+        dialer = new NodeDialer(
+                selector, channels::connect, scheduler, RANDOM, shared.config().attemptTimeout());
         RegistryTimeTracker registryTime = new RegistryTimeTracker();
         caller = new CallExecutor(
                 channels,
+                dialer,
                 selector,
                 scheduler,
                 callbacks,
@@ -92,7 +97,7 @@ public final class ClusterConnection implements AutoCloseable {
                 requestIds,
                 shared.config().callDeadline(),
                 shared.config().attemptTimeout());
-        GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, scheduler, (node, header) -> {
+        GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, dialer, scheduler, (node, header) -> {
             selector.observeHeader(node, header);
             selector.markHealthy(node);
             selector.prefer(node);
@@ -109,7 +114,11 @@ public final class ClusterConnection implements AutoCloseable {
                 channels::hasConnected,
                 scheduler,
                 RANDOM);
-        selector.setFailureAction(replacer::onFailure);
+        selector.setFailureAction(() -> {
+            if (channels.size() > 0) { // a refused dial leaves no connection to replace
+                replacer.onFailure();
+            }
+        });
         streams.deliverTo(renewer, replacer::onFailure);
         rebalancer = new NodeRebalancer(selector, channels, scheduler, RANDOM, renewer::moveTo);
         Backoff backoff = BACKGROUND_BACKOFF;
@@ -125,7 +134,8 @@ public final class ClusterConnection implements AutoCloseable {
                 wallClock,
                 shared.onWatchTerminated(),
                 channels::credentialChanges,
-                calls::probeNode);
+                calls::probeNode,
+                dialer);
         followConnections();
         discoverMembers();
     }
@@ -211,7 +221,7 @@ public final class ClusterConnection implements AutoCloseable {
             selector.onConnectionState(address, state);
             closer.scheduleIfNeeded();
             if (state == ConnectivityState.READY) {
-                caller.onConnected(address);
+                dialer.onConnectionReady();
                 rebalancer.start();
             }
         });
@@ -221,7 +231,7 @@ public final class ClusterConnection implements AutoCloseable {
         if (shared.config().learnMembers()) {
             var members = new GrpcClusterMemberLister(
                     calls, channels, shared.notifier().completions());
-            discovery = new MemberDiscovery(seeds, selector, members, shared.scheduler(), RANDOM);
+            discovery = new MemberDiscovery(seeds, selector, members, dialer, shared.scheduler(), RANDOM);
             selector.setListener(discovery);
         }
     }

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +87,7 @@ public final class ReconnectingWatch {
     private long spreadNanos = DEFAULT_SPREAD_NANOS;
     private boolean freshWhenSynced;
     private long openedAtNanos;
-    private int attempt;
+    private final AtomicInteger attempt = new AtomicInteger(); // also read by the dialer
     private WatchStreams.@Nullable Stream stream;
     private String node = "";
     private boolean established;
@@ -221,8 +222,27 @@ public final class ReconnectingWatch {
             withoutFailover = olderNode;
             olderNode = null;
         }
+        node = withoutFailover != null ? withoutFailover : env.nodes().pickForReading(tried, loop.nowNanos());
+        int number = attempt.get();
+        var waiter = new WaitingWatch(
+                loop,
+                env.backoff(),
+                () -> number == attempt.get(),
+                this::onUnreachable,
+                connected -> open(connected, false));
+        if (withoutFailover != null || !env.gate().await(node, waiter)) {
+            open(node, withoutFailover != null);
+        }
+    }
+
+    private void onUnreachable(String address, AttemptFailure failure) {
+        failures = Math.max(failures, env.nodes().ring().size());
+        reportFailure(toException(address, failure));
+    }
+
+    private void open(String address, boolean withoutFailover) {
         long now = loop.nowNanos();
-        node = withoutFailover != null ? withoutFailover : env.nodes().pickForReading(tried, now);
+        node = address;
         tried.add(node);
         established = false;
         lastResponseNanos = now;
@@ -241,21 +261,21 @@ public final class ReconnectingWatch {
             freshWhenSynced = read.consistency() == ReadOptions.Consistency.LINEARIZABLE;
             request = ClientWatchMapper.fromSnapshot(query, cluster, read);
         }
-        if (withoutFailover != null) {
+        if (withoutFailover) {
             request = request.toBuilder().clearMinHealthy().build();
         }
-        int number = ++attempt;
+        int number = attempt.incrementAndGet();
         stream = env.streams().open(node, request, new WatchStreams.Reader() {
             @Override
             public void onWatchResponse(WatchResponse response) {
-                if (number == attempt) {
+                if (number == attempt.get()) {
                     loop.runStep(() -> handleResponse(response));
                 }
             }
 
             @Override
             public void onWatchFailure(AttemptFailure failure) {
-                if (number == attempt) {
+                if (number == attempt.get()) {
                     loop.runStep(() -> handleFailure(failure));
                 }
             }
@@ -275,7 +295,7 @@ public final class ReconnectingWatch {
     /** Periodically checks the current stream, and reconnects if it is idle or its node has left the ring. */
     private void scheduleLivenessCheck(int number, WatchPlacement placement) {
         loop.schedule(IDLE_TIMEOUT_NANOS / 3, () -> {
-            if (number != attempt || state().isFinal()) {
+            if (number != attempt.get() || state().isFinal()) {
                 return;
             }
             if (loop.nowNanos() - lastResponseNanos
@@ -298,7 +318,7 @@ public final class ReconnectingWatch {
     /** Leaves a hung node early. A timeout cannot tell it from a node that has queued the snapshot, but a cheap call can. */
     private void scheduleConnectingCheck(int number, WatchPlacement placement, boolean probe) {
         loop.schedule(CONNECTING_CHECK_NANOS, () -> {
-            if (number != attempt || established) {
+            if (number != attempt.get() || established) {
                 return;
             }
             if (placement.shouldStopConnecting()) {
@@ -320,7 +340,7 @@ public final class ReconnectingWatch {
     }
 
     private void closeStream() {
-        attempt++;
+        attempt.incrementAndGet();
         WatchStreams.Stream open = stream;
         stream = null;
         if (open != null) {
@@ -411,8 +431,7 @@ public final class ReconnectingWatch {
     }
 
     private void handleFailure(AttemptFailure failure) {
-        RegistryException error = GrpcExceptionMapper.toException(
-                failure, CallRetrySafety.READ, "Watch at " + env.nodes().describe(node));
+        RegistryException error = toException(node, failure);
         log.debug("A watch stream failed: {}", error.getMessage());
         if (error.reason() == ErrorReason.WRONG_CLUSTER) {
             switchCluster(route.follow(error).orElse(null));
@@ -450,6 +469,18 @@ public final class ReconnectingWatch {
         reconnect(error, elsewhere ? 0 : GrpcExceptionMapper.retryDelay(failure).toNanos());
     }
 
+    private RegistryException toException(String address, AttemptFailure failure) {
+        return GrpcExceptionMapper.toException(
+                failure, CallRetrySafety.READ, "Watch at " + env.nodes().describe(address));
+    }
+
+    private void reportFailure(@Nullable RegistryException cause) {
+        state.onReconnecting(cause);
+        if (cause != null) {
+            retries.onFailure(loop.nowNanos(), cause.getMessage());
+        }
+    }
+
     private RegistryException unavailable(ErrorReason reason, String detail) {
         return new UnavailableException(
                 "Watch at " + env.nodes().describe(node) + ": " + detail,
@@ -465,12 +496,9 @@ public final class ReconnectingWatch {
      */
     private void reconnect(@Nullable RegistryException cause, long retryAfterNanos) {
         closeStream();
-        state.onReconnecting(cause);
-        if (cause != null) {
-            retries.onFailure(loop.nowNanos(), cause.getMessage());
-        }
+        reportFailure(cause);
         failures++;
-        int number = attempt;
+        int number = attempt.get();
         long wait = failures == 1
                 ? env.backoff().withinNanos(spreadNanos)
                 : env.backoff().delayNanos(failures - 1);
@@ -478,7 +506,7 @@ public final class ReconnectingWatch {
             wait = env.backoff().slowDelayNanos(failures);
         }
         loop.schedule(retryAfterNanos + wait, () -> {
-            if (number == attempt) {
+            if (number == attempt.get()) {
                 connect();
             }
         });
@@ -488,7 +516,7 @@ public final class ReconnectingWatch {
         if (state().isFinal()) {
             return;
         }
-        attempt++;
+        attempt.incrementAndGet();
         WatchStreams.Stream open = stream;
         stream = null;
         try {

@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.watch;
 
 import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.time.InstantSource;
@@ -22,4 +23,5 @@ public record WatchDependencies(
         InstantSource wallClock,
         Consumer<ReconnectingWatch> onTerminated,
         LongSupplier credentialChanges,
-        Runnable probeNode) {}
+        Runnable probeNode,
+        ConnectionGate gate) {}

@@ -3,7 +3,6 @@ package io.serviceregistry.client.internal.call;
 import static io.serviceregistry.client.testkit.FakeNodeTransport.response;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.ConnectivityState;
 import io.grpc.Status;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.IndeterminateException;
@@ -137,19 +136,6 @@ class CallExecutorTest {
             register();
             scheduler.advance(DEADLINE);
             assertThat(nodes.sent()).extracting(Sent::address).containsOnlyOnce(first);
-        }
-
-        @Test
-        void aCallThatWaitsForAHandshakeUsesTheFirstConnectionThatIsEstablished() {
-            nodes.node(second, request -> new Reply.NoResponse());
-            nodes.node(third, request -> response(found));
-            selector.onConnectionState(second, ConnectivityState.CONNECTING);
-            CompletableFuture<DiscoverResponse> call = discover();
-            selector.onConnectionState(third, ConnectivityState.READY);
-            caller.onConnected(third);
-            scheduler.advance(Duration.ofMillis(1));
-            assertThat(call).isCompletedWithValue(found);
-            assertThat(nodes.sent()).extracting(Sent::address).containsExactly(second, third);
         }
 
         @Test

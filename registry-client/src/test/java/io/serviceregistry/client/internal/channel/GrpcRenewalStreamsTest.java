@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.testkit.ClientTestSeeds;
 import io.serviceregistry.client.testkit.ManualScheduler;
@@ -37,7 +38,8 @@ class GrpcRenewalStreamsTest {
     private final Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
     private final NodeChannelPool channels = new NodeChannelPool(ring, callbacks::add, null, null, options -> {});
     private final ManualScheduler scheduler = new ManualScheduler();
-    private final GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, scheduler, (from, header) -> {});
+    private final GrpcRenewalStreams streams =
+            new GrpcRenewalStreams(channels, ConnectionGate.OPEN, scheduler, (from, header) -> {});
     private final LeaseRenewer renewer =
             new LeaseRenewer(scheduler, streams, () -> ring, new SplittableRandom(ClientTestSeeds.seed()));
     private final RecordingRenewalListener listener = new RecordingRenewalListener(scheduler);

@@ -2,6 +2,7 @@ package io.serviceregistry.client.internal.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.testkit.ClientTestSeeds;
 import io.serviceregistry.client.testkit.FakeMemberSource;
@@ -30,7 +31,12 @@ class MemberDiscoveryTest {
     MemberDiscoveryTest() {
         members.setMembers(10, INITIAL_MEMBERS);
         selector.setListener(new MemberDiscovery(
-                CONFIGURED, selector, members, scheduler, new SplittableRandom(ClientTestSeeds.seed())));
+                CONFIGURED,
+                selector,
+                members,
+                ConnectionGate.OPEN,
+                scheduler,
+                new SplittableRandom(ClientTestSeeds.seed())));
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.call.RegistryTimeTracker;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
@@ -130,7 +131,15 @@ class FederatedViewTest {
         Backoff backoff = new Backoff(
                 Duration.ofMillis(200), Duration.ofSeconds(5), new SplittableRandom(ClientTestSeeds.seed()));
         WatchDependencies watches = new WatchDependencies(
-                scheduler, streams, nodes, backoff, InstantSource.system(), ended -> {}, () -> 0, () -> {});
+                scheduler,
+                streams,
+                nodes,
+                backoff,
+                InstantSource.system(),
+                ended -> {},
+                () -> 0,
+                () -> {},
+                ConnectionGate.OPEN);
         var environment = new LiveServiceView.Environment(
                 scheduler, () -> watches, new ListenerNotifier(Runnable::run, Runnable::run), InstantSource.system());
         LiveServiceView view = new LiveServiceView(query, cluster, environment).start();

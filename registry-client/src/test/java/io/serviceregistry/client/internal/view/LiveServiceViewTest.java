@@ -21,6 +21,7 @@ import io.serviceregistry.client.ViewChange;
 import io.serviceregistry.client.ViewListener;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.watch.WatchDependencies;
@@ -385,7 +386,8 @@ class LiveServiceViewTest {
                 () -> wallClock,
                 ended -> {},
                 () -> 0,
-                () -> {});
+                () -> {},
+                ConnectionGate.OPEN);
         LiveServiceView view = new LiveServiceView(
                 query,
                 ClusterChoice.DEFAULT,

@@ -10,6 +10,7 @@ import io.serviceregistry.client.ClientStats.Streams;
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.testkit.ClientTestSeeds;
@@ -44,7 +45,8 @@ class CountingWatchStreamsTest {
                     InstantSource.system(),
                     ended -> {},
                     () -> 0,
-                    () -> {}));
+                    () -> {},
+                    ConnectionGate.OPEN));
 
     @BeforeEach
     void start() {

@@ -21,6 +21,7 @@ import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.testkit.ClientTestSeeds;
@@ -391,7 +392,8 @@ class ReconnectingWatchTest {
                 InstantSource.system(),
                 ended::add,
                 () -> 0,
-                () -> {});
+                () -> {},
+                ConnectionGate.OPEN);
     }
 
     private void sendSnapshot(long revision, String... ids) {

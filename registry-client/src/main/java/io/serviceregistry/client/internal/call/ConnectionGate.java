@@ -1,0 +1,36 @@
+package io.serviceregistry.client.internal.call;
+
+/** Holds back the attempts of a client that has no connection. Implemented by {@link NodeDialer}. Thread-safe and non-blocking. */
+public interface ConnectionGate {
+    /** For a transport without connections. */
+    ConnectionGate OPEN = (address, waiter) -> false;
+
+    /** Work that waits for a connection. Called on the dialer's thread, and must not block. */
+    interface Waiter {
+        /** Returns false once the connection is no longer needed. */
+        boolean isWaiting();
+
+        /** Returns the longest delay of the next dial while all nodes fail, given the number of failures so far. */
+        long redialNanos(int failures);
+
+        /** Returns how long a handshake may take before another node is dialed too. {@code outage} is true if all nodes have failed. */
+        long handshakeNanos(boolean outage);
+
+        /** Called for each dial that fails or times out. */
+        default void onDialFailed(String address, AttemptFailure failure) {}
+
+        /** Called with the latest failure once all nodes have failed, and again with each further one. */
+        default void onUnreachable(String address, AttemptFailure failure) {}
+
+        /**
+         * Ends the wait. The waiter makes its attempt without passing the gate again, so that its backoff applies if the node closes each
+         * connection.
+         *
+         * @param slow true if the nodes are probably starting or overloaded, so that another one would respond no sooner
+         */
+        void onConnected(String address, boolean slow);
+    }
+
+    /** Returns false if an attempt at the address may proceed now. Otherwise the waiter waits for a connection to any node. */
+    boolean await(String address, Waiter waiter);
+}
