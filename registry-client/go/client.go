@@ -50,6 +50,7 @@ type Client struct {
 	namespace string
 	nodes     []string
 	preferred atomic.Int32
+	outage    outage
 	token     func() string
 	transport *http.Transport
 	logs      *logQueue

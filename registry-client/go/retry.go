@@ -32,6 +32,7 @@ type retry struct {
 	node, failures                              int
 	timeout, minTimeout, maxTimeout, maxBackoff time.Duration
 	failingSince, warnedAt                      time.Time
+	allNodesFailed                              bool // as of the last failure
 }
 
 // response has the fields that the library uses from all unary responses.
@@ -103,6 +104,7 @@ func (r *retry) request(ctx context.Context, method, path string, body object) (
 }
 
 func (r *retry) succeeded() {
+	r.client.outage.end()
 	if r.failures > 0 {
 		r.client.preferred.Store(int32(r.node))
 	}
@@ -123,6 +125,10 @@ func (r *retry) failed(err *Error) time.Duration {
 	}
 	nodes := len(r.client.nodes)
 	nodeFailed := err.Transient() && err.Status != http.StatusTooManyRequests
+	r.allNodesFailed = nodeFailed && r.failures%nodes == 0 && r.failures >= minOutageFailures
+	if r.allNodesFailed {
+		r.client.outage.begin()
+	}
 	if nodeFailed && nodes == 1 {
 		// A single URL may be a load balancer, behind which only a new connection reaches another node.
 		r.client.transport.CloseIdleConnections()

@@ -122,6 +122,10 @@ func (v *View) run(ctx context.Context) {
 			return
 		}
 		sleep(ctx, spread+v.retry.failed(err))
+		// A view without a snapshot needs no turn, because callers may be waiting for it.
+		for v.retry.allNodesFailed && v.synced && ctx.Err() == nil && !v.retry.client.outage.takeTurn() {
+			sleep(ctx, jitter(maxTurnPoll, 0, 1))
+		}
 	}
 }
 
@@ -165,6 +169,7 @@ func (v *View) handle(e event, opened time.Time) error {
 	if !v.replica.apply(e, message) {
 		return nil
 	}
+	v.retry.client.outage.end() // even if the data is stale
 	if v.replica.expire() || e.kind != "bookmark" {
 		v.balancer.replace(v.replica.sorted())
 	}

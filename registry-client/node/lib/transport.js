@@ -8,6 +8,7 @@ const {RegistryError} = require('./model');
 const MIN_TIMEOUT_MS = 2000; // short enough to try several nodes within a TTL
 const MAX_TIMEOUT_MS = 30_000;
 const MAX_BACKOFF_MS = 4000;
+const MIN_OUTAGE_FAILURES = 3; // a single URL may be a load balancer with several nodes
 const WARN_AFTER_MS = 5000; // longer than a leader election
 const WARN_INTERVAL_MS = 60_000;
 const MAX_IDLE_CONNECTIONS = 4;
@@ -40,9 +41,32 @@ async function readText(response) {
   return text;
 }
 
+/** The backoff that the views of a client share while every node fails. */
+class Outage {
+  #backoffMs = 0;
+  #nextTurn = 0;
+
+  begin() {
+    this.#backoffMs ||= 500;
+  }
+
+  end() {
+    this.#backoffMs = this.#nextTurn = 0;
+  }
+
+  /** Returns true if the caller may try the nodes. Turns are timed, so a hung attempt blocks no other view. */
+  takeTurn() {
+    if (performance.now() < this.#nextTurn) return false;
+    this.#nextTurn = performance.now() + this.#backoffMs * between(1, 1.5);
+    this.#backoffMs = Math.min(2 * this.#backoffMs, MAX_BACKOFF_MS);
+    return true;
+  }
+}
+
 /** The nodes, credentials and connections of one client. */
 class Transport {
   preferred = 0;
+  outage = new Outage();
   #token;
   #tls;
   #plainAgent = new http.Agent({keepAlive: true, maxFreeSockets: MAX_IDLE_CONNECTIONS});
@@ -87,6 +111,7 @@ class Transport {
 /** Chooses the node, timeout and delay for the attempts of one task, and logs lasting failures. */
 class Retry {
   failures = 0;
+  allNodesFailed = false; // as of the last failure
   timeoutMs = MIN_TIMEOUT_MS;
   minTimeoutMs = MIN_TIMEOUT_MS;
   maxTimeoutMs = MAX_TIMEOUT_MS;
@@ -146,6 +171,7 @@ class Retry {
   }
 
   succeeded() {
+    this.#transport.outage.end();
     if (this.failures) this.#transport.preferred = this.#index;
     if (this.#warnedAt > -Infinity) this.#transport.logger.info(`${this.#task} has recovered`);
     this.failures = 0;
@@ -163,6 +189,8 @@ class Retry {
       this.#warnedAt = now;
     }
     const nodeFailed = error.transient && error.status !== 429;
+    this.allNodesFailed = nodeFailed && this.failures % nodes.length === 0 && this.failures >= MIN_OUTAGE_FAILURES;
+    if (this.allNodesFailed) this.#transport.outage.begin();
     // A single URL may be a load balancer, behind which only a new connection reaches another node.
     if (nodeFailed && nodes.length === 1) this.#transport.closeIdle();
     if (nodeFailed && this.failures % nodes.length) return between(0, 100);

@@ -12,6 +12,7 @@ const {Replica, readEvents} = require('./watch');
 const MAX_SILENCE_MS = 15_000; // nodes send a message at least every five seconds
 const MAX_AGE_MS = 10_000; // a node whose data is older may be partitioned
 const MAX_FIRST_WAIT_MS = 10_000;
+const MAX_TURN_POLL_MS = 500; // random polls share the turns fairly, and spread the reconnects
 const MAX_ATTEMPTS = 3;
 
 /**
@@ -22,6 +23,7 @@ class View extends EventEmitter {
   error;
   #service;
   #logger;
+  #outage;
   #retry;
   #balancer;
   #cancellations = new Cancellations();
@@ -36,6 +38,7 @@ class View extends EventEmitter {
     super();
     this.#service = service;
     this.#logger = transport.logger;
+    this.#outage = transport.outage;
     this.#retry = new Retry(transport, `The view of ${service}`, this.#closer.signal);
     this.#balancer = new Balancer(zone);
     this.#run(path).finally(onFinished);
@@ -138,6 +141,10 @@ class View extends EventEmitter {
         this.#changed.notify();
         if (error.reason === 'INVALID_FIELD') return this.#logger.warn(`The view of ${this.#service} was rejected: ${error.message}`);
         await this.#changed.until(() => this.#closed, spread + this.#retry.failed(error));
+        // A view without a snapshot needs no turn, because callers may be waiting for it.
+        while (this.#retry.allNodesFailed && this.#synced && !this.#closed && !this.#outage.takeTurn()) {
+          await this.#changed.until(() => this.#closed, between(0, MAX_TURN_POLL_MS));
+        }
       }
     }
   }
@@ -154,6 +161,7 @@ class View extends EventEmitter {
       const message = JSON.parse(data)[kind];
       this.#reconnectSpreadMs = message.reconnect_spread_millis || this.#reconnectSpreadMs;
       if (!this.#replica.apply(kind, message, id)) continue;
+      this.#outage.end(); // even if the data is stale
       this.#synced = true;
       this.#freshUntil = Number(message.header?.age_millis) > MAX_AGE_MS ? 0 : performance.now() + MAX_SILENCE_MS;
       if (this.#replica.expire() || kind !== 'bookmark') this.#publish();

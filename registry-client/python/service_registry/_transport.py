@@ -22,6 +22,7 @@ from ._model import Json, RegistryError
 MIN_TIMEOUT = 2.0  # short enough to try several nodes within a TTL
 MAX_TIMEOUT = 30.0
 MAX_BACKOFF = 4.0
+MIN_OUTAGE_FAILURES = 3  # a single URL may be a load balancer with several nodes
 WARN_AFTER = 5  # longer than a leader election
 WARN_INTERVAL = 60
 MAX_IDLE_CONNECTIONS = 4
@@ -54,12 +55,37 @@ def decode_error(node: SplitResult, status: int, body: bytes) -> RegistryError:
         return RegistryError("UNREACHABLE", f"{node.geturl()}: HTTP {status}, not a response of the registry")
 
 
+class Outage:
+    """The backoff that the views of a client share while every node fails.
+
+    It has no lock, which a fork could inherit. A race at worst adds a round of attempts, or delays one by a turn.
+    """
+
+    def __init__(self) -> None:
+        self._backoff = self._next_turn = 0.0
+
+    def begin(self) -> None:
+        self._backoff = self._backoff or 0.5
+
+    def end(self) -> None:
+        self._backoff = self._next_turn = 0.0
+
+    def take_turn(self) -> bool:
+        """Returns true if the caller may try the nodes. Turns are timed, so a hung attempt blocks no other view."""
+        if (now := time.monotonic()) < self._next_turn:
+            return False
+        self._next_turn = now + self._backoff * jitter.uniform(1, 1.5)
+        self._backoff = min(2 * self._backoff, MAX_BACKOFF)
+        return True
+
+
 class Transport:
     """The nodes, credentials and idle connections of one client. Thread-safe."""
 
     def __init__(self, nodes: list[SplitResult], token: Callable[[], str], tls: Callable[[], ssl.SSLContext | None]):
         self.nodes = jitter.sample(nodes, len(nodes))
         self.preferred = 0
+        self.outage = Outage()
         self._token = token
         self._tls = tls
         self._idle: dict[SplitResult, list[HTTPConnection]] = {node: [] for node in nodes}
@@ -122,6 +148,7 @@ class Transport:
             with suppress(OSError, ValueError):  # it may be closed, for which gevent raises ValueError
                 os.close(inherited.detach())  # sends nothing, so the parent's connection is unaffected
         self._idle = {node: [] for node in self.nodes}
+        self.outage.end()
 
 
 class Retry:
@@ -129,6 +156,7 @@ class Retry:
 
     def __init__(self, transport: Transport, task: str) -> None:
         self.failures = 0
+        self.all_nodes_failed = False  # as of the last failure
         self.timeout = self.min_timeout = MIN_TIMEOUT
         self.max_timeout = MAX_TIMEOUT
         self.max_backoff = MAX_BACKOFF
@@ -161,6 +189,7 @@ class Retry:
         self.timeout = max(self.min_timeout, 2 * (time.monotonic() - start))
 
     def succeeded(self) -> None:
+        self._transport.outage.end()
         if self.failures:
             self._transport.preferred = self._index
         if self._warned_at > -math.inf:
@@ -180,7 +209,11 @@ class Retry:
             log.warning("%s is failing, and is being retried: %s", self._task, error)
             self._warned_at = now
         rounds, rest = divmod(self.failures, len(self._transport.nodes))
-        if rest and error.transient and error.status != 429:
+        node_failed = error.transient and error.status != 429
+        self.all_nodes_failed = node_failed and not rest and self.failures >= MIN_OUTAGE_FAILURES
+        if self.all_nodes_failed:
+            self._transport.outage.begin()
+        if node_failed and rest:
             return jitter.uniform(0, 0.1)
         backoff = max(0.125 * 2.0 ** min(rounds, 10), error.retry_after)
         return min(backoff, self.max_backoff) * jitter.uniform(1, 1.5)

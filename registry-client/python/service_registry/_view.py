@@ -29,6 +29,7 @@ MAX_SILENCE = 15  # nodes send a message at least every five seconds
 MAX_AGE = 10  # a node whose data is older may be partitioned
 MAX_CATCH_UP = 1  # after a fork, the wait for current instances before inherited healthy ones are used
 MAX_FIRST_WAIT = 10
+MAX_TURN_POLL = 0.5  # random polls share the turns fairly, and spread the reconnects
 MIN_RESTART_INTERVAL = 1  # of a thread that keeps dying
 
 
@@ -222,6 +223,11 @@ class View(Resource):
                         return
                     with self._changed:
                         self._changed.wait_for(lambda: self._closed, delay)
+                        # A view for which callers may be waiting needs no turn.
+                        needs_turn = retry.all_nodes_failed and self._synced and deadline is None
+                        needs_turn = needs_turn and self._catch_up_by < time.monotonic()
+                        while needs_turn and self._watcher is watcher and not self._transport.outage.take_turn():
+                            self._changed.wait(jitter.uniform(0, MAX_TURN_POLL))
         except BaseException as error:
             if self._watcher is not watcher:
                 return  # such as a greenlet in the child of a fork, whose socket has been closed
@@ -268,6 +274,7 @@ class View(Resource):
             self._reconnect_spread = message.get("reconnect_spread_millis", 0) / 1000 or self._reconnect_spread
             if not self._replica.apply(kind, message, event.get("id", "")):
                 continue
+            self._transport.outage.end()  # even if the data is stale
             if changed := self._replica.expire() or kind != "bookmark":
                 self._balancer.replace(sorted(self._replica.instances.values(), key=lambda each: each.id))
             self._synced, self._updated_at = True, time.monotonic()

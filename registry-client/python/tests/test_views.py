@@ -1,5 +1,6 @@
 """Views and credentials in processes that fork, lose a thread or are denied."""
 
+import json
 import os
 import ssl
 import sys
@@ -11,7 +12,7 @@ import unittest
 from pathlib import Path
 from unittest.mock import patch
 
-from fixtures import RegistryTest, eventually
+from fixtures import HEADER, Handler, RegistryTest, Server, eventually
 from service_registry import Client, InstanceSpec, host_port
 from service_registry._credentials import Reloaded
 
@@ -45,6 +46,34 @@ class ViewTest(RegistryTest):
         view = self.view(OLD)
         with patch("os.getpid", return_value=os.getpid() + 1), patch("os.close", side_effect=ValueError):  # as gevent
             self.assertEqual(uris(view), [OLD])
+
+    def test_views_take_turns_during_an_outage_and_resume_together(self):
+        count, resumes, outage = 20, [], threading.Event()
+        failures = 2 * count + 6  # each view tries the two other nodes, and two rounds of three attempts follow
+        synced = f"event: synced\nid: 1\ndata: {json.dumps({'synced': {'header': HEADER}})}\n\n"
+
+        class Node(Handler):
+            def do_GET(self):
+                if "last-event-id" not in self.headers:
+                    self.respond(synced, length=1 << 20, connection="close")
+                    outage.wait(60)
+                    return
+                resumes.append(time.monotonic())
+                if len(resumes) <= failures:
+                    self.respond("", 503)
+                else:
+                    self.respond(synced, length=1 << 20)  # leaves the stream open
+
+        with patch.object(Server, "request_queue_size", count):
+            urls = [self.closing(Server(Node)).uri for _ in range(3)]
+        with Client(urls) as client:
+            views = [client.view("orders") for _ in range(count)]
+            for view in views:
+                view.wait()
+            outage.set()
+            # One turn for each view would take over a minute.
+            eventually(lambda: len(resumes) > failures and not any(view.stale for view in views))
+        self.assertGreater(resumes[failures] - resumes[2 * count], 0.5)
 
     def test_a_dead_thread_is_reported_and_restarted(self):
         def exit_once(view):
