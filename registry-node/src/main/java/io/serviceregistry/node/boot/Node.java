@@ -64,7 +64,12 @@ public final class Node {
      */
     void startComponents() throws IOException, PortInUseException {
         components.auth.start(config.tls().reloadEvery(), threads.certificates(), threads.issuer(), threads.audit());
-        RenewalTicker.start(components.replica.renewals(), config.lease().tick(), components.clock, threads.renewal());
+        RenewalTicker.start(
+                components.replica.renewals(),
+                config.lease().tick(),
+                components.quotas.clients().backlog()::isBehind,
+                components.clock,
+                threads.renewal());
         CompletableFuture<Void> member = CompletableFuture.runAsync(
                 this::startRaft, NodeThreads.threadPerTask(config.node().id() + "-start"));
         try {

@@ -5,18 +5,29 @@ import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
-/** Schedules the tick of a {@link RenewalBatcher} only while renewals are pending, at the same instants as a fixed-rate timer would. */
+/**
+ * Schedules the tick of a {@link RenewalBatcher} only while renewals are pending. Ticks are aligned to the wall clock, so that the batches of
+ * all nodes share log entries. A wrong clock only forfeits the saving.
+ */
 public final class RenewalTicker {
+    /** The shortest period while the node is behind with its clients, which wait for over a second anyway. */
+    static final Duration PERIOD_WHILE_BEHIND = Duration.ofMillis(250);
+
     private RenewalTicker() {}
 
     public static void start(
-            RenewalBatcher renewals, Duration period, Clock clock, ScheduledExecutorService scheduler) {
-        long periodNanos = period.toNanos();
-        long originNanos = clock.monotonicNanos();
+            RenewalBatcher renewals,
+            Duration period,
+            BooleanSupplier isBehind,
+            Clock clock,
+            ScheduledExecutorService scheduler) {
         renewals.onFirstWaiting(() -> {
-            long delayNanos = periodNanos - (clock.monotonicNanos() - originNanos) % periodNanos;
-            var unused = scheduler.schedule(renewals::tick, delayNanos, TimeUnit.NANOSECONDS);
+            long periodMillis =
+                    Math.max(period.toMillis(), isBehind.getAsBoolean() ? PERIOD_WHILE_BEHIND.toMillis() : 1);
+            long delayMillis = periodMillis - Math.floorMod(clock.wallMillis(), periodMillis);
+            var unused = scheduler.schedule(renewals::tick, delayMillis, TimeUnit.MILLISECONDS);
         });
     }
 }
