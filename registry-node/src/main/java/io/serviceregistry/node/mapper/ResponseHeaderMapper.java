@@ -4,6 +4,7 @@ import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogOrigin;
+import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -11,6 +12,7 @@ import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.proto.v1.NodeRole;
 import io.serviceregistry.proto.v1.ResponseHeader;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -66,6 +68,29 @@ public record ResponseHeaderMapper(ClusterTopology cluster, ConsensusView consen
     public ResponseHeader of(NodeStatusReport status) {
         return withState(header(status.nodeId(), status.role(), status.leaderId()), status.state())
                 .build();
+    }
+
+    /** Returns the version of the current member list. */
+    public long membersVersion() {
+        return membersVersion(cluster.members());
+    }
+
+    /** Returns a hash of the ids and gRPC addresses, which does not depend on their order and is never 0. */
+    public static long membersVersion(List<ClusterMember> members) {
+        long sum = 0;
+        for (ClusterMember member : members) {
+            sum += hash(hash(member.grpc().port(), member.id()), member.grpc().host());
+        }
+        return sum | 1;
+    }
+
+    /** {@link String#hashCode} collides for similar addresses, and its sum does not change if two members swap theirs. */
+    private static long hash(long seed, String text) {
+        long hash = seed;
+        for (int i = 0; i < text.length(); i++) {
+            hash = Long.rotateLeft(hash * 0x9E3779B97F4A7C15L + text.charAt(i), 29);
+        }
+        return Long.rotateLeft(hash * 0x9E3779B97F4A7C15L, 29);
     }
 
     private ResponseHeader.Builder localHeader() {

@@ -4,7 +4,7 @@ package io.serviceregistry.node.watch;
 public record BookmarkSharing(long groupId, long watchId) {
     public static final BookmarkSharing NONE = new BookmarkSharing(0, 0);
 
-    boolean isEnabled() {
+    public boolean isEnabled() {
         return groupId != 0;
     }
 }

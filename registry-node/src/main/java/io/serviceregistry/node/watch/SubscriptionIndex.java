@@ -13,27 +13,12 @@ import java.util.Set;
  * Not thread-safe.
  */
 final class SubscriptionIndex {
-    /** Number of subscription groups. One gets a bookmark each second, so this is an idle watch's bookmark interval in seconds. */
-    static final int BOOKMARK_GROUPS = 5;
-
-    private final List<Set<WatchSubscription>> groups = new ArrayList<>();
+    private final Set<WatchSubscription> all = new LinkedHashSet<>();
     private final Map<ServiceKey, Set<WatchSubscription>> byService = new HashMap<>();
     private final Map<String, Set<WatchSubscription>> byNamespace = new HashMap<>();
-    private int group;
-
-    /** Number of subscriptions added so far. Overflows on a long-running node. */
-    private int added;
-
-    SubscriptionIndex() {
-        for (int i = 0; i < BOOKMARK_GROUPS; i++) {
-            groups.add(new LinkedHashSet<>());
-        }
-    }
 
     void add(WatchSubscription subscription) {
-        BookmarkSharing sharing = subscription.sharing();
-        groups.get(Math.floorMod(sharing.isEnabled() ? sharing.groupId() : added++, BOOKMARK_GROUPS))
-                .add(subscription);
+        all.add(subscription);
         WatchFilter filter = subscription.filter();
         if (filter.services().isEmpty()) {
             byNamespace
@@ -47,7 +32,7 @@ final class SubscriptionIndex {
     }
 
     void remove(WatchSubscription subscription) {
-        groups.forEach(each -> each.remove(subscription));
+        all.remove(subscription);
         WatchFilter filter = subscription.filter();
         if (filter.services().isEmpty()) {
             remove(byNamespace, filter.namespace(), subscription);
@@ -64,7 +49,7 @@ final class SubscriptionIndex {
     }
 
     List<WatchSubscription> all() {
-        return groups.stream().flatMap(Set::stream).toList();
+        return List.copyOf(all);
     }
 
     /** Returns the subscriptions to a service, including those to its whole namespace. */
@@ -82,11 +67,5 @@ final class SubscriptionIndex {
 
     boolean isEmpty() {
         return byService.isEmpty() && byNamespace.isEmpty();
-    }
-
-    /** Returns the next group of subscriptions that is due for a bookmark, in round-robin order. */
-    List<WatchSubscription> nextBookmarkGroup() {
-        group = (group + 1) % BOOKMARK_GROUPS;
-        return List.copyOf(groups.get(group));
     }
 }

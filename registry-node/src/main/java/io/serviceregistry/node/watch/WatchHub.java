@@ -44,6 +44,7 @@ public final class WatchHub implements ChangeSubscriber {
     private final Executor pool;
     private final FairSlotPool<WatchSlotOwner> open;
     private final SubscriptionIndex subscriptions = new SubscriptionIndex();
+    private final BookmarkSender bookmarks;
     private final WatchCounters counts;
     /** Held while changes are appended or the subscriptions are accessed. */
     private final Lock marking = new ReentrantLock();
@@ -58,6 +59,10 @@ public final class WatchHub implements ChangeSubscriber {
     private final AtomicLong mirrorLag;
 
     private final boolean ofMirror;
+
+    /** The revision up to which all subscriptions have been notified. The change log is ahead of it while a change is appended. */
+    private volatile long markedRevision;
+
     private volatile long maxLag;
     private long authorizedRevision;
     private volatile @Nullable RuntimeException closeCause;
@@ -73,6 +78,7 @@ public final class WatchHub implements ChangeSubscriber {
         this.current = current;
         this.thread = thread;
         this.pool = pool;
+        this.bookmarks = new BookmarkSender(pool);
         this.open = new FairSlotPool<>(
                 limits.maxWatches(), displaced -> displaced.end(new TooManyWatchesException(limits.maxWatches())));
         this.counts = new WatchCounters();
@@ -87,6 +93,7 @@ public final class WatchHub implements ChangeSubscriber {
         this.current = current;
         this.thread = local.thread;
         this.pool = local.pool;
+        this.bookmarks = new BookmarkSender(pool);
         this.open = local.open;
         this.counts = local.counts;
         this.mirrorLag = local.mirrorLag;
@@ -123,6 +130,7 @@ public final class WatchHub implements ChangeSubscriber {
                     && isSmall(changes);
             if (inline) {
                 changes.forEach(this::append);
+                markedRevision = log.last();
             }
             return inline;
         } finally {
@@ -152,6 +160,7 @@ public final class WatchHub implements ChangeSubscriber {
             marking.lock();
             try {
                 task.run();
+                markedRevision = log.last();
             } finally {
                 tasks.decrementAndGet();
                 marking.unlock();
@@ -225,9 +234,14 @@ public final class WatchHub implements ChangeSubscriber {
             } else {
                 maxLag = Math.max(worst, mirrorLag.getAndSet(0));
             }
-            BookmarkSender.send(subscriptions.nextBookmarkGroup(), last, pool);
+            bookmarks.tick(last);
         });
         tickListeners.forEach(Runnable::run);
+    }
+
+    /** Returns the bookmarks of a caller's {@linkplain BookmarkSharing group} for another response to carry, or none if they are not due. */
+    public List<WatchMessage.Bookmark.Shared> takeBookmarks(String caller, long groupId) {
+        return bookmarks.take(caller, groupId, markedRevision);
     }
 
     /** Starts a watch, or throws {@link TooManyWatchesException} if the limit is reached and the caller has its fair share. */
@@ -276,7 +290,10 @@ public final class WatchHub implements ChangeSubscriber {
                 current,
                 pool,
                 counts,
-                onClose.andThen(done -> enqueue(() -> subscriptions.remove(done))));
+                onClose.andThen(done -> enqueue(() -> {
+                    subscriptions.remove(done);
+                    bookmarks.remove(done);
+                })));
     }
 
     /**
@@ -314,6 +331,7 @@ public final class WatchHub implements ChangeSubscriber {
             follow(subscription, resume.revision());
             subscription.bookmark(Math.max(resume.revision(), log.last())); // confirms that the watch has resumed
         }
+        bookmarks.add(subscription); // last, because a bookmark would skip the changes that are not marked yet
     }
 
     private void resync(WatchSubscription subscription, CatalogView view, Reason reason) {

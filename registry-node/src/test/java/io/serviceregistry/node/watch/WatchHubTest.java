@@ -60,7 +60,7 @@ class WatchHubTest {
     void sendsAnIdleWatchABookmarkEveryFiveSeconds() {
         watch();
         assertThat(sink.sent).hasExactlyElementsOfTypes(Snapshot.class, Synced.class);
-        tick(4 * SubscriptionIndex.BOOKMARK_GROUPS);
+        tick(4 * BookmarkSender.INTERVAL_TICKS);
         assertThat(sink.sent.subList(2, sink.sent.size()))
                 .hasSize(4)
                 .containsOnly(
@@ -104,7 +104,7 @@ class WatchHubTest {
         RecordingSink second = watchInGroup(7, 2);
         RecordingSink ofOtherGroup = watchInGroup(12, 3);
         change("orders/i-1");
-        tick(SubscriptionIndex.BOOKMARK_GROUPS);
+        tick(BookmarkSender.INTERVAL_TICKS);
         assertThat(first.sent)
                 .containsExactly(new Bookmark(from, from + 1, List.of(new Bookmark.Shared(2, 2, from, from + 1))));
         assertThat(second.sent).isEmpty();
@@ -120,7 +120,7 @@ class WatchHubTest {
         slowLast.ready = false;
         change("payments/i-2");
         slowLast.ready = true;
-        tick(SubscriptionIndex.BOOKMARK_GROUPS);
+        tick(BookmarkSender.INTERVAL_TICKS);
         long revision = view().image().revision();
         assertThat(idle.sent).endsWith(new Bookmark(revision, revision));
         assertThat(slowLast.sent).hasExactlyElementsOfTypes(WatchMessage.Changes.class, Bookmark.class);
@@ -134,7 +134,7 @@ class WatchHubTest {
         for (int id = 0; id < BookmarkSender.MAX_SHARED + 2; id++) {
             group.add(watchInGroup(7, id));
         }
-        tick(SubscriptionIndex.BOOKMARK_GROUPS);
+        tick(BookmarkSender.INTERVAL_TICKS);
         assertThat(group).filteredOn(member -> !member.sent.isEmpty()).hasSize(2);
     }
 
@@ -194,7 +194,7 @@ class WatchHubTest {
         tick(2 * WatchSubscription.STALLED_TICKS);
         assertThat(sink.end).isNull();
         sink.ready = true;
-        tick(SubscriptionIndex.BOOKMARK_GROUPS);
+        tick(BookmarkSender.INTERVAL_TICKS);
         assertThat(sink.sent.get(sink.sent.size() - 1)).isInstanceOf(Bookmark.class);
     }
 
@@ -225,7 +225,7 @@ class WatchHubTest {
         tick(1);
         assertThat(hub.maxLag()).isEqualTo(2);
         sink.ready = true;
-        tick(SubscriptionIndex.BOOKMARK_GROUPS);
+        tick(BookmarkSender.INTERVAL_TICKS);
         assertThat(hub.maxLag()).isZero();
     }
 
@@ -296,7 +296,7 @@ class WatchHubTest {
         assertThat(sent(Changes.class)).hasSize(1);
         assertThat(evaluations).as("instances looked at, before and after").hasValueLessThan(10);
         sink.capacity = Integer.MAX_VALUE;
-        tick(SubscriptionIndex.BOOKMARK_GROUPS);
+        tick(BookmarkSender.INTERVAL_TICKS);
         assertThat(sent(Changes.class)).flatMap(Changes::events).hasSize(instances + 1);
     }
 

@@ -171,7 +171,7 @@ final class WatchScenario {
 
     /** Checks the Converges guarantee: every watcher that keeps reading eventually has the latest state. */
     private void catchUp() {
-        for (int round = 0; round < 2 * SubscriptionIndex.BOOKMARK_GROUPS; round++) {
+        for (int round = 0; round < 2 * BookmarkSender.INTERVAL_TICKS; round++) {
             hub.tick();
             for (Watch watch : watches) {
                 watch.reader().grant(Integer.MAX_VALUE);

@@ -46,6 +46,9 @@ public final class NodeSelector {
     public interface HealthListener {
         default void onNodeResponse() {}
 
+        /** Called with the version of the member list that a response has carried. */
+        default void onMembersVersion(long version) {}
+
         /** Called when a node did not respond or reported that it cannot serve requests. */
         default void onNodeFailure() {}
     }
@@ -234,6 +237,13 @@ public final class NodeSelector {
             }
         }
         listener.onNodeResponse();
+    }
+
+    /** Records the version of the member list in a response, which is 0 if the node reports none. */
+    public void observeMembersVersion(long version) {
+        if (version != 0) {
+            listener.onMembersVersion(version);
+        }
     }
 
     /**

@@ -26,7 +26,6 @@ import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
-import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -36,6 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,23 +61,26 @@ public final class GrpcRenewalStreams implements RenewalStreams {
     private final NodeChannelPool channels;
     private final ConnectionGate gate;
     private final SerialScheduler scheduler;
-    private final BiConsumer<String, ResponseHeader> headers;
+    private final LongSupplier bookmarkGroup;
+    private final BiConsumer<String, KeepAliveResponse> onResponse;
     private final Map<String, NodeStream> streams = new HashMap<>();
     private final Set<ManagedChannel> monitored = new HashSet<>();
     private @Nullable LeaseRenewer renewer;
     private Runnable onUnavailable = () -> {};
     private @Nullable String lastError; // since the last renewal
 
-    /** Creates streams over {@code channels}. {@code headers} receives the node address and the header of every response. */
+    /** Creates streams over {@code channels}. {@code onResponse} receives every response that has a header, with its address. */
     public GrpcRenewalStreams(
             NodeChannelPool channels,
             ConnectionGate gate,
             SerialScheduler scheduler,
-            BiConsumer<String, ResponseHeader> headers) {
+            LongSupplier bookmarkGroup,
+            BiConsumer<String, KeepAliveResponse> onResponse) {
         this.channels = channels;
         this.gate = gate;
         this.scheduler = scheduler;
-        this.headers = headers;
+        this.bookmarkGroup = bookmarkGroup;
+        this.onResponse = onResponse;
     }
 
     /** Sets the receivers of renewal results and of {@link #onNodeUnavailable}. Must be called once, before anything is sent. */
@@ -104,6 +107,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
             stream.send(KeepAliveRequest.newBuilder()
                     .setCorrelationId(correlationId)
                     .addAllLeaseIds(leaseIds)
+                    .setBookmarkGroupId(bookmarkGroup.getAsLong())
                     .build());
         }
     }
@@ -282,7 +286,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         private void deliver(LeaseRenewer to, KeepAliveResponse response) {
             long id = response.getCorrelationId();
             if (response.hasHeader()) {
-                headers.accept(address, response.getHeader());
+                onResponse.accept(address, response);
             }
             if (isRenewal(response)) {
                 lastError = null;

@@ -39,6 +39,7 @@ public final class GrpcWatchStreams implements WatchStreams {
     private final SerialScheduler scheduler;
     private final Map<Long, WatchCall> callsById = new HashMap<>(); // the current call of each stream
     private long lastCallId;
+    private volatile long bookmarkGroup;
 
     public GrpcWatchStreams(NodeChannelPool channels, SerialScheduler scheduler) {
         this.connections = new WatchConnectionPool(channels);
@@ -50,6 +51,16 @@ public final class GrpcWatchStreams implements WatchStreams {
         NodeStream stream = new NodeStream(node, request, reader);
         stream.connect();
         return stream;
+    }
+
+    /** Returns the group whose bookmarks a renewal response may carry: that of the latest watch to start, or 0. Thread-safe. */
+    public long bookmarkGroup() {
+        return bookmarkGroup;
+    }
+
+    /** Delivers the bookmarks that a renewal response has carried. Thread-safe. */
+    public void onBookmarks(WatchBookmark message) {
+        scheduler.execute(() -> deliverShared(message));
     }
 
     private static MethodDescriptor<WatchRequest, WatchResponse> methodFor(WatchRequest request) {
@@ -186,7 +197,9 @@ public final class GrpcWatchStreams implements WatchStreams {
         public void onNext(WatchResponse response) {
             scheduler.execute(() -> {
                 if (stream.current == this && (received > 0 || !stream.moveIfOverLimit(this))) {
-                    received++;
+                    if (received++ == 0) {
+                        bookmarkGroup = group;
+                    }
                     stream.reader.onWatchResponse(response);
                     if (call != null) {
                         call.request(1);

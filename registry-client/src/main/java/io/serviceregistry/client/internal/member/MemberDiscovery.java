@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Polls the cluster's member list periodically and soon after a node failure, and updates the addresses of the node selector. Polling
- * starts after the first response from any node.
+ * starts after the first response from any node. A poll sends no request if renewals or bookmarks have confirmed the list since
+ * the last poll or failure.
  *
  * <p>A response with a lower log index than an earlier one is ignored, because a removed or partitioned node keeps reporting an outdated
  * list. It is accepted only if no newer one arrives for several minutes, in case the cluster was rolled back.
@@ -59,7 +60,8 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     private long plan; // id of the scheduled poll; polls with older ids are ignored
     private long plannedNanos;
     private long lastPollNanos;
-    private @Nullable ResponseHeader newest;
+    private volatile long reportedVersion; // since the last poll or failure; 0 for none
+    private volatile @Nullable ListMembersResponse newest;
     private long newestNanos;
 
     public MemberDiscovery(
@@ -95,7 +97,19 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     }
 
     @Override
+    public void onMembersVersion(long version) {
+        if (reportedVersion != version) {
+            reportedVersion = version;
+            ListMembersResponse list = newest;
+            if (list != null && list.getMembersVersion() != version) {
+                loop.execute(this::pollSooner);
+            }
+        }
+    }
+
+    @Override
     public void onNodeFailure() {
+        reportedVersion = 0;
         if (started) {
             loop.execute(this::pollSooner);
         }
@@ -129,6 +143,13 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
 
     private void requestMembers() {
         lastPollNanos = loop.nowNanos();
+        long version = reportedVersion;
+        reportedVersion = 0;
+        ListMembersResponse list = newest;
+        if (list != null && version != 0 && list.getMembersVersion() == version) {
+            applyMembers(list); // retries the addresses that are not verified yet
+            return;
+        }
         CompletableFuture<?> unused = source.members()
                 .whenComplete((response, failure) -> loop.execute(() -> {
                     if (failure != null) {
@@ -148,7 +169,8 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     }
 
     private boolean isAcceptable(ListMembersResponse response) {
-        ResponseHeader before = newest;
+        ListMembersResponse list = newest;
+        ResponseHeader before = list == null ? null : list.getHeader();
         boolean older = before != null
                 && ClusterIdentity.of(response.getHeader()).continues(ClusterIdentity.of(before))
                 && response.getHeader().getLogIndex() < before.getLogIndex()
@@ -157,7 +179,7 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     }
 
     private void applyMembers(ListMembersResponse response) {
-        newest = response.getHeader();
+        newest = response;
         newestNanos = loop.nowNanos();
         Map<String, String> members = new LinkedHashMap<>();
         for (Member member : response.getMembersList()) {
@@ -202,7 +224,8 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     }
 
     private boolean isOfCluster(ResponseHeader header) {
-        return newest != null && header.getClusterId().equals(newest.getClusterId());
+        ListMembersResponse list = newest;
+        return list != null && header.getClusterId().equals(list.getHeader().getClusterId());
     }
 
     private void updateRing() {

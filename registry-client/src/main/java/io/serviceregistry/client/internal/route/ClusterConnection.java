@@ -97,12 +97,18 @@ public final class ClusterConnection implements AutoCloseable {
                 requestIds,
                 shared.config().callDeadline(),
                 shared.config().attemptTimeout());
-        GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, dialer, scheduler, (node, header) -> {
-            selector.observeHeader(node, header);
-            selector.markHealthy(node);
-            selector.prefer(node);
-            registryTime.observe(header, true, scheduler.nowNanos());
-        });
+        GrpcWatchStreams grpcWatches = new GrpcWatchStreams(channels, shared.watcher());
+        var streams =
+                new GrpcRenewalStreams(channels, dialer, scheduler, grpcWatches::bookmarkGroup, (node, response) -> {
+                    selector.observeHeader(node, response.getHeader());
+                    selector.observeMembersVersion(response.getMembersVersion());
+                    selector.markHealthy(node);
+                    selector.prefer(node);
+                    registryTime.observe(response.getHeader(), true, scheduler.nowNanos());
+                    if (response.hasBookmarks()) {
+                        grpcWatches.onBookmarks(response.getBookmarks());
+                    }
+                });
         InstantSource wallClock = InstantSource.system();
         LeaseRenewer renewer =
                 new LeaseRenewer(scheduler, streams, selector::ringFromPreferred, RANDOM, shared.leases(), wallClock);
@@ -124,8 +130,7 @@ public final class ClusterConnection implements AutoCloseable {
         Backoff backoff = BACKGROUND_BACKOFF;
 
         registrations = new RegistrationDependencies(scheduler, calls, renewer, backoff, wallClock, shared.notifier());
-        var watchStreams = new CountingWatchStreams(
-                new SharedWatchStreams(new GrpcWatchStreams(channels, shared.watcher())), shared.streams());
+        var watchStreams = new CountingWatchStreams(new SharedWatchStreams(grpcWatches), shared.streams());
         watches = new WatchDependencies(
                 shared.watcher(),
                 watchStreams,

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReconnectingWatch {
 
-    /** Time without a response after which a watch stream is considered dead. Nodes send a message at least every five seconds. */
+    /** Time without a response after which a watch stream is considered dead. Nodes send a message at least every six seconds. */
     static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     /** Limit for the timeout of a new stream, which doubles if streams time out while they wait at overloaded nodes. */
@@ -370,6 +370,7 @@ public final class ReconnectingWatch {
                     lastResponseNanos);
         } else if (response.hasBookmark()) {
             env.nodes().observeHeader(node, response.getBookmark().getHeader());
+            env.nodes().observeMembersVersion(response.getBookmark().getMembersVersion());
             updateSpread(response.getBookmark().getReconnectSpreadMillis());
         }
         if (step instanceof WatchUpdate.Synced synced) {

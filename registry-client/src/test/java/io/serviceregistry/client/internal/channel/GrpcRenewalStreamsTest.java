@@ -39,7 +39,7 @@ class GrpcRenewalStreamsTest {
     private final NodeChannelPool channels = new NodeChannelPool(ring, callbacks::add, null, null, options -> {});
     private final ManualScheduler scheduler = new ManualScheduler();
     private final GrpcRenewalStreams streams =
-            new GrpcRenewalStreams(channels, ConnectionGate.OPEN, scheduler, (from, header) -> {});
+            new GrpcRenewalStreams(channels, ConnectionGate.OPEN, scheduler, () -> 0, (from, response) -> {});
     private final LeaseRenewer renewer =
             new LeaseRenewer(scheduler, streams, () -> ring, new SplittableRandom(ClientTestSeeds.seed()));
     private final RecordingRenewalListener listener = new RecordingRenewalListener(scheduler);

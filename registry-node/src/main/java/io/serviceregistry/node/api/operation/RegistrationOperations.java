@@ -48,8 +48,14 @@ public final class RegistrationOperations {
     /** The result of a successful instance update. */
     public record Updated(CommandPosition position, long modifiedRevision) {}
 
-    /** The result of a renewal request. Every lease that is not listed was renewed. {@code denied} is in ascending order. */
-    public record Renewed(CommandPosition position, CommandOutcome.Renewed exceptions, List<Long> denied) {}
+    /**
+     * The result of a renewal request. Every lease that is not listed was renewed.
+     *
+     * @param denied in ascending order
+     * @param caller the caller's name, or its address if it is anonymous
+     */
+    public record Renewed(
+            CommandPosition position, CommandOutcome.Renewed exceptions, List<Long> denied, String caller) {}
 
     private final ApiCommandSubmitter submissions;
     private final RenewalAuthorizer renewals;

@@ -54,7 +54,7 @@ record RenewalAuthorizer(LeaseRenewalSubmitter renewals, AdmissionControl admiss
                 .thenCompose(
                         result -> result.outcome().equals(CommandOutcome.rejected(RejectionReason.PERMISSION_CHANGED))
                                 ? reauthorize(ticket, leaseIds)
-                                : toRenewed(result, List.of()));
+                                : toRenewed(ticket, result, List.of()));
     }
 
     private static boolean allowsAll(CatalogView view, AdmittedRequest ticket, long[] leaseIds) {
@@ -83,7 +83,8 @@ record RenewalAuthorizer(LeaseRenewalSubmitter renewals, AdmissionControl admiss
             long[] allowed = Arrays.stream(leaseIds)
                     .filter(leaseId -> Collections.binarySearch(denied, leaseId) < 0)
                     .toArray();
-            return renewals.renew(allowed, RenewLeases.ANY_POLICY).thenCompose(result -> toRenewed(result, denied));
+            return renewals.renew(allowed, RenewLeases.ANY_POLICY)
+                    .thenCompose(result -> toRenewed(ticket, result, denied));
         });
     }
 
@@ -107,11 +108,12 @@ record RenewalAuthorizer(LeaseRenewalSubmitter renewals, AdmissionControl admiss
         return denied;
     }
 
-    private static CompletableFuture<Renewed> toRenewed(CommandResult result, List<Long> denied) {
+    private static CompletableFuture<Renewed> toRenewed(
+            AdmittedRequest ticket, CommandResult result, List<Long> denied) {
         return ApiCommandSubmitter.failIfRejected(CompletableFuture.completedFuture(result))
                 .thenApply(accepted -> {
                     if (accepted.outcome() instanceof CommandOutcome.Renewed renewed) {
-                        return new Renewed(accepted.position(), renewed, denied);
+                        return new Renewed(accepted.position(), renewed, denied, ticket.nameOrAddress());
                     }
                     throw RegistrationOperations.unexpected(accepted);
                 });

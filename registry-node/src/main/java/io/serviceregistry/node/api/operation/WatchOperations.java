@@ -24,11 +24,13 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.InstanceSelector;
 import io.serviceregistry.node.watch.WatchFilter;
 import io.serviceregistry.node.watch.WatchHub;
+import io.serviceregistry.node.watch.WatchMessage;
 import io.serviceregistry.node.watch.WatchSink;
 import io.serviceregistry.node.watch.WatchSlotOwner;
 import io.serviceregistry.node.watch.WatchStartPoint;
 import io.serviceregistry.node.watch.WatchStartPoint.Resume;
 import io.serviceregistry.node.watch.WatchSubscription;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -197,6 +199,11 @@ public final class WatchOperations {
                 .forEach(service -> explained.put(
                         service, SelectedInstances.of(view, new ServiceKey(filter.namespace(), service), criteria)));
         return explained;
+    }
+
+    /** See {@link WatchHub#takeBookmarks}. */
+    public List<WatchMessage.Bookmark.Shared> takeBookmarks(String caller, long groupId) {
+        return hub.takeBookmarks(caller, groupId);
     }
 
     /** Returns this node's current view and an upper bound on its age. */

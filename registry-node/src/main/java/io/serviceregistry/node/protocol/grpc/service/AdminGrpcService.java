@@ -113,6 +113,10 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
                     ListMembersResponse.Builder response =
                             ListMembersResponse.newBuilder().setHeader(headers.of(administration.self()));
                     members.forEach(member -> response.addMembers(member(member)));
+                    if (request.getWithoutStatus()) {
+                        response.setMembersVersion(ResponseHeaderMapper.membersVersion(
+                                members.stream().map(MemberReport::member).toList()));
+                    }
                     return response.build();
                 });
     }

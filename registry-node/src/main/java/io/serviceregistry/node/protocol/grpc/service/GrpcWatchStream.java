@@ -116,7 +116,7 @@ final class GrpcWatchStream implements FederatedWatchSink {
 
     @Override
     public void send(WatchMessage content) {
-        caller.onNext(mapper.response(content, query, source));
+        caller.onNext(mapper.response(content, query, source, sharing));
     }
 
     @Override

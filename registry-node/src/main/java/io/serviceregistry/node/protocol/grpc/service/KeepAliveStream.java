@@ -20,7 +20,9 @@ import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
+import io.serviceregistry.proto.v1.WatchBookmark;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +48,15 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
      */
     static final int REQUEST_BATCH = 16;
 
+    /** Supplies the bookmarks that a response carries. */
+    interface BookmarkSource {
+        Optional<WatchBookmark> take(String caller, long groupId);
+    }
+
     private final ServerCallStreamObserver<KeepAliveResponse> caller;
     private final RegistrationOperations registrations;
     private final ResponseHeaderMapper headers;
+    private final BookmarkSource bookmarks;
     private final OpenKeepAliveStreams all;
     private final ReconnectInterceptor.StreamClosing closing = ReconnectInterceptor.ofCurrentStream();
     private final Queue<CompletableFuture<KeepAliveResponse>> pending = new ArrayDeque<>();
@@ -61,10 +69,12 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
             ServerCallStreamObserver<KeepAliveResponse> caller,
             RegistrationOperations registrations,
             ResponseHeaderMapper headers,
+            BookmarkSource bookmarks,
             OpenKeepAliveStreams all) {
         this.caller = caller;
         this.registrations = registrations;
         this.headers = headers;
+        this.bookmarks = bookmarks;
         this.all = all;
     }
 
@@ -73,8 +83,9 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
             ServerCallStreamObserver<KeepAliveResponse> caller,
             RegistrationOperations registrations,
             ResponseHeaderMapper headers,
+            BookmarkSource bookmarks,
             OpenKeepAliveStreams all) {
-        KeepAliveStream stream = new KeepAliveStream(caller, registrations, headers, all);
+        KeepAliveStream stream = new KeepAliveStream(caller, registrations, headers, bookmarks, all);
         caller.disableAutoRequest();
         caller.setOnReadyHandler(stream::sendCompleted);
         caller.setOnCancelHandler(stream::close);
@@ -88,6 +99,7 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     public void onNext(KeepAliveRequest request) {
         // Do not retain the request: its unknown fields may take many megabytes.
         long correlationId = request.getCorrelationId();
+        long groupId = request.getBookmarkGroupId();
         long[] leaseIds = GrpcRequestMapper.leaseIds(request.getLeaseIdsList());
         CompletableFuture<Renewed> renewed;
         synchronized (this) {
@@ -108,8 +120,8 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
                 renewed = CompletableFuture.failedFuture(e);
             }
             if (renewed != null) {
-                CompletableFuture<KeepAliveResponse> response =
-                        renewed.handle((outcome, failure) -> response(correlationId, leaseIds, outcome, failure));
+                CompletableFuture<KeepAliveResponse> response = renewed.handle(
+                        (outcome, failure) -> response(correlationId, groupId, leaseIds, outcome, failure));
                 pending.add(response);
                 var unused = response.thenRun(this::sendCompleted);
             }
@@ -183,7 +195,7 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     }
 
     private KeepAliveResponse response(
-            long correlationId, long[] leaseIds, @Nullable Renewed renewed, @Nullable Throwable failure) {
+            long correlationId, long groupId, long[] leaseIds, @Nullable Renewed renewed, @Nullable Throwable failure) {
         KeepAliveResponse.Builder response = KeepAliveResponse.newBuilder().setCorrelationId(correlationId);
         if (renewed == null) {
             Throwable thrown = failure == null ? new IllegalStateException("neither renewed nor failed") : failure;
@@ -195,7 +207,11 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
             }
             return response.setError(reason).build();
         }
+        if (groupId != 0) {
+            bookmarks.take(renewed.caller(), groupId).ifPresent(response::setBookmarks);
+        }
         return response.setHeader(headers.of(renewed.position()))
+                .setMembersVersion(headers.membersVersion())
                 .addAllExceptions(RenewalMapper.exceptions(leaseIds, renewed))
                 .build();
     }

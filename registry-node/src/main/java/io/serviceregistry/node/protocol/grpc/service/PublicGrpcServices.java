@@ -35,7 +35,7 @@ public final class PublicGrpcServices {
         LookupResultCache selections = new LookupResultCache(instances);
         WatchResponseMapper watched = new WatchResponseMapper(headers, instances, operations.watches());
         return List.of(
-                new RegistrationGrpcService(operations.registrations(), admission, headers),
+                new RegistrationGrpcService(operations.registrations(), admission, headers, watched::takeBookmarks),
                 new BackupImportGrpcService(
                         new ProtocolInstanceImporter(operations, importValidator, largeResponses), headers),
                 new DiscoveryGrpcService(

@@ -24,14 +24,19 @@ import io.serviceregistry.proto.v1.UpdateResponse;
 public final class RegistrationGrpcService extends RegistrationServiceGrpc.RegistrationServiceImplBase {
     private final RegistrationOperations registrations;
     private final ResponseHeaderMapper headers;
+    private final KeepAliveStream.BookmarkSource bookmarks;
     private final OpenKeepAliveStreams streams = new OpenKeepAliveStreams();
 
     /** Creates the service. Its renewal streams are closed when {@code admission} stops. */
-    public RegistrationGrpcService(
-            RegistrationOperations registrations, AdmissionControl admission, ResponseHeaderMapper headers) {
+    RegistrationGrpcService(
+            RegistrationOperations registrations,
+            AdmissionControl admission,
+            ResponseHeaderMapper headers,
+            KeepAliveStream.BookmarkSource bookmarks) {
         this.registrations = registrations;
         admission.whenStopping(() -> streams.closeAll(AdmissionControl.stopping()));
         this.headers = headers;
+        this.bookmarks = bookmarks;
     }
 
     @Override
@@ -66,7 +71,7 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
     @Override
     public StreamObserver<KeepAliveRequest> keepAlive(StreamObserver<KeepAliveResponse> observer) {
         return KeepAliveStream.open(
-                (ServerCallStreamObserver<KeepAliveResponse>) observer, registrations, headers, streams);
+                (ServerCallStreamObserver<KeepAliveResponse>) observer, registrations, headers, bookmarks, streams);
     }
 
     @Override

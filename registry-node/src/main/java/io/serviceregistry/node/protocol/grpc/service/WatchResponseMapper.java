@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.mapper.ProtoEnumMapper;
 import io.serviceregistry.node.mapper.ResponseHeaderMapper;
+import io.serviceregistry.node.watch.BookmarkSharing;
 import io.serviceregistry.node.watch.WatchEvent;
 import io.serviceregistry.node.watch.WatchMessage;
 import io.serviceregistry.proto.door.v1.EncodedWatchChanges;
@@ -17,12 +18,16 @@ import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
 import io.serviceregistry.proto.door.v1.EncodedWatchSnapshot;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.ResyncReason;
+import io.serviceregistry.proto.v1.SharedBookmark;
+import io.serviceregistry.proto.v1.SharedBookmarks;
 import io.serviceregistry.proto.v1.WatchBookmark;
 import io.serviceregistry.proto.v1.WatchEventKind;
 import io.serviceregistry.proto.v1.WatchResync;
 import io.serviceregistry.proto.v1.WatchSynced;
 import io.serviceregistry.proto.v1.WatchedService;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -72,7 +77,7 @@ record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache e
         return new AuthorizedReadView(view, now.ageMillis(), now.permissions(), now.origin());
     }
 
-    EncodedWatchResponse response(WatchMessage content, WatchParameters query, Source source) {
+    EncodedWatchResponse response(WatchMessage content, WatchParameters query, Source source, BookmarkSharing sharing) {
         EncodedWatchResponse.Builder response = EncodedWatchResponse.newBuilder();
         if (content instanceof WatchMessage.Changes changes) {
             response.setChanges(changes(changes, source));
@@ -81,24 +86,41 @@ record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache e
         } else if (content instanceof WatchMessage.Synced synced) {
             response.setSynced(synced(synced, query, source));
         } else if (content instanceof WatchMessage.Bookmark bookmark) {
-            response.setBookmark(WatchBookmark.newBuilder()
-                    .setHeader(source.bookmarkHeader().get())
+            WatchBookmark.Builder mapped = bookmark(
+                            bookmark.shared(), source.bookmarkHeader().get())
                     // A mirror's change log lacks the changes that its remote has coalesced.
                     .setFromRevision(source.remoteName().isEmpty() ? bookmark.fromRevision() : 0)
-                    .setRevision(bookmark.revision())
-                    .setReconnectSpreadMillis(watches.reconnectSpreadMillis()));
-            bookmark.shared()
-                    .forEach(other -> response.getBookmarkBuilder()
-                            .getSharedBuilder()
-                            .addBookmarksBuilder()
-                            .setWatchId(other.watchId())
-                            .setMessagesSent(other.messagesSent())
-                            .setFromRevision(other.fromRevision())
-                            .setRevision(other.revision()));
+                    .setRevision(bookmark.revision());
+            response.setBookmark(sharing.isEnabled() ? mapped.setMembersVersion(headers.membersVersion()) : mapped);
         } else if (content instanceof WatchMessage.Resync resync) {
             response.setResync(WatchResync.newBuilder().setReason(ProtoEnumMapper.of(RESYNCS, resync.reason())));
         }
         return response.build();
+    }
+
+    /** Takes the bookmarks of a caller's idle watches for a renewal response. Returns empty if none is due. */
+    Optional<WatchBookmark> takeBookmarks(String caller, long groupId) {
+        List<WatchMessage.Bookmark.Shared> shared = watches.takeBookmarks(caller, groupId);
+        return shared.isEmpty()
+                ? Optional.empty()
+                : Optional.of(bookmark(shared, headers.of(watches.now())).build());
+    }
+
+    private WatchBookmark.Builder bookmark(List<WatchMessage.Bookmark.Shared> shared, ResponseHeader header) {
+        WatchBookmark.Builder mapped =
+                WatchBookmark.newBuilder().setHeader(header).setReconnectSpreadMillis(watches.reconnectSpreadMillis());
+        if (shared.isEmpty()) {
+            return mapped;
+        }
+        SharedBookmarks.Builder others = SharedBookmarks.newBuilder();
+        for (WatchMessage.Bookmark.Shared other : shared) {
+            others.addBookmarks(SharedBookmark.newBuilder()
+                    .setWatchId(other.watchId())
+                    .setMessagesSent(other.messagesSent())
+                    .setFromRevision(other.fromRevision())
+                    .setRevision(other.revision()));
+        }
+        return mapped.setShared(others);
     }
 
     private EncodedWatchChanges changes(WatchMessage.Changes changes, Source source) {

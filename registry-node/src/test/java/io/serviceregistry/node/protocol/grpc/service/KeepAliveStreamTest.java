@@ -27,6 +27,7 @@ import io.serviceregistry.proto.v1.RenewalStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -214,6 +215,7 @@ class KeepAliveStreamTest {
                 by,
                 registrations,
                 new ResponseHeaderMapper(GrpcApiFixture.CLUSTER, FixedConsensusView.leader("n1"), () -> 0),
+                (name, group) -> Optional.empty(),
                 streams);
     }
 
