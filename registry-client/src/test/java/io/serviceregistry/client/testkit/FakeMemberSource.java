@@ -27,10 +27,11 @@ public final class FakeMemberSource implements ClusterMemberLister {
         this.scheduler = scheduler;
     }
 
-    /** Sets the member list and its log index. Each member is given as "id=address". */
+    /** Sets the member list and its log index, which is also its version. Each member is given as "id=address". */
     public void setMembers(long logIndex, String... members) {
-        ListMembersResponse.Builder builder =
-                ListMembersResponse.newBuilder().setHeader(TestResponses.follower("n1", "n1", "", logIndex));
+        ListMembersResponse.Builder builder = ListMembersResponse.newBuilder()
+                .setMembersVersion(logIndex)
+                .setHeader(TestResponses.follower("n1", "n1", "", logIndex));
         for (String member : members) {
             String[] parts = member.split("=", 2);
             builder.addMembers(Member.newBuilder().setNodeId(parts[0]).setGrpcAddress(parts[1]));

@@ -2,6 +2,7 @@ package io.serviceregistry.client.testkit;
 
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.internal.lease.RenewalStreams;
 import java.time.Duration;
@@ -46,6 +47,7 @@ public final class FakeRenewalStreams implements RenewalStreams {
     private final List<String> resets = new ArrayList<>();
     private final Set<String> idle = new HashSet<>();
     private int idleOpenings;
+    private ConnectionGate gate = ConnectionGate.OPEN;
     private Function<Long, RenewalStatus> outcomes = leaseId -> RenewalStatus.RENEWED;
     private @Nullable LeaseRenewer renewer;
 
@@ -56,6 +58,16 @@ public final class FakeRenewalStreams implements RenewalStreams {
     /** Sets the receiver of renewal results. */
     public void deliverTo(LeaseRenewer renewer) {
         this.renewer = renewer;
+    }
+
+    /** Makes renewals wait at the gate. */
+    public void waitAt(ConnectionGate gate) {
+        this.gate = gate;
+    }
+
+    @Override
+    public boolean awaitConnection(String node, ConnectionGate.Waiter waiter) {
+        return gate.await(RenewalStreams.addressOf(node), waiter);
     }
 
     /** Sets how a node handles later requests. */

@@ -11,13 +11,15 @@ import java.util.concurrent.TimeUnit;
  */
 final class AttemptTimeouts {
     /** Time for which one slow call affects later ones. Fast calls do not end it, because reads stay fast on slow disks. */
-    private static final long SLOW_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(15);
+    static final long SLOW_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private static final int DOUBLINGS_WHILE_SLOW = 2;
 
+    private final ConnectionGate gate;
     private volatile long slowUntilNanos;
 
-    AttemptTimeouts(long nowNanos) {
+    AttemptTimeouts(ConnectionGate gate, long nowNanos) {
+        this.gate = gate;
         slowUntilNanos = nowNanos;
     }
 
@@ -27,7 +29,7 @@ final class AttemptTimeouts {
     }
 
     boolean isSlow(long nowNanos) {
-        return nowNanos - slowUntilNanos < 0;
+        return nowNanos - slowUntilNanos < 0 || gate.areNodesSlow();
     }
 
     /** Returns the timeout of a call's next attempt. It grows to at most half of the call, which leaves time for another node. */

@@ -90,7 +90,7 @@ public final class CallExecutor implements AutoCloseable {
         this.executor = executor;
         this.backoff = backoff;
         this.budget = new RetryBudget(scheduler.nowNanos());
-        this.timeouts = new AttemptTimeouts(scheduler.nowNanos());
+        this.timeouts = new AttemptTimeouts(gate, scheduler.nowNanos());
         this.writes = new WriteRate(scheduler.nowNanos());
         this.registryTime = registryTime;
     }

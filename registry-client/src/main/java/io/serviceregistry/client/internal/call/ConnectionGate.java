@@ -13,8 +13,12 @@ public interface ConnectionGate {
         /** Returns the longest delay of the next dial while all nodes fail, given the number of failures so far. */
         long redialNanos(int failures);
 
-        /** Returns how long a handshake may take before another node is dialed too. {@code outage} is true if all nodes have failed. */
-        long handshakeNanos(boolean outage);
+        /**
+         * Returns how long a handshake may take before another node is dialed too.
+         *
+         * @param restarting true if the hosts of all nodes have refused connections, so that a node which listens has just started
+         */
+        long handshakeNanos(boolean restarting);
 
         /** Called for each dial that fails or times out. */
         default void onDialFailed(String address, AttemptFailure failure) {}
@@ -25,12 +29,15 @@ public interface ConnectionGate {
         /**
          * Ends the wait. The waiter makes its attempt without passing the gate again, so that its backoff applies if the node closes each
          * connection.
-         *
-         * @param slow true if the nodes are probably starting or overloaded, so that another one would respond no sooner
          */
-        void onConnected(String address, boolean slow);
+        void onConnected(String address);
     }
 
     /** Returns false if an attempt at the address may proceed now. Otherwise the waiter waits for a connection to any node. */
     boolean await(String address, Waiter waiter);
+
+    /** Returns true if the latest connection has shown that the nodes are starting or overloaded, so that another would respond no sooner. */
+    default boolean areNodesSlow() {
+        return false;
+    }
 }

@@ -3,6 +3,7 @@ package io.serviceregistry.client.internal.call;
 import io.grpc.Status;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,11 +46,13 @@ public final class NodeDialer implements ConnectionGate {
     private final Set<Waiter> waiters = new LinkedHashSet<>();
     private final Map<String, Dial> dials = new HashMap<>();
     private final Set<String> failed = new HashSet<>();
+    private final Set<String> stopped = new HashSet<>(); // the failed nodes whose hosts are reachable
     private @Nullable Dial awaited; // the latest dial, until it fails or times out
     private @Nullable Failure lastFailure;
     private int failures;
     private int nextIndex;
     private @Nullable Long plannedNanos;
+    private volatile long slowUntilNanos;
 
     private record Dial(String address, CompletableFuture<?> handshake, long startNanos) {}
 
@@ -60,7 +63,7 @@ public final class NodeDialer implements ConnectionGate {
      * Creates an idle dialer.
      *
      * @param connect starts a handshake, which fails with an {@link AttemptFailure} and can be cancelled
-     * @param attemptTimeout limits the timeout of a handshake until all nodes have failed
+     * @param attemptTimeout limits the timeout of a handshake unless all nodes restart
      */
     public NodeDialer(
             NodeSelector selector,
@@ -73,6 +76,7 @@ public final class NodeDialer implements ConnectionGate {
         this.loop = new RecoveringScheduler(scheduler, this::recover);
         this.random = random;
         this.attemptNanos = attemptTimeout.toNanos();
+        this.slowUntilNanos = scheduler.nowNanos();
     }
 
     @Override
@@ -82,6 +86,11 @@ public final class NodeDialer implements ConnectionGate {
         }
         loop.execute(() -> add(address, waiter));
         return true;
+    }
+
+    @Override
+    public boolean areNodesSlow() {
+        return loop.nowNanos() - slowUntilNanos < 0;
     }
 
     /** Resumes the waiters on a connection that was established elsewhere, for example by a call to a specific node. */
@@ -115,7 +124,9 @@ public final class NodeDialer implements ConnectionGate {
     private void startRound(String address) {
         failed.retainAll(dials.keySet()); // their handshakes have timed out
         lastFailure = failed.isEmpty() ? null : lastFailure;
-        selector.takeFailedConnection().ifPresent(failed::add);
+        stopped.clear();
+        selector.takeFailedConnection().ifPresent(stopped::add);
+        failed.addAll(stopped);
         failures = failed.size();
         nextIndex = selector.ring().indexOf(address);
     }
@@ -144,7 +155,7 @@ public final class NodeDialer implements ConnectionGate {
         int nodes = selector.ring().size();
         if (awaited != null) {
             // Up to half of the nodes may hang while the others have a quorum, and they share the time.
-            long timeoutNanos = isOutage()
+            long timeoutNanos = isRestart()
                     ? waiter.handshakeNanos(true) / Math.max(1, nodes / 2)
                     : Math.min(attemptNanos, waiter.handshakeNanos(false));
             return timeoutNanos - (loop.nowNanos() - awaited.startNanos());
@@ -158,6 +169,11 @@ public final class NodeDialer implements ConnectionGate {
 
     private boolean isOutage() {
         return lastFailure != null && failed.containsAll(selector.ring());
+    }
+
+    /** Other errors may come from the client's own network, and a single address may be a proxy. The cluster then keeps expiring leases. */
+    private boolean isRestart() {
+        return stopped.size() > 1 && stopped.containsAll(selector.ring());
     }
 
     /** Returns the next node without a handshake in progress, preferably one that has not failed. */
@@ -203,6 +219,10 @@ public final class NodeDialer implements ConnectionGate {
         awaited = dial.equals(awaited) ? null : awaited;
         failed.add(address);
         failures++;
+        if (failure.getCause() instanceof ConnectException cause
+                && String.valueOf(cause.getMessage()).contains("refused")) {
+            stopped.add(address);
+        }
         lastFailure = new Failure(address, failure, loop.nowNanos(), (1 + random.nextDouble()) / 2);
         if (GrpcExceptionMapper.isNotARegistryNode(failure)) {
             selector.markWrongAddress(address);
@@ -220,11 +240,14 @@ public final class NodeDialer implements ConnectionGate {
 
     private void resume(String address) {
         Dial winner = dials.remove(address);
-        boolean slow = isOutage() || (winner != null && !winner.equals(awaited));
+        if (isRestart() || dials.size() > selector.ring().size() / 2 || (winner != null && !winner.equals(awaited))) {
+            slowUntilNanos = loop.nowNanos() + AttemptTimeouts.SLOW_PERIOD_NANOS;
+        }
+        stopped.clear();
         dials.values().forEach(dial -> dial.handshake().cancel(false)); // saves their nodes the handshakes
         dials.clear();
         awaited = null;
-        waiters.forEach(waiter -> waiter.onConnected(address, slow));
+        waiters.forEach(waiter -> waiter.onConnected(address));
         waiters.clear();
     }
 

@@ -9,6 +9,7 @@ import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.tls.TlsFailure;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -114,10 +115,10 @@ final class RetryingCall<Q, R> {
         }
     }
 
-    /** The wait for a connection. Each failed dial counts as an attempt that was not sent. */
+    /** The wait for a connection. The dials of its first round count as attempts that were not sent, and all later ones as one retry. */
     private final class ConnectionWait implements ConnectionGate.Waiter {
-        private String address;
-        private @Nullable AttemptFailure lastFailure;
+        private final String address;
+        private volatile Map.@Nullable Entry<String, AttemptFailure> lastFailure;
         private int failedDials; // confined to the dialer's thread
 
         ConnectionWait(String address) {
@@ -131,47 +132,56 @@ final class RetryingCall<Q, R> {
 
         @Override
         public long redialNanos(int dialFailures) {
-            return caller.backoff.boundNanos(1 + failedDials);
+            return caller.backoff.boundNanos(dialFailures);
         }
 
         @Override
-        public long handshakeNanos(boolean outage) {
-            return caller.timeouts.nanos(limits, outage ? 1 : 0, caller.nowNanos());
+        public long handshakeNanos(boolean restarting) {
+            return caller.timeouts.nanos(limits, restarting ? 1 : 0, caller.nowNanos());
         }
 
         @Override
         public void onDialFailed(String dialed, AttemptFailure failure) {
-            failedDials++;
-            run(() -> recordFailure(dialed, failure));
+            lastFailure = Map.entry(dialed, failure);
+            int round =
+                    Math.max(MAX_ATTEMPTS_AT_ONE_NODE, caller.selector.ring().size());
+            if (++failedDials <= round) {
+                run(() -> recordFailure(dialed, failure));
+            }
+            if (failedDials == round) {
+                long now = caller.nowNanos();
+                if (now + caller.budget.reserve(now) - limits.deadlineAtNanos() >= 0) {
+                    caller.budget.refund();
+                    onDeadline();
+                }
+            }
         }
 
         @Override
-        public void onConnected(String connected, boolean slow) {
-            if (slow) {
-                caller.timeouts.onSlowCall(caller.nowNanos());
-            }
+        public void onConnected(String connected) {
+
             run(() -> {
-                connectionWait = null;
-                retryScheduled = false;
-                tried.add(connected);
-                attemptAt(connected);
+                if (caller.nowNanos() - limits.deadlineAtNanos() < 0) {
+                    connectionWait = null;
+                    retryScheduled = false;
+                    tried.add(connected);
+                    attemptAt(connected);
+                }
             });
         }
 
         void onDeadline() {
             run(() -> {
-                AttemptFailure failure = lastFailure;
-                if (failure == null) {
-                    failure = new AttemptFailure(Status.DEADLINE_EXCEEDED, null, false);
-                    recordFailure(address, failure);
+                var last = lastFailure;
+                if (last == null) {
+                    last = Map.entry(address, new AttemptFailure(Status.DEADLINE_EXCEEDED, null, false));
+                    recordFailure(address, last.getValue());
                 }
-                failCall(asException(address, failure, caller.nowNanos()));
+                failCall(asException(last.getKey(), last.getValue(), caller.nowNanos()));
             });
         }
 
         private void recordFailure(String dialed, AttemptFailure failure) {
-            address = dialed;
-            lastFailure = failure;
             tried.add(dialed);
             counts.recordAttempt(failures > 0);
             failed(new Attempt(dialed, CompletableFuture.failedFuture(failure), 0, 0), failure);

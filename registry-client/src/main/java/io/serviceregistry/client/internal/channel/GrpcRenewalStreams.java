@@ -94,10 +94,17 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         onUnavailable.run();
     }
 
-    /** An open stream does not wait, because it outlives the GOAWAY of its connection. */
+    /** Does not wait while a stream works, which it may after a GOAWAY even if new connections fail. */
     @Override
     public boolean awaitConnection(String node, ConnectionGate.Waiter waiter) {
-        return !streams.containsKey(node) && gate.await(RenewalStreams.addressOf(node), waiter);
+        return !streams.containsKey(node)
+                && streams.values().stream().noneMatch(stream -> stream.hasResponse)
+                && gate.await(RenewalStreams.addressOf(node), waiter);
+    }
+
+    @Override
+    public boolean areNodesSlow() {
+        return gate.areNodesSlow();
     }
 
     @Override

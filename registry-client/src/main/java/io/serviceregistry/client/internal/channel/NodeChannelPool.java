@@ -295,6 +295,8 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
      */
     public synchronized void certificateChanged() {
         openChannels().forEach(ManagedChannel::enterIdle);
+        channels.forEach(
+                (address, shared) -> shared.channel().getState(handshakes.containsKey(address))); // repeats a dial
         certificateChanges.incrementAndGet();
     }
 

@@ -357,10 +357,8 @@ public final class LeaseRenewer {
         }
     }
 
-    private void resume(List<TrackedLease> waiting, String node, int turn, boolean slow) {
-        if (slow) {
-            timeouts.onResponse(TrackedLease.MAX_ATTEMPT_NANOS);
-        }
+    private void resume(List<TrackedLease> waiting, String node, int turn) {
+
         nodes.select(node);
         startAttempt(waiting, node, turn);
         scheduleTick();
@@ -368,11 +366,12 @@ public final class LeaseRenewer {
 
     private void startAttempt(List<TrackedLease> requested, String node, int turn) {
         long now = loop.nowNanos();
+        boolean slow = streams.areNodesSlow();
         long timeout = Long.MAX_VALUE;
         List<Long> ids = new ArrayList<>(requested.size());
         for (TrackedLease lease : requested) {
             ids.add(lease.id);
-            timeout = Math.min(timeout, timeouts.attemptNanos(lease));
+            timeout = Math.min(timeout, timeouts.attemptNanos(lease, slow));
         }
         RenewalAttempt attempt = new RenewalAttempt(++lastCorrelationId, node, requested, turn, now, now + timeout);
         for (TrackedLease lease : requested) {

@@ -45,6 +45,10 @@ final class RenewalStreamPool {
         return streams.awaitConnection(node, waiter);
     }
 
+    boolean areNodesSlow() {
+        return streams.areNodesSlow();
+    }
+
     /** Sends a request, and opens the stream if needed. Logs an exception, after which the attempt times out normally. */
     void send(String node, long correlationId, List<Long> leaseIds) {
         open.add(node);

@@ -25,6 +25,11 @@ public interface RenewalStreams {
         return false;
     }
 
+    /** See {@link ConnectionGate#areNodesSlow}. */
+    default boolean areNodesSlow() {
+        return false;
+    }
+
     /** Sends a renewal request on the stream to a node, and opens the stream if needed. Never blocks. */
     void send(String node, long correlationId, List<Long> leaseIds);
 

@@ -30,10 +30,10 @@ final class RenewalTimeouts {
     }
 
     /** Returns the time without a response after which a lease's renewal is also sent to the next node. */
-    long attemptNanos(TrackedLease lease) {
+    long attemptNanos(TrackedLease lease, boolean nodesAreSlow) {
         long shortest = lease.attemptNanos();
         return lease.listener.isLossFinal()
                 ? shortest
-                : Math.max(shortest, Math.min(MAX_GROWTH * shortest, 2 * latencyNanos));
+                : Math.max(shortest, Math.min(MAX_GROWTH * shortest, nodesAreSlow ? Long.MAX_VALUE : 2 * latencyNanos));
     }
 }

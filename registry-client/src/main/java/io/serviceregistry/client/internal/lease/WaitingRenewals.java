@@ -23,7 +23,7 @@ final class WaitingRenewals implements ConnectionGate.Waiter {
 
     /** Sends renewals over the new connection. */
     interface Sender {
-        void send(List<TrackedLease> leases, String node, int turn, boolean slow);
+        void send(List<TrackedLease> leases, String node, int turn);
     }
 
     private final RecoveringScheduler loop;
@@ -57,8 +57,8 @@ final class WaitingRenewals implements ConnectionGate.Waiter {
     }
 
     @Override
-    public long handshakeNanos(boolean outage) {
-        return shortest(outage ? ATTEMPTS_PER_STARTING_NODE : 1, 1);
+    public long handshakeNanos(boolean restarting) {
+        return shortest(restarting ? ATTEMPTS_PER_STARTING_NODE : 1, 1);
     }
 
     @Override
@@ -70,14 +70,14 @@ final class WaitingRenewals implements ConnectionGate.Waiter {
     }
 
     @Override
-    public void onConnected(String address, boolean slow) {
+    public void onConnected(String address) {
         List<TrackedLease> due = isWaiting() ? List.copyOf(leases) : List.of();
         int dueTurn = turn;
         leases.clear();
         turn = 0;
         for (int from = 0; from < due.size(); from += LeaseRenewer.MAX_LEASES_PER_REQUEST) {
             var part = due.subList(from, Math.min(due.size(), from + LeaseRenewer.MAX_LEASES_PER_REQUEST));
-            loop.runStep(() -> sender.send(part, address, dueTurn, slow));
+            loop.runStep(() -> sender.send(part, address, dueTurn));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.member;
 
+import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.call.NodeSelector;
@@ -250,9 +251,19 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
 
     /** A poll that waits for a connection, and then lets the renewals and watches go first. */
     private final class WaitingPoll implements ConnectionGate.Waiter {
+        private boolean failed;
+
         @Override
         public boolean isWaiting() {
-            return !stopped;
+            return !stopped && !failed;
+        }
+
+        @Override
+        public void onUnreachable(String address, AttemptFailure failure) {
+            if (isWaiting()) {
+                failed = true;
+                loop.runStep(MemberDiscovery.this::finishPoll);
+            }
         }
 
         @Override
@@ -261,14 +272,14 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
         }
 
         @Override
-        public long handshakeNanos(boolean outage) {
+        public long handshakeNanos(boolean restarting) {
             return MIN_INTERVAL_NANOS;
         }
 
         @Override
-        public void onConnected(String address, boolean slow) {
+        public void onConnected(String address) {
             loop.schedule(MAX_DELAY_NANOS, () -> {
-                if (!stopped) {
+                if (isWaiting()) {
                     requestMembers();
                 }
             });

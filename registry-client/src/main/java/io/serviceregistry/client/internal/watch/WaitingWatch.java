@@ -22,7 +22,7 @@ record WaitingWatch(
         Consumer<String> openStream)
         implements ConnectionGate.Waiter {
     /** As long as a new watch needs to leave a connected node that hangs. */
-    private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_750);
+    private static final long HANDSHAKE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     @Override
     public boolean isWaiting() {
@@ -35,8 +35,8 @@ record WaitingWatch(
     }
 
     @Override
-    public long handshakeNanos(boolean outage) {
-        return outage ? ReconnectingWatch.IDLE_TIMEOUT_NANOS : HANDSHAKE_NANOS;
+    public long handshakeNanos(boolean restarting) {
+        return restarting ? ReconnectingWatch.IDLE_TIMEOUT_NANOS : HANDSHAKE_NANOS;
     }
 
     @Override
@@ -45,7 +45,7 @@ record WaitingWatch(
     }
 
     @Override
-    public void onConnected(String address, boolean slow) {
+    public void onConnected(String address) {
         runIfWaiting(() -> openStream.accept(address));
     }
 

@@ -6,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
-import io.serviceregistry.client.internal.call.ConnectionGate;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.testkit.ClientTestSeeds;
 import io.serviceregistry.client.testkit.ManualScheduler;
 import io.serviceregistry.client.testkit.RecordingRenewalListener;
 import io.serviceregistry.client.testkit.ScriptedNode;
+import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
+import io.serviceregistry.proto.v1.KeepAliveResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -38,8 +39,9 @@ class GrpcRenewalStreamsTest {
     private final Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
     private final NodeChannelPool channels = new NodeChannelPool(ring, callbacks::add, null, null, options -> {});
     private final ManualScheduler scheduler = new ManualScheduler();
-    private final GrpcRenewalStreams streams =
-            new GrpcRenewalStreams(channels, ConnectionGate.OPEN, scheduler, () -> 0, (from, response) -> {});
+    private boolean dialsFail;
+    private final GrpcRenewalStreams streams = new GrpcRenewalStreams(
+            channels, (address, waiter) -> dialsFail, scheduler, () -> 0, (from, response) -> {});
     private final LeaseRenewer renewer =
             new LeaseRenewer(scheduler, streams, () -> ring, new SplittableRandom(ClientTestSeeds.seed()));
     private final RecordingRenewalListener listener = new RecordingRenewalListener(scheduler);
@@ -73,6 +75,22 @@ class GrpcRenewalStreamsTest {
         assertThat(next.received(KeepAliveRequest.class))
                 .flatMap(KeepAliveRequest::getLeaseIdsList)
                 .containsExactly(2L);
+    }
+
+    @Test
+    void aRejectedRenewalDoesNotWaitForADialWhileAnOldStreamWorks() {
+        renew(1);
+        eventually(() -> assertThat(listener.renewed).containsExactly(1L));
+        simulateGoAway();
+        dialsFail = true;
+        node.script(request -> KeepAliveResponse.newBuilder()
+                .setCorrelationId(((KeepAliveRequest) request).getCorrelationId())
+                .setError(ErrorReason.ERROR_REASON_NO_LEADER)
+                .build());
+
+        renew(2);
+
+        eventually(() -> assertThat(listener.renewed).contains(2L));
     }
 
     @Test

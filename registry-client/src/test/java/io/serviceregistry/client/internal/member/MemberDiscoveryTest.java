@@ -74,6 +74,30 @@ class MemberDiscoveryTest {
     }
 
     @Test
+    void doesNotPollWhileResponsesConfirmTheListAndPollsSoonAfterItChanges() {
+        startPolling();
+        for (int renewal = 0; renewal < 100; renewal++) {
+            selector.observeMembersVersion(10);
+            scheduler.advance(Duration.ofSeconds(5));
+        }
+        assertThat(members.pollTimesNanos()).hasSize(1);
+
+        members.setMembers(20, "n1=a:1", "n2=b:1", "n3=c:1", "n4=d:1");
+        makeReachable("n4=d:1");
+        selector.observeMembersVersion(20);
+        scheduler.advance(MAX_DELAY);
+        assertThat(selector.ring()).contains("d:1");
+    }
+
+    @Test
+    void pollsAgainOnceResponsesNoLongerCarryAVersion() {
+        startPolling();
+        selector.observeMembersVersion(10);
+        scheduler.advance(MAX_INTERVAL);
+        awaitPoll();
+    }
+
+    @Test
     void usesANewMemberOnceItsAddressIsVerified() {
         startPolling();
         members.setMembers(20, "n1=a:1", "n2=b:1", "n3=c:1", "n4=d:1");
