@@ -241,7 +241,8 @@ public final class WatchHub implements ChangeSubscriber {
 
     /** Returns the bookmarks of a caller's {@linkplain BookmarkSharing group} for another response to carry, or none if they are not due. */
     public List<WatchMessage.Bookmark.Shared> takeBookmarks(String caller, long groupId) {
-        return bookmarks.take(caller, groupId, markedRevision);
+        // The response reports the age of the current view, so no change may be queued.
+        return tasks.get() > 0 ? List.of() : bookmarks.take(caller, groupId, markedRevision);
     }
 
     /** Starts a watch, or throws {@link TooManyWatchesException} if the limit is reached and the caller has its fair share. */

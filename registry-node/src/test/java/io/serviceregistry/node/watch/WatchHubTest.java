@@ -139,9 +139,35 @@ class WatchHubTest {
     }
 
     @Test
+    void renewalsCarryTheBookmarksOfAGroupUntilTheyStop() {
+        RecordingSink member = watchInGroup(7, 1);
+        for (int renewal = 0; renewal < 3; renewal++) {
+            long from = view().image().revision();
+            change("orders/i-" + renewal);
+            assertThat(hub.takeBookmarks("", 7)).containsExactly(new Bookmark.Shared(1, 2, from, from + 1));
+            assertThat(hub.takeBookmarks("", 7)).as("not due again").isEmpty();
+            tick(BookmarkSender.INTERVAL_TICKS);
+        }
+        assertThat(member.sent).isEmpty();
+        tick(1);
+        assertThat(member.sent).hasExactlyElementsOfTypes(Bookmark.class);
+    }
+
+    @Test
+    void aRenewalCarriesNoBookmarkOfAnotherCallerOrPastAnUnsentChange() {
+        RecordingSink member = watchInGroup(7, 1);
+        assertThat(hub.takeBookmarks("another", 7)).isEmpty();
+        member.ready = false;
+        change("payments/i-2");
+        member.ready = true;
+        assertThat(hub.takeBookmarks("", 7)).isEmpty();
+        assertThat(member.sent).hasExactlyElementsOfTypes(Changes.class, Bookmark.class);
+    }
+
+    @Test
     void acceptsWatchesAfterTheirCountHasOverflowed() throws ReflectiveOperationException {
-        Field index = WatchHub.class.getDeclaredField("subscriptions");
-        Field added = SubscriptionIndex.class.getDeclaredField("added");
+        Field index = WatchHub.class.getDeclaredField("bookmarks");
+        Field added = BookmarkSender.class.getDeclaredField("added");
         index.setAccessible(true);
         added.setAccessible(true);
         added.setInt(index.get(hub), Integer.MAX_VALUE);
