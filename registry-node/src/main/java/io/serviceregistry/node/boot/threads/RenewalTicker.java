@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
  * all nodes share log entries. A wrong clock only forfeits the saving.
  */
 public final class RenewalTicker {
-    /** The shortest period while the node is behind with its clients, which wait for over a second anyway. */
-    static final Duration PERIOD_WHILE_BEHIND = Duration.ofMillis(250);
+    /** The shortest period while the node is behind with its clients. With the smallest TTL, a client tries another node after 111 ms. */
+    private static final Duration PERIOD_WHILE_BEHIND = Duration.ofMillis(100);
 
     private RenewalTicker() {}
 
