@@ -36,9 +36,11 @@ public record OverloadReporter(
     private void report(String leader) {
         if (leader.equals(consensus.nodeId())) {
             suspendExpiry.accept(leader);
-        } else if (!isStarting.getAsBoolean()) {
-            // A follower may take minutes to catch up, and its clients use the other members meanwhile.
-            var unused = notifyLeader.apply(leader).thenAccept(keepsUp -> shedding.onResponse(leader, keepsUp));
+        } else {
+            // A node that has only been starting keeps its clients.
+            var unused = notifyLeader
+                    .apply(leader)
+                    .thenAccept(keepsUp -> shedding.onResponse(leader, keepsUp && !isStarting.getAsBoolean()));
         }
     }
 }

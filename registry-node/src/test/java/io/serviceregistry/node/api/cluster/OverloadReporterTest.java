@@ -61,14 +61,13 @@ class OverloadReporterTest {
     }
 
     @Test
-    void aStartingNodeReportsOnlyIfItLeads() {
+    void aStartingFollowerReportsItsWaitingClientsButDoesNotShedThem() {
         starting = true;
         consensus.becomeFollower("n2", 1);
         tick(Duration.ofSeconds(10));
-        consensus.becomeLeader(2);
-        tick(ClientBacklog.TICK);
 
-        assertThat(reports).containsExactly("suspend for n1");
+        assertThat(reports).containsOnly("notify n2");
+        assertThat(shedding.sinceNanos()).isEmpty();
     }
 
     @Test
