@@ -10,6 +10,7 @@ import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.metrics.MetricHistory;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.metrics.RequestMetrics;
+import io.serviceregistry.node.net.listener.EarlyListener;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.listener.ProtocolServer;
@@ -51,7 +52,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
     }
 
     /** Builds and starts the enabled servers. The gRPC port is listening before any class of the HTTP server is loaded. */
-    void startAll(ServerStarter starter) throws IOException, PortInUseException {
+    void startAll(ServerStarter starter, EarlyListener early) throws IOException, PortInUseException {
         NodeConfig config = node.config;
         RequestMetrics calls = new RequestMetrics(metrics);
         MetricsScraper scraper = new MetricsScraper(metrics, node.admission::view, node.clock);
@@ -73,7 +74,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
             services.add(protocol.serving().apply(this));
         }
         starter.open(new GrpcServer(
-                ListenerSettings.forClients(config, node.tls, node.quotas),
+                ListenerSettings.forClients(config, node.tls, node.quotas).takingOver(early),
                 services.stream()
                         .<BindableService>map(service -> new InstrumentedGrpcService(service, calls, node.clock))
                         .toList(),

@@ -45,6 +45,7 @@ public final class HandshakePacer {
     private boolean roundFull;
     private boolean takeOldest;
     private boolean slowStart;
+    private boolean fullRestart;
 
     private record Handshake(Runnable start, long arrivalTick) {}
 
@@ -57,8 +58,12 @@ public final class HandshakePacer {
     /**
      * Makes each round smaller, and last {@link #MAX_ROUND} while the node starts: it could only reject the calls, and their retries would delay its
      * start. Not for the event loops that serve liveness probes.
+     *
+     * @param isFullRestart true if the other nodes start too. A long queue then waits until this node can serve, because its clients have
+     *     no better node.
      */
-    public void enableSlowStart() {
+    public void enableSlowStart(boolean isFullRestart) {
+        fullRestart = isFullRestart;
         slowStart = true;
     }
 
@@ -84,6 +89,11 @@ public final class HandshakePacer {
 
     private void startQueued() {
         while (!roundFull && !queue.isEmpty()) {
+            if (fullRestart && queue.size() > MAX_PER_ROUND && isSlow()) {
+                roundFull = true;
+                scheduleNextRound();
+                break;
+            }
             takeOldest = !takeOldest;
             Handshake handshake = (takeOldest ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
             publishQueue();

@@ -23,11 +23,10 @@ public final class GrpcTlsNegotiator implements ProtocolNegotiator {
     private final ProtocolNegotiator plain = InternalProtocolNegotiators.serverPlaintext();
     private final ProtocolNegotiator secure;
     private final NodeTls tls;
-    private final boolean paced;
 
-    private GrpcTlsNegotiator(NodeTls tls, SslContext context, boolean paced) {
+    private GrpcTlsNegotiator(NodeTls tls, SslContext context) {
         this.tls = tls;
-        this.paced = paced;
+
         this.secure = tls.mode().acceptsTls() ? InternalProtocolNegotiators.serverTls(context) : plain;
     }
 
@@ -38,9 +37,8 @@ public final class GrpcTlsNegotiator implements ProtocolNegotiator {
             SslContext context,
             UnaryOperator<ProtocolNegotiator> wrapper) {
         NodeTls tls = listener.tls();
-        ProtocolNegotiator negotiator =
-                wrapper.apply(new GrpcTlsNegotiator(tls, context, port == GrpcTransport.FOR_CLIENTS));
-        NettyServerBuilder server = port.configure(NettyServerBuilder.forAddress(listener.address()), listener.quota())
+        ProtocolNegotiator negotiator = wrapper.apply(new GrpcTlsNegotiator(tls, context));
+        NettyServerBuilder server = port.configure(NettyServerBuilder.forAddress(listener.address()), listener)
                 .protocolNegotiator(negotiator);
         if (!tls.mode().acceptsTls()) {
             return server;
@@ -57,7 +55,7 @@ public final class GrpcTlsNegotiator implements ProtocolNegotiator {
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
         Http2SlotListener.install(http2);
-        return paced || tls.mode().acceptsTls() ? new DetectingHandler(http2) : plain.newHandler(http2);
+        return tls.mode().acceptsTls() ? new DetectingHandler(http2) : plain.newHandler(http2);
     }
 
     @Override
@@ -80,9 +78,7 @@ public final class GrpcTlsNegotiator implements ProtocolNegotiator {
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event instanceof ProtocolNegotiationEvent) {
                 negotiationEvent = event;
-                if (paced) {
-                    ctx.pipeline().addFirst(new HandshakePacingHandler());
-                }
+
             } else {
                 ctx.fireUserEventTriggered(event);
             }

@@ -7,7 +7,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
@@ -85,14 +84,17 @@ public final class GrpcTransport {
      * can interrupt it, so the keepalive ping times out.
      */
     @SuppressWarnings("deprecation") // the option has no other name in Netty 4.1
-    public NettyServerBuilder configure(NettyServerBuilder server, ConnectionQuota quota) {
+    public NettyServerBuilder configure(NettyServerBuilder server, ListenerSettings listener) {
+        ConnectionQuota quota = listener.quota();
         PortLimits limits = quota.limits();
         if (this == FOR_CLIENTS) {
-            workerGroup.forEach(loop -> quota.backlog().pacerOf(loop).enableSlowStart());
+            workerGroup.forEach(loop -> quota.backlog()
+                    .pacerOf(loop)
+                    .enableSlowStart(listener.early().isOpen()));
         }
         return server.bossEventLoopGroup(bossGroup)
                 .workerEventLoopGroup(workerGroup)
-                .channelFactory(() -> newServerChannel(quota))
+                .channelFactory(() -> newServerChannel(listener))
                 .withChildOption(
                         ChannelOption.RCVBUF_ALLOCATOR,
                         new AdaptiveRecvByteBufAllocator(64, 2048, maxReadBytes).maxMessagesPerRead(1))
@@ -107,9 +109,12 @@ public final class GrpcTransport {
                 .permitKeepAliveWithoutCalls(true);
     }
 
-    private static ServerChannel newServerChannel(ConnectionQuota quota) {
-        ServerChannel channel = new NioServerSocketChannel();
-        channel.pipeline().addFirst(new ConnectionAcceptor(quota));
+    private ServerChannel newServerChannel(ListenerSettings listener) {
+        ServerChannel channel = listener.early().newChannel();
+        channel.pipeline().addFirst(new ConnectionAcceptor(listener.quota()));
+        if (this == FOR_CLIENTS) {
+            channel.pipeline().addLast(new TransportDeferringHandler());
+        }
         return channel;
     }
 

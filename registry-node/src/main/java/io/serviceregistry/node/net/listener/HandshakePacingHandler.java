@@ -2,8 +2,10 @@ package io.serviceregistry.node.net.listener;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,12 @@ public final class HandshakePacingHandler extends ChannelInboundHandlerAdapter {
 
     private @Nullable Runnable cancel;
     private boolean paused;
+    private final ChannelHandler[] deferred;
+
+    /** Creates a handler that appends the given ones to the pipeline when the handshake starts. */
+    public HandshakePacingHandler(ChannelHandler... deferred) {
+        this.deferred = deferred;
+    }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
@@ -50,10 +58,20 @@ public final class HandshakePacingHandler extends ChannelInboundHandlerAdapter {
         ctx.fireChannelInactive();
     }
 
+    /** A waiting client may reset its connection. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof IOException) {
+            var unused = ctx.close();
+        } else {
+            ctx.fireExceptionCaught(cause);
+        }
+    }
+
     private void start(ChannelHandlerContext ctx) {
         if (paused) {
             ctx.channel().config().setAutoRead(true);
         }
-        ctx.pipeline().remove(this).fireChannelRead(received).fireChannelReadComplete();
+        ctx.pipeline().remove(this).addLast(deferred).fireChannelRead(received).fireChannelReadComplete();
     }
 }

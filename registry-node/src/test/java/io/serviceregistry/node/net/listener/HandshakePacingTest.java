@@ -131,7 +131,7 @@ class HandshakePacingTest {
     @Test
     void aStartingNodeRunsTwoRoundsPerSecond() {
         starting = true;
-        pacer.enableSlowStart();
+        pacer.enableSlowStart(false);
         submit(20);
         catchUp();
         assertThat(started).hasSize(4);
@@ -140,6 +140,22 @@ class HandshakePacingTest {
         loop.runPendingTasks();
 
         assertThat(started).hasSize(8);
+    }
+
+    @Test
+    void inAFullRestartALongQueueWaitsUntilTheNodeCanServe() {
+        starting = true;
+        pacer.enableSlowStart(true);
+        submit(40);
+        loop.advanceTimeBy(500, TimeUnit.MILLISECONDS);
+        loop.runPendingTasks();
+        assertThat(started).hasSize(4);
+
+        starting = false;
+        loop.advanceTimeBy(500, TimeUnit.MILLISECONDS);
+        loop.runPendingTasks();
+
+        assertThat(started).hasSize(20);
     }
 
     @Test
