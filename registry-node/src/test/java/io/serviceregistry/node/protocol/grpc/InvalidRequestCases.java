@@ -44,6 +44,7 @@ final class InvalidRequestCases {
             "WatchRequest.bookmark_sharing.watch_id",
             "WatchRequest.resume.founding_id",
             "WatchRequest.resume.resume_tag",
+            "KeepAliveRequest.bookmark_group_id",
             "KeepAliveRequest.correlation_id",
             "DiscoverRequest.without_lease_state",
             "RegisterRequest.instance.checks.since_millis",
