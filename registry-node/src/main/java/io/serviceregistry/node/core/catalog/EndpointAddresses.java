@@ -19,21 +19,26 @@ public final class EndpointAddresses {
      * because every host has its own.
      */
     public static List<String> of(InstanceSpec spec) {
-        return spec.endpoints().stream()
-                .filter(endpoint -> !endpoint.name().startsWith(CHECK_PREFIX))
-                .map(endpoint -> address(endpoint.uri().toLowerCase(Locale.ROOT)))
-                .filter(address -> !isLoopback(address))
-                .toList();
+        List<String> addresses = new ArrayList<>(spec.endpoints().size());
+        for (Endpoint endpoint : spec.endpoints()) {
+            String address = address(endpoint.uri().toLowerCase(Locale.ROOT));
+            if (!endpoint.name().startsWith(CHECK_PREFIX) && !isLoopback(address)) {
+                addresses.add(address);
+            }
+        }
+        return addresses;
     }
 
     private static boolean isLoopback(String address) {
+        if (!address.startsWith("127.") && !address.startsWith("localhost")) {
+            return address.startsWith("[0:0:0:0:0:0:0:1]");
+        }
         int end = 0;
         while (end < address.length() && address.charAt(end) != ':' && address.charAt(end) != '/') {
             end++;
         }
         String host = address.substring(0, end);
-        return address.startsWith("[0:0:0:0:0:0:0:1]")
-                || host.equals("localhost")
+        return host.equals("localhost")
                 || (host.startsWith("127.") && host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9')));
     }
 
@@ -41,6 +46,9 @@ public final class EndpointAddresses {
         int separator = uri.indexOf("://");
         String rest = separator < 0 ? uri : uri.substring(separator + 3);
         int slash = rest.indexOf('/');
+        if (slash < 0 && rest.indexOf(']') < 0 && rest.indexOf(':') >= 0 && !rest.contains(".:")) {
+            return rest; // the usual host:port
+        }
         String authority = slash < 0 ? rest : rest.substring(0, slash);
         String path = slash < 0 ? "" : rest.substring(slash, rest.length() - (rest.endsWith("/") ? 1 : 0));
         int colon = authority.lastIndexOf(':');

@@ -14,9 +14,8 @@ public record CompletedRequest(Key key, long fingerprint, CommandResult result) 
         /** Avoids a comparator chain for speed, because each write compares dozens of keys. */
         @Override
         public int compareTo(Key other) {
-            return clientId.equals(other.clientId)
-                    ? Long.compare(sequence, other.sequence)
-                    : clientId.compareTo(other.clientId);
+            int byClient = clientId.compareTo(other.clientId);
+            return byClient != 0 ? byClient : Long.compare(sequence, other.sequence);
         }
     }
 

@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.kernel;
 
 import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.Collection;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
@@ -57,18 +58,21 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
     }
 
     public void put(K key, V value) {
-        V previous = find(key);
+        V previous;
+        if (mutable != null) {
+            previous = mutable.put(key, value);
+        } else {
+            TreePMap<K, V> next = map.plus(key, value);
+            previous = next.size() > map.size() ? null : find(key);
+            sum += fingerprint(value) - (previous == null ? 0 : fingerprint(previous));
+            map = next;
+            lastKey = key;
+            lastValue = value;
+        }
         if (previous != null) {
             meter.accept(previous, -1);
         }
         meter.accept(value, 1);
-        if (mutable != null) {
-            mutable.put(key, value);
-            return;
-        }
-        sum += fingerprint(value) - (previous == null ? 0 : fingerprint(previous));
-        map = map.plus(key, value);
-        lastValue = value;
     }
 
     public void remove(K key) {
@@ -122,7 +126,13 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
 
     /** Returns the value of the lowest key. The map must not be empty. */
     public V first() {
-        return (mutable != null ? mutable.firstEntry() : map.firstEntry()).getValue();
+        return mutable != null ? mutable.firstEntry().getValue() : cache(map.firstEntry());
+    }
+
+    /** Returns the value of the lowest key that is not below the given one, or null if there is none. Must not be called in a batch. */
+    public @Nullable V findCeiling(K key) {
+        Map.Entry<K, V> entry = map.ceilingEntry(key);
+        return entry == null ? null : cache(entry);
     }
 
     public int size() {
@@ -137,6 +147,12 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
     /** Returns the sum of the values' fingerprints, which is independent of insertion order. */
     public long sum() {
         return sum;
+    }
+
+    private V cache(Map.Entry<K, V> entry) {
+        lastKey = entry.getKey();
+        lastValue = entry.getValue();
+        return entry.getValue();
     }
 
     private long sumOf(Collection<V> values) {

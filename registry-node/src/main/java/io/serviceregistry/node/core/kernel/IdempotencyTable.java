@@ -2,7 +2,6 @@ package io.serviceregistry.node.core.kernel;
 
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RequestId;
-import java.util.Comparator;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -34,8 +33,8 @@ public final class IdempotencyTable {
 
     private final FingerprintedMap<String, DeduplicationSession> clients;
     private final FingerprintedMap<CompletedRequest.Key, CompletedRequest> requests;
-    private final NavigableSet<DeduplicationSession> byCleanupTime = new TreeSet<>(
-            Comparator.comparingLong(DeduplicationSession::cleanupAtMillis).thenComparing(DeduplicationSession::id));
+    private final NavigableSet<DeduplicationSession> byCleanupTime =
+            new TreeSet<>(IdempotencyTable::compareCleanupTimes);
 
     public IdempotencyTable(
             TreePMap<String, DeduplicationSession> clients, TreePMap<CompletedRequest.Key, CompletedRequest> requests) {
@@ -160,8 +159,14 @@ public final class IdempotencyTable {
     }
 
     private @Nullable CompletedRequest first(String clientId) {
-        CompletedRequest.Key key = requests.map().ceilingKey(new CompletedRequest.Key(clientId, Long.MIN_VALUE));
-        return key == null || !key.clientId().equals(clientId) ? null : requests.find(key);
+        CompletedRequest first = requests.findCeiling(new CompletedRequest.Key(clientId, Long.MIN_VALUE));
+        return first == null || !first.key().clientId().equals(clientId) ? null : first;
+    }
+
+    /** Avoids a comparator chain for speed, because each write compares dozens of sessions. */
+    private static int compareCleanupTimes(DeduplicationSession one, DeduplicationSession other) {
+        int byTime = Long.compare(one.cleanupAtMillis(), other.cleanupAtMillis());
+        return byTime != 0 ? byTime : one.id().compareTo(other.id());
     }
 
     private static CompletedRequest.Key key(RequestId request) {

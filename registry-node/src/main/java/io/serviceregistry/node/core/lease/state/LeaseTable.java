@@ -83,10 +83,10 @@ public final class LeaseTable {
         remove(leaseId);
         replaced.put(leaseId, new ReplacedLease(leaseId, owner));
         if (replaced.size() > MAX_REPLACED) {
-            replaced.remove(replaced.map().firstKey());
+            replaced.remove(replaced.first().id());
         }
         while (featureLevel >= FeatureLevel.QUOTAS && replacedBytes > MAX_REPLACED_BYTES) {
-            replaced.remove(replaced.map().firstKey());
+            replaced.remove(replaced.first().id());
         }
     }
 
