@@ -99,6 +99,7 @@ has_huge_pages() {
 # Groups of options that conflict with each other: if the user sets one, no default of the group applies.
 readonly SETS_INITIAL_HEAP='-Xms|-XX:(InitialHeapSize|MinHeapSize|InitialRAM)'
 readonly SETS_MAX_HEAP='-Xmx|-XX:(MaxHeapSize|MaxRAMPercentage|MaxRAMFraction)'
+readonly SETS_SMALL_HEAP='(-Xmx|-XX:MaxHeapSize=)([0-9]{1,2}[mM]|[0-9]{1,5}[kK]|[0-9]{1,8}[^0-9a-zA-Z])'
 readonly SETS_YOUNG_SIZE='-Xmn|-XX:(NewSize|MaxNewSize|NewRatio|G1NewSizePercent|G1MaxNewSizePercent)'
 readonly SETS_FREE_RATIO='-Xm(in|ax)f|-XX:M(in|ax)HeapFreeRatio'
 readonly SETS_COLLECTOR='-XX:[+-]Use(G1|Serial|Parallel|Z|Shenandoah|Epsilon)GC'
@@ -143,13 +144,19 @@ node_flags() {
   cap_threads
 
   # The heap grows with the state, up to half of the machine's or container's memory. 4 GiB hold over two million instances.
-  user_sets "$SETS_INITIAL_HEAP" || flags+=(-Xms32m)
+  local room_to_start=''
+  if ! user_sets "$SETS_INITIAL_HEAP"; then
+    # The JVM does not start if the initial heap exceeds the user's maximum.
+    if user_sets "$SETS_SMALL_HEAP"; then flags+=(-Xms32m); else flags+=(-Xms96m) room_to_start=1; fi
+  fi
   user_sets "$SETS_MAX_HEAP" || default -XX:MaxRAMPercentage=50 -XX:ErgoHeapSizeLimit=4g
   # G1, because a full collection of a large state by Serial or Parallel takes longer than the election timeout.
   if ! user_sets "$SETS_COLLECTOR" || user_sets '-XX:\+UseG1GC'; then
     default -XX:+UseG1GC -XX:MaxGCPauseMillis=50 -XX:GCTimeRatio=3
     # Under load G1 would fill 60 % of the heap with short-lived objects, and all of that memory would stay resident.
     user_sets "$SETS_YOUNG_SIZE" || flags+=("-XX:MaxNewSize=$((processors < 2 ? 32 : processors > 8 ? 128 : 16 * processors))m")
+    # It would shrink the young generation to a few MiB while the processors are busy, and collect it 100 times in the first minute.
+    [ -z "$room_to_start" ] || user_sets "$SETS_YOUNG_SIZE" || flags+=(-XX:NewSize=32m)
     # It would also double the heap whenever collections are frequent, as during the start. The free ratios below size it instead.
     internal_default Experimental -XX:G1ExpandByPercentOfAvailable=0
     # Return unused heap to the system after each marking cycle, and run one after five minutes without a collection.
@@ -169,8 +176,13 @@ node_flags() {
   elif has_huge_pages && ! user_sets '-XX:[+-]Use(LargePages|HugeTLBFS|ZGC|ShenandoahGC)'; then
     default -XX:+UseTransparentHugePages
   fi
-  # Smaller compilation units let C2 finish sooner.
-  ((processors > 4)) || default -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6
+  if ((processors <= 4)); then
+    # Smaller compilation units let both compilers finish sooner.
+    default -XX:C1MaxInlineSize=6 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6
+    # Three times the usual thresholds: C2 would spend a fifth of the start on code that runs only then.
+    default -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=1800 -XX:Tier4CompileThreshold=45000 \
+      -XX:Tier4BackEdgeThreshold=120000
+  fi
 
   # A node that is out of memory exits, and its supervisor restarts it. A crash report goes to the log: no directory may be writable.
   default -XX:+ExitOnOutOfMemoryError

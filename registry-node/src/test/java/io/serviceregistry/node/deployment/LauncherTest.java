@@ -55,7 +55,9 @@ class LauncherTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "-XX:MaxRAM=1g | MaxHeapSize=536870912 InitialHeapSize=33554432 UseG1GC=true",
+                "-XX:MaxRAM=1g | MaxHeapSize=536870912 InitialHeapSize=100663296 NewSize=33554432 UseG1GC=true",
+                "-Xmx64m | InitialHeapSize=33554432",
+                "-XX:MaxHeapSize=67108864 | InitialHeapSize=33554432",
                 "-XX:MaxRAM=64g | MaxHeapSize=4294967296",
                 "-XX:ActiveProcessorCount=2 | TieredStopAtLevel=4",
                 "-XX:ActiveProcessorCount=192 | ParallelGCThreads=8 ConcGCThreads=2 CICompilerCount=4",
