@@ -9,7 +9,6 @@ import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.tls.TlsFailure;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class RetryingCall<Q, R> {
 
     /** Attempt limit for a call pinned to one node: if a broken connection and a new one both fail, the node is reported as down. */
-    private static final int MAX_ATTEMPTS_AT_ONE_NODE = 3;
+    static final int MAX_ATTEMPTS_AT_ONE_NODE = 3;
 
     private final CallExecutor caller;
     private final UnaryCallSpec<Q, R> call;
@@ -45,7 +44,7 @@ final class RetryingCall<Q, R> {
             (thread, bug) -> result.completeExceptionally(GrpcExceptionMapper.clientBug(bug)));
     private final Queue<Attempt> pending = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Attempt awaited; // the pending attempt whose timeout starts the next one
-    private volatile @Nullable ConnectionWait connectionWait;
+    private volatile @Nullable WaitingCall connectionWait;
     private boolean retryScheduled; // also while the call waits for a connection
     private @Nullable RegistryException finalError; // if set, the call only waits for its pending attempts
     private int timeouts;
@@ -87,13 +86,14 @@ final class RetryingCall<Q, R> {
         events.execute(() -> {
             retryScheduled = false;
             if (!result.isDone() && finalError == null) {
-                ConnectionWait wait = new ConnectionWait(nextAddress(caller.nowNanos()));
-                if (call.pinnedTo() == null && caller.gate.await(wait.address, wait)) {
+                String address = nextAddress(caller.nowNanos());
+                WaitingCall wait = new WaitingCall(caller, this, limits, address);
+                if (call.pinnedTo() == null && caller.gate.await(address, wait)) {
                     connectionWait = wait;
                     retryScheduled = true;
                     caller.checkTimeoutsAt(limits.deadlineAtNanos());
                 } else {
-                    attemptAt(wait.address);
+                    attemptAt(address);
                 }
             }
         });
@@ -107,95 +107,40 @@ final class RetryingCall<Q, R> {
         } else if (attempt != null) {
             caller.checkTimeoutsAt(attempt.hedgeAtNanos);
         }
-        ConnectionWait wait = connectionWait;
+        WaitingCall wait = connectionWait;
         if (wait != null && nowNanos - limits.deadlineAtNanos() >= 0) {
-            wait.onDeadline();
+            wait.giveUp();
         } else if (wait != null) {
             caller.checkTimeoutsAt(limits.deadlineAtNanos());
         }
     }
 
-    /** The wait for a connection. The dials of its first round count as attempts that were not sent, and all later ones as one retry. */
-    private final class ConnectionWait implements ConnectionGate.Waiter {
-        private final String address;
-        private volatile Map.@Nullable Entry<String, AttemptFailure> lastFailure;
-        private int failedDials; // confined to the dialer's thread
+    /** Runs a step of a wait as an event, unless the wait or the call has ended. */
+    void runWhileWaiting(WaitingCall wait, Runnable step) {
+        caller.retryAfter(
+                0,
+                () -> events.execute(() -> {
+                    if (wait.equals(connectionWait) && finalError == null && !result.isDone()) {
+                        step.run();
+                    }
+                }));
+    }
 
-        ConnectionWait(String address) {
-            this.address = address;
-        }
+    void resumeAt(String address) {
+        connectionWait = null;
+        retryScheduled = false;
+        tried.add(address);
+        attemptAt(address);
+    }
 
-        @Override
-        public boolean isWaiting() {
-            return !result.isDone();
-        }
+    void recordUnsent(String address, AttemptFailure failure) {
+        tried.add(address);
+        counts.recordAttempt(failures > 0);
+        failed(new Attempt(address, CompletableFuture.failedFuture(failure), 0, 0), failure);
+    }
 
-        @Override
-        public long redialNanos(int dialFailures) {
-            return caller.backoff.boundNanos(dialFailures);
-        }
-
-        @Override
-        public long handshakeNanos(boolean restarting) {
-            return caller.timeouts.nanos(limits, restarting ? 1 : 0, caller.nowNanos());
-        }
-
-        @Override
-        public void onDialFailed(String dialed, AttemptFailure failure) {
-            lastFailure = Map.entry(dialed, failure);
-            int round =
-                    Math.max(MAX_ATTEMPTS_AT_ONE_NODE, caller.selector.ring().size());
-            if (++failedDials <= round) {
-                run(() -> recordFailure(dialed, failure));
-            }
-            if (failedDials == round) {
-                long now = caller.nowNanos();
-                if (now + caller.budget.reserve(now) - limits.deadlineAtNanos() >= 0) {
-                    caller.budget.refund();
-                    onDeadline();
-                }
-            }
-        }
-
-        @Override
-        public void onConnected(String connected) {
-
-            run(() -> {
-                if (caller.nowNanos() - limits.deadlineAtNanos() < 0) {
-                    connectionWait = null;
-                    retryScheduled = false;
-                    tried.add(connected);
-                    attemptAt(connected);
-                }
-            });
-        }
-
-        void onDeadline() {
-            run(() -> {
-                var last = lastFailure;
-                if (last == null) {
-                    last = Map.entry(address, new AttemptFailure(Status.DEADLINE_EXCEEDED, null, false));
-                    recordFailure(address, last.getValue());
-                }
-                failCall(asException(last.getKey(), last.getValue(), caller.nowNanos()));
-            });
-        }
-
-        private void recordFailure(String dialed, AttemptFailure failure) {
-            tried.add(dialed);
-            counts.recordAttempt(failures > 0);
-            failed(new Attempt(dialed, CompletableFuture.failedFuture(failure), 0, 0), failure);
-        }
-
-        private void run(Runnable event) {
-            caller.retryAfter(
-                    0,
-                    () -> events.execute(() -> {
-                        if (equals(connectionWait) && finalError == null && !result.isDone()) {
-                            event.run();
-                        }
-                    }));
-        }
+    void failUnsent(String address, AttemptFailure failure) {
+        failCall(asException(address, failure, caller.nowNanos()));
     }
 
     private void attemptAt(String address) {

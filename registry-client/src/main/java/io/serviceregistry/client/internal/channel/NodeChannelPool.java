@@ -13,14 +13,11 @@ import io.netty.channel.EventLoopGroup;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.NodeTransport;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
-import io.serviceregistry.client.internal.tls.TlsErrorInterceptor;
-import io.serviceregistry.internal.HostNameResolver;
 import io.serviceregistry.internal.LastKnownHostResolver;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,17 +47,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeChannelPool implements NodeTransport, AutoCloseable {
 
-    /** Maximum response size. Large enough for a service with the maximum number of instances. */
-    private static final int MAX_RESPONSE_BYTES = 128 << 20;
-    /** Interval of HTTP/2 keepalive pings. Nodes permit one ping every 10 s. */
-    private static final long KEEPALIVE_SECONDS = 10;
-
-    /** Long enough for an overloaded node. Failover does not depend on pings, because calls and streams have their own timeouts. */
-    private static final long KEEPALIVE_TIMEOUT_SECONDS = 30;
-
-    /** A single address may be a load balancer, behind which only a new connection reaches another node. */
-    private static final long SINGLE_ADDRESS_KEEPALIVE_TIMEOUT_SECONDS = 10;
-
     /** The time for calls to finish on a replaced connection, whose node may only be slow. Its watches move afterwards. */
     private static final long DRAIN_SECONDS = 3;
 
@@ -75,13 +61,10 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     private final Set<String> configured;
     private final Executor executor;
     private final EventLoopGroup eventLoops = SharedEventLoops.acquire();
-    private final Consumer<NettyChannelBuilder> options;
-    private final LastKnownHostResolver hosts;
-    private final @Nullable ClientTlsContexts tls;
+    private final NodeChannelFactory factory;
     private final @Nullable BearerToken token;
-    private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
     private final AtomicLong certificateChanges = new AtomicLong();
-    private final UnresolvedHostTracker names = new UnresolvedHostTracker();
+
     private final Map<String, SharedChannel> channels = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Boolean>> handshakes = new ConcurrentHashMap<>();
     private final Map<ManagedChannel, String> dedicated = new HashMap<>(); // to the address; guarded by this
@@ -122,10 +105,10 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
             LastKnownHostResolver.HostLookup hosts) {
         this.configured = Set.copyOf(configured);
         this.executor = executor;
-        this.tls = tls;
         this.token = token;
-        this.options = options;
-        this.hosts = new LastKnownHostResolver(hosts);
+        Consumer<NettyChannelBuilder> threads =
+                channel -> channel.executor(executor).eventLoopGroup(eventLoops);
+        this.factory = new NodeChannelFactory(this.configured.size() == 1, tls, token, threads.andThen(options), hosts);
     }
 
     @Override
@@ -200,7 +183,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
                         .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
                         .withExecutor(executor) // the options may have set another one for streams
                         .withStreamTracerFactory(trace));
-        UnaryObserver<R> response = new UnaryObserver<>(call, trace, failure -> names.explain(failure, address));
+        UnaryObserver<R> response = new UnaryObserver<>(call, trace, failure -> factory.explain(failure, address));
         ClientCalls.asyncUnaryCall(call, request, response);
         return response.future;
     }
@@ -278,7 +261,8 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         if (closed) {
             return null;
         }
-        ManagedChannel channel = builderFor(address, new NodeSocketFactory()).build();
+        ManagedChannel channel =
+                factory.builderFor(address, new NodeSocketFactory()).build();
         dedicated.put(channel, address);
         return channel;
     }
@@ -355,7 +339,8 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     private SharedChannel newShared(String address) {
         NodeSocketFactory sockets = new NodeSocketFactory();
         ChannelUsage usage = new ChannelUsage();
-        return new SharedChannel(builderFor(address, sockets).intercept(usage).build(), sockets, usage);
+        return new SharedChannel(
+                factory.builderFor(address, sockets).intercept(usage).build(), sockets, usage);
     }
 
     private synchronized void onStateChanged(String address, SharedChannel shared) {
@@ -419,33 +404,6 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
 
     private Stream<ManagedChannel> openChannels() {
         return Stream.concat(channels.values().stream().map(SharedChannel::channel), dedicated.keySet().stream());
-    }
-
-    @SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
-    private NettyChannelBuilder builderFor(String address, NodeSocketFactory sockets) {
-        NodeAddress node = NodeAddress.of(address);
-        NettyChannelBuilder channel = NettyChannelBuilder.forTarget(HostNameResolver.target(node.destination()));
-        if (tls == null) {
-            channel.usePlaintext();
-        } else {
-            channel.sslContext(tls.forNode(node.tlsHost(), node.port()));
-        }
-        if (token != null) {
-            channel.intercept(token.interceptorFor(node));
-        }
-        channel.nameResolverFactory(names.wrap(HostNameResolver.of(node.destination(), hosts), node))
-                .executor(executor)
-                .eventLoopGroup(eventLoops)
-                .channelFactory(sockets, InetSocketAddress.class)
-                .intercept(
-                        new RootContextInterceptor(), new TlsErrorInterceptor(address, tls != null, loggedTlsFailures))
-                .maxInboundMessageSize(MAX_RESPONSE_BYTES)
-                .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(
-                        configured.size() == 1 ? SINGLE_ADDRESS_KEEPALIVE_TIMEOUT_SECONDS : KEEPALIVE_TIMEOUT_SECONDS,
-                        TimeUnit.SECONDS);
-        options.accept(channel);
-        return channel;
     }
 
     /**

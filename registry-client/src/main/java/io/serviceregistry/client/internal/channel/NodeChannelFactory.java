@@ -1,0 +1,79 @@
+package io.serviceregistry.client.internal.channel;
+
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.client.internal.tls.ClientTlsContexts;
+import io.serviceregistry.client.internal.tls.TlsErrorInterceptor;
+import io.serviceregistry.internal.HostNameResolver;
+import io.serviceregistry.internal.LastKnownHostResolver;
+import java.net.InetSocketAddress;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Configures the gRPC channels of one client: name resolution, TLS, the token and pings. Thread-safe. */
+final class NodeChannelFactory {
+    /** Maximum response size. Large enough for a service with the maximum number of instances. */
+    private static final int MAX_RESPONSE_BYTES = 128 << 20;
+    /** Interval of HTTP/2 keepalive pings. Nodes permit one ping every 10 s. */
+    private static final long KEEPALIVE_SECONDS = 10;
+
+    /** Long enough for an overloaded node. Failover does not depend on pings, because calls and streams have their own timeouts. */
+    private static final long KEEPALIVE_TIMEOUT_SECONDS = 30;
+
+    /** A single address may be a load balancer, behind which only a new connection reaches another node. */
+    private static final long SINGLE_ADDRESS_KEEPALIVE_TIMEOUT_SECONDS = 10;
+
+    private final boolean singleAddress;
+    private final Consumer<NettyChannelBuilder> options;
+    private final LastKnownHostResolver hosts;
+    private final @Nullable ClientTlsContexts tls;
+    private final @Nullable BearerToken token;
+    private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
+    private final UnresolvedHostTracker names = new UnresolvedHostTracker();
+
+    NodeChannelFactory(
+            boolean singleAddress,
+            @Nullable ClientTlsContexts tls,
+            @Nullable BearerToken token,
+            Consumer<NettyChannelBuilder> options,
+            LastKnownHostResolver.HostLookup hosts) {
+        this.singleAddress = singleAddress;
+        this.tls = tls;
+        this.token = token;
+        this.options = options;
+        this.hosts = new LastKnownHostResolver(hosts);
+    }
+
+    @SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
+    NettyChannelBuilder builderFor(String address, NodeSocketFactory sockets) {
+        NodeAddress node = NodeAddress.of(address);
+        NettyChannelBuilder channel = NettyChannelBuilder.forTarget(HostNameResolver.target(node.destination()));
+        if (tls == null) {
+            channel.usePlaintext();
+        } else {
+            channel.sslContext(tls.forNode(node.tlsHost(), node.port()));
+        }
+        if (token != null) {
+            channel.intercept(token.interceptorFor(node));
+        }
+        channel.nameResolverFactory(names.wrap(HostNameResolver.of(node.destination(), hosts), node))
+                .channelFactory(sockets, InetSocketAddress.class)
+                .intercept(
+                        new RootContextInterceptor(), new TlsErrorInterceptor(address, tls != null, loggedTlsFailures))
+                .maxInboundMessageSize(MAX_RESPONSE_BYTES)
+                .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(
+                        singleAddress ? SINGLE_ADDRESS_KEEPALIVE_TIMEOUT_SECONDS : KEEPALIVE_TIMEOUT_SECONDS,
+                        TimeUnit.SECONDS);
+        options.accept(channel);
+        return channel;
+    }
+
+    /** See {@link UnresolvedHostTracker#explain}. */
+    Status explain(Status status, String address) {
+        return names.explain(status, address);
+    }
+}
