@@ -154,9 +154,11 @@ public final class NodeDialer implements ConnectionGate {
     private long delayNanos(Waiter waiter) {
         int nodes = selector.ring().size();
         if (awaited != null) {
-            // Up to half of the nodes may hang while the others have a quorum, and they share the time.
+            // A minority may hang, and shares the time. A pending majority includes a node of every quorum.
+            int minority = nodes / 2;
+            double share = dials.size() > minority ? 2 : 1.0 / minority;
             long timeoutNanos = isRestart()
-                    ? waiter.handshakeNanos(true) / Math.max(1, nodes / 2)
+                    ? (long) (share * waiter.handshakeNanos(true))
                     : Math.min(attemptNanos, waiter.handshakeNanos(false));
             return timeoutNanos - (loop.nowNanos() - awaited.startNanos());
         }

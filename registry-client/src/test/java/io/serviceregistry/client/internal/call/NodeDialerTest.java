@@ -111,6 +111,10 @@ class NodeDialerTest {
         client.time.advance(TTL.dividedBy(2));
 
         assertThat(client.dialed).hasSize(4);
+        client.time.advance(TTL);
+        assertThat(client.dialed)
+                .as("two of three nodes include one of every quorum")
+                .hasSize(5);
     }
 
     @Test
