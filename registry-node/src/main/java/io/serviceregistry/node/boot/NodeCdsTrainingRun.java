@@ -1,7 +1,7 @@
 package io.serviceregistry.node.boot;
 
-import io.grpc.StatusRuntimeException;
 import io.serviceregistry.node.boot.logging.LoggingConfigurator;
+import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.fault.ExitCode;
@@ -35,6 +35,10 @@ final class NodeCdsTrainingRun {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration READY_POLL = Duration.ofMillis(20);
     private static final int PORTS = 12;
+
+    /** Java 25 also archives the profiles of hot methods. Earlier releases archive only classes, which two clients load. */
+    private static final int CLIENTS_PER_NODE = Runtime.version().feature() >= 25 ? 90 : 2;
+
     private static final String CLUSTER = """
         cluster:
           id: rehearsal
@@ -94,12 +98,11 @@ final class NodeCdsTrainingRun {
         for (String path : List.of("/readyz", "/v1/namespaces/default/services/a/instances")) {
             request(config, path).getResponseCode();
         }
-        try {
-            CdsTrainingGrpcCalls.sendTo(
-                    config.self().grpc().toString(), config.self().id().toString());
-        } catch (StatusRuntimeException e) {
-            System.err.println("Skipped the remaining gRPC calls: " + e.getStatus());
-        }
+        CdsTrainingGrpcCalls.sendTo(
+                config.self().grpc().toString(),
+                config.self().id(),
+                CLIENTS_PER_NODE,
+                NodeThreads.threadPerTask("client"));
         return node;
     }
 
