@@ -34,10 +34,7 @@ public final class CountingWatchStreams implements WatchStreams {
 
     @Override
     public Stream open(String node, WatchRequest request, Reader reader) {
-        counters.opened.increment();
-        if (request.hasResume()) {
-            counters.reconnects.increment();
-        }
+        countAttempt(request.hasResume());
         return streams.open(node, request, new Reader() {
             @Override
             public void onWatchResponse(WatchResponse response) {
@@ -58,5 +55,17 @@ public final class CountingWatchStreams implements WatchStreams {
                 reader.onWatchFailure(failure);
             }
         });
+    }
+
+    @Override
+    public void onOpenFailed(boolean resuming) {
+        countAttempt(resuming);
+    }
+
+    private void countAttempt(boolean resuming) {
+        counters.opened.increment();
+        if (resuming) {
+            counters.reconnects.increment();
+        }
     }
 }

@@ -237,6 +237,7 @@ public final class ReconnectingWatch {
 
     private void onUnreachable(String address, AttemptFailure failure) {
         failures = Math.max(failures, env.nodes().ring().size());
+        env.streams().onOpenFailed(watched.canResume());
         reportFailure(toException(address, failure));
     }
 

@@ -22,4 +22,7 @@ public interface WatchStreams {
 
     /** Opens a watch stream to a node. The reader is never called before this method returns. */
     Stream open(String node, WatchRequest request, Reader reader);
+
+    /** Records an attempt to open a stream that has failed for lack of a connection. */
+    default void onOpenFailed(boolean resuming) {}
 }
