@@ -25,18 +25,20 @@ public final class Fingerprint {
     }
 
     public Fingerprint add(String value) {
-        add(value.length());
-        long packed = 0;
-        int chars = 0;
-        for (int i = 0; i < value.length(); i++) {
-            packed = packed << 16 | value.charAt(i);
-            if (++chars == 4) {
-                add(packed);
-                packed = 0;
-                chars = 0;
-            }
+        int length = value.length();
+        add(length);
+        int i = 0;
+        for (; i + 4 <= length; i += 4) {
+            add((long) value.charAt(i) << 48
+                    | (long) value.charAt(i + 1) << 32
+                    | (long) value.charAt(i + 2) << 16
+                    | value.charAt(i + 3));
         }
-        return chars == 0 ? this : add(packed);
+        long packed = 0;
+        for (; i < length; i++) {
+            packed = packed << 16 | value.charAt(i);
+        }
+        return length % 4 == 0 ? this : add(packed);
     }
 
     public Fingerprint add(Part value) {
