@@ -179,9 +179,9 @@ node_flags() {
   if ((processors <= 4)); then
     # Smaller compilation units let both compilers finish sooner.
     default -XX:C1MaxInlineSize=6 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6
-    # Three times the usual thresholds: C2 would spend a fifth of the start on code that runs only then.
-    default -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=1800 -XX:Tier4CompileThreshold=45000 \
-      -XX:Tier4BackEdgeThreshold=120000
+    # Twice the usual thresholds: C2 would spend a fifth of the start on code that runs only then.
+    default -XX:Tier4InvocationThreshold=10000 -XX:Tier4MinInvocationThreshold=1200 -XX:Tier4CompileThreshold=30000 \
+      -XX:Tier4BackEdgeThreshold=80000
   fi
 
   # A node that is out of memory exits, and its supervisor restarts it. A crash report goes to the log: no directory may be writable.
