@@ -23,6 +23,9 @@ public final class HandshakePacer {
 
     static final int MAX_PER_SLOW_ROUND = 4;
 
+    /** Limits the wait in a full restart to 15 s. The other nodes may serve by then, and suspend expiry no longer for one node. */
+    static final int MAX_PAUSED_ROUNDS = 30;
+
     /** Maximum duration of a round, so that a stuck pool does not close the ports. */
     static final Duration MAX_ROUND = Duration.ofMillis(500);
 
@@ -45,7 +48,7 @@ public final class HandshakePacer {
     private boolean roundFull;
     private boolean takeOldest;
     private boolean slowStart;
-    private boolean fullRestart;
+    private int pausedRoundsLeft;
 
     private record Handshake(Runnable start, long arrivalTick) {}
 
@@ -63,7 +66,7 @@ public final class HandshakePacer {
      *     no better node.
      */
     public void enableSlowStart(boolean isFullRestart) {
-        fullRestart = isFullRestart;
+        pausedRoundsLeft = isFullRestart ? MAX_PAUSED_ROUNDS : 0;
         slowStart = true;
     }
 
@@ -89,7 +92,8 @@ public final class HandshakePacer {
 
     private void startQueued() {
         while (!roundFull && !queue.isEmpty()) {
-            if (fullRestart && queue.size() > MAX_PER_ROUND && isSlow()) {
+            if (pausedRoundsLeft > 0 && queue.size() > MAX_PER_ROUND && isSlow()) {
+                pausedRoundsLeft--;
                 roundFull = true;
                 scheduleNextRound();
                 break;

@@ -159,6 +159,20 @@ class HandshakePacingTest {
     }
 
     @Test
+    void inAFullRestartALongQueueWaitsForAtMostFifteenSeconds() {
+        starting = true;
+        pacer.enableSlowStart(true);
+        submit(40);
+
+        for (int round = 0; round <= 30; round++) {
+            loop.advanceTimeBy(500, TimeUnit.MILLISECONDS);
+            loop.runPendingTasks();
+        }
+
+        assertThat(started).hasSize(8);
+    }
+
+    @Test
     void theNodeIsBehindWhileHandshakesKeepWaiting() {
         submit(64);
         List<Boolean> behind = new ArrayList<>();
