@@ -45,6 +45,21 @@ def an_instance_is_registered_updated_restored_and_removed(space: Namespace) -> 
 
 
 @scenario
+def a_watch_is_listed_under_the_service_that_its_client_registers_later(space: Namespace) -> None:
+    def consumers() -> list[tuple[str, int]]:
+        rows = space.cluster.api("GET", f"{space.services}/ledger/consumers").get("consumers", [])
+        return [(row.get("reported_service", ""), row.get("open_watches", 0)) for row in rows]
+
+    client = space.connect()
+    client("watch", service="ledger")
+    eventually(lambda: ("", 1) in consumers())
+    client.register()
+    eventually(lambda: [row for row in consumers() if row[1]], [("orders", 1)])
+    space.add("l1", service="ledger")
+    client.await_instances("l1")
+
+
+@scenario
 def a_lost_response_grants_no_second_lease(space: Namespace) -> None:
     proxy = space.proxies()[0]
     client = space.connect([proxy])

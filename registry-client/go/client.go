@@ -36,6 +36,10 @@ type Config struct {
 	CertFile  string       // the client certificate for mTLS; REGISTRY_CERT
 	KeyFile   string       // REGISTRY_KEY, then CertFile
 	Logger    *slog.Logger // called in the background; default: slog.Default()
+
+	// ReportedService names this client in the lists of consumers; REGISTRY_REPORTED_SERVICE, then the first service
+	// that it registers.
+	ReportedService string
 }
 
 // Query selects the instances of a service.
@@ -50,6 +54,7 @@ type Client struct {
 	namespace string
 	nodes     []string
 	preferred atomic.Int32
+	service   atomic.Pointer[string] // the reported service; nil until it is known
 	outage    outage
 	token     func() string
 	transport *http.Transport
@@ -74,10 +79,13 @@ func New(config Config) (*Client, error) {
 	nodes, nodesErr := config.parseNodes(cmp.Or(strings.Join(config.URLs, ","), env("URLS"), localCluster))
 	token, tokenErr := reloading(logger, config.loadToken, config.TokenFile)
 	tlsConfig, tlsErr := reloading(logger, config.loadTLS, config.CAFile, config.CertFile, config.KeyFile)
-	if err := errors.Join(checkName("Namespace", namespace, 1, 255), nodesErr, tokenErr, tlsErr); err != nil {
+	service := cmp.Or(config.ReportedService, env("REPORTED_SERVICE"))
+	serviceErr := checkName("ReportedService", service, 0, 255)
+	if err := errors.Join(checkName("Namespace", namespace, 1, 255), nodesErr, tokenErr, tlsErr, serviceErr); err != nil {
 		return nil, err
 	}
 	c := &Client{namespace: namespace, nodes: nodes, token: token, logs: logs, registrations: map[*Registration]bool{}}
+	c.adoptService(service)
 	dialer := &net.Dialer{Timeout: maxTimeout}
 	c.transport = &http.Transport{
 		DialContext: dialer.DialContext,
@@ -139,6 +147,13 @@ func (c *Client) Close() (err error) {
 	c.transport.CloseIdleConnections()
 	c.logs.flush()
 	return err
+}
+
+// adoptService sets the reported service, unless it is already known.
+func (c *Client) adoptService(name string) {
+	if name != "" {
+		c.service.CompareAndSwap(nil, &name)
+	}
 }
 
 func (c *Client) checkQuery(query Query) error {

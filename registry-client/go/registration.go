@@ -84,6 +84,7 @@ func (c *Client) Register(spec Spec) (*Registration, error) {
 	r.retry.minTimeout = min(minTimeout, max(500*time.Millisecond, spec.TTL*2/15))
 	r.retry.maxBackoff = min(maxBackoff, spec.TTL/6)
 	c.registrations[r] = true
+	c.adoptService(spec.Service)
 	go func() {
 		defer cancel()
 		r.run(ctx)

@@ -153,6 +153,9 @@ func (c *Client) send(ctx context.Context, method, url string, header http.Heade
 			return nil, err
 		}
 	}
+	if service := c.service.Load(); service != nil {
+		header.Set("Registry-Reported-Service", *service)
+	}
 	if token := c.token(); token != "" {
 		header.Set("Authorization", "Bearer "+token)
 	}

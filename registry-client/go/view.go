@@ -17,6 +17,9 @@ const (
 	maxAge     = 10 * time.Second // a node whose data is older may be partitioned
 )
 
+// errRenamed ends a stream that was opened before the client knew its service. The watch resumes at once.
+var errRenamed = errors.New("the reported service has changed")
+
 // View has the instances of a service, which a goroutine keeps up to date. They stay available during an outage.
 type View struct {
 	service, path string
@@ -109,6 +112,9 @@ func (v *View) run(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
+		if errors.Is(err.cause, errRenamed) {
+			continue
+		}
 		var spread time.Duration
 		if v.live {
 			spread = jitter(cmp.Or(v.reconnectSpread, 200*time.Millisecond), 0, 1)
@@ -139,6 +145,7 @@ func (v *View) watch(ctx context.Context, node string, timeout *time.Timer) erro
 	if v.replica.position != "" || !v.synced && v.retry.failures >= 2 {
 		path += "&read.consistency=local"
 	}
+	reported := v.retry.client.service.Load()
 	stream, err := v.retry.client.send(ctx, "GET", node+path, header, nil)
 	if err != nil {
 		return err
@@ -149,7 +156,11 @@ func (v *View) watch(ctx context.Context, node string, timeout *time.Timer) erro
 	timeout.Reset(max(maxSilence, v.retry.timeout))
 	return readEvents(stream, func(e event) error {
 		timeout.Reset(max(maxSilence, v.retry.timeout))
-		return v.handle(e, opened)
+		err := v.handle(e, opened)
+		if err == nil && v.live && len(v.replica.parts) == 0 && reported != v.retry.client.service.Load() {
+			return errRenamed
+		}
+		return err
 	})
 }
 

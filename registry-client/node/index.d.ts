@@ -19,6 +19,8 @@ export interface ClientOptions {
   certFile?: string;
   /** Default: `REGISTRY_KEY`, then `certFile`. */
   keyFile?: string;
+  /** Names this client in the lists of consumers. Default: `REGISTRY_REPORTED_SERVICE`, then the first service that it registers. */
+  reportedService?: string;
   /** Receives lasting failures and recoveries. Default: `console`. */
   logger?: {info(message: string): void; warn(message: string): void};
 }

@@ -50,7 +50,7 @@ class Client {
 
   /** @param {import('..').ClientOptions} options */
   constructor(options = {}) {
-    checkKeys('options', options, ['urls', 'namespace', 'token', 'tokenFile', 'caFile', 'certFile', 'keyFile', 'logger']);
+    checkKeys('options', options, ['urls', 'namespace', 'token', 'tokenFile', 'caFile', 'certFile', 'keyFile', 'reportedService', 'logger']);
     const {urls = variable('URLS') || LOCAL_CLUSTER, logger = console, ...texts} = options;
     for (const [name, text] of Object.entries(texts)) check(typeof (text ?? '') === 'string', name, typeof text, 'a string');
     check(typeof logger?.info === 'function' && typeof logger.warn === 'function', 'logger', logger, 'an object with the methods info and warn');
@@ -63,13 +63,17 @@ class Client {
     const keyFile = options.keyFile || variable('KEY') || certFile;
     check(certFile || !keyFile, 'certFile', certFile, 'the certificate of keyFile');
     const nodes = parseNodes(urls, ca || certFile, token || tokenFile);
-    this.#transport = new Transport(nodes, {token, tokenFile, caFile: ca === 'system' ? '' : ca, certFile, keyFile, logger: guard(logger)});
+    const reportedService = options.reportedService || variable('REPORTED_SERVICE') || '';
+    checkName('reportedService', reportedService, 0);
+    const caFile = ca === 'system' ? '' : ca;
+    this.#transport = new Transport(nodes, {token, tokenFile, caFile, certFile, keyFile, reportedService, logger: guard(logger)});
   }
 
   register(spec) {
     this.#check(spec?.service, '');
     const registration = new Registration(this.#transport, this.#path(spec.service), spec, () => this.#registrations.delete(registration));
     this.#registrations.add(registration);
+    this.#transport.reportedService ||= spec.service;
     return registration;
   }
 
@@ -145,6 +149,7 @@ class Client {
     const register = (lease) => new Registration(this.#transport, path, spec, () => {}, lease);
     const shared = new SharedRegistration(key, register, this.#transport.logger);
     this.#registrations.add(shared.on('change', () => shared.state === 'closed' && this.#registrations.delete(shared)));
+    this.#transport.reportedService ||= spec.service;
     return shared;
   }
 

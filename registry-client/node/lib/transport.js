@@ -75,6 +75,7 @@ class Transport {
   constructor(nodes, options) {
     this.nodes = nodes.map((node) => [Math.random(), node]).sort(([a], [b]) => a - b).map(([, node]) => node);
     this.logger = options.logger;
+    this.reportedService = options.reportedService;
     this.#token = tokenSource(options);
     this.#tls = tlsSource(options);
   }
@@ -83,6 +84,7 @@ class Transport {
   async send(url, {method, headers, signal}, body) {
     const token = this.#token();
     if (token) headers.authorization = `Bearer ${token}`;
+    if (this.reportedService) headers['registry-reported-service'] = this.reportedService;
     if (body) headers['content-type'] = 'application/json';
     const response = await new Promise((resolve, reject) => {
       const request = url.startsWith('https:')

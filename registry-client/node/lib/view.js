@@ -22,6 +22,7 @@ const MAX_ATTEMPTS = 3;
 class View extends EventEmitter {
   error;
   #service;
+  #transport;
   #logger;
   #outage;
   #retry;
@@ -37,6 +38,7 @@ class View extends EventEmitter {
   constructor(transport, service, path, zone, onFinished) {
     super();
     this.#service = service;
+    this.#transport = transport;
     this.#logger = transport.logger;
     this.#outage = transport.outage;
     this.#retry = new Retry(transport, `The view of ${service}`, this.#closer.signal);
@@ -130,8 +132,9 @@ class View extends EventEmitter {
       // A resumed watch cannot go back in time. For a first snapshot, stale data is better than none.
       const local = position || (!this.#synced && this.#retry.failures >= 2);
       const headers = position ? {'last-event-id': position} : {};
+      const follow = this.#follow.bind(this, this.#transport.reportedService);
       try {
-        await this.#retry.attempt('GET', local ? `${path}&read.consistency=local` : path, headers, undefined, this.#follow.bind(this));
+        await this.#retry.attempt('GET', local ? `${path}&read.consistency=local` : path, headers, undefined, follow);
       } catch (error) {
         if (this.#closed) return;
         const spread = this.#freshUntil ? between(0, this.#reconnectSpreadMs) : 0;
@@ -149,7 +152,7 @@ class View extends EventEmitter {
     }
   }
 
-  async #follow(response, restartTimeout) {
+  async #follow(reportedService, response, restartTimeout) {
     const opened = performance.now();
     const onData = () => restartTimeout(Math.max(MAX_SILENCE_MS, this.#retry.timeoutMs));
     onData();
@@ -169,6 +172,7 @@ class View extends EventEmitter {
         this.error = undefined;
         this.#retry.timeoutMs = MIN_TIMEOUT_MS;
         this.#retry.succeeded();
+        if (reportedService !== this.#transport.reportedService) return; // resumes at once, under the new name
       } else if (performance.now() - opened >= MAX_AGE_MS) {
         throw new RegistryError('NO_QUORUM', `node ${message.header?.node_id} has no quorum, so its data may be stale`);
       }

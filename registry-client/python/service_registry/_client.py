@@ -28,7 +28,9 @@ class Client(Resource):
     """A client of one namespace. Thread-safe, and usable after a fork. Share one in the whole process.
 
     The arguments default to the variables REGISTRY_URLS, REGISTRY_NAMESPACE, REGISTRY_TOKEN, REGISTRY_TOKEN_FILE,
-    REGISTRY_CA, REGISTRY_CERT and REGISTRY_KEY. Files are reloaded if they change. Invalid arguments raise ValueError.
+    REGISTRY_CA, REGISTRY_CERT, REGISTRY_KEY and REGISTRY_REPORTED_SERVICE. Files are reloaded if they change. Invalid
+    arguments raise ValueError. `reported_service` names this client in the lists of consumers; without it, the first
+    registration does.
     """
 
     def __init__(
@@ -41,6 +43,7 @@ class Client(Resource):
         ca_file: str | os.PathLike[str] | None = None,
         cert_file: str | os.PathLike[str] | None = None,
         key_file: str | os.PathLike[str] | None = None,
+        reported_service: str | None = None,
     ) -> None:
         _fork.check()
         self.namespace = namespace or _variable("NAMESPACE") or "default"
@@ -69,6 +72,8 @@ class Client(Resource):
         # gevent replaces the class, after which an earlier context cannot wrap a socket.
         tls = Reloaded(load_tls, ca, cert, key, kind=lambda: ssl.SSLContext)
         self._transport = Transport(nodes, Reloaded(load_token, token_path).get, tls.get)
+        self._transport.service = reported_service or _variable("REPORTED_SERVICE")
+        require_name("reported_service", self._transport.service, 0)
         self._lock = threading.RLock()
         self._open: weakref.WeakSet[Resource] = weakref.WeakSet()  # their threads refer to them until they are closed
         self._closed = False
@@ -87,6 +92,7 @@ class Client(Resource):
         with self._lock:
             self._check(spec.service, "")
             self._open.add(registration := Registration(self._transport, self._path(spec.service), spec, on_change))
+            self._transport.service = self._transport.service or spec.service
         return registration
 
     def view(

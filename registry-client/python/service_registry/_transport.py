@@ -79,12 +79,23 @@ class Outage:
         return True
 
 
+class ProcessService:
+    """The service of the server in this process, whose application may have a client that registers nothing."""
+
+    name = ""
+
+    @classmethod
+    def adopt(cls, service: str) -> None:
+        cls.name = cls.name or service
+
+
 class Transport:
     """The nodes, credentials and idle connections of one client. Thread-safe."""
 
     def __init__(self, nodes: list[SplitResult], token: Callable[[], str], tls: Callable[[], ssl.SSLContext | None]):
         self.nodes = jitter.sample(nodes, len(nodes))
         self.preferred = 0
+        self.service = ""  # configured, or else that of the first registration
         self.outage = Outage()
         self._token = token
         self._tls = tls
@@ -95,6 +106,9 @@ class Transport:
     def credentials(self) -> Json:
         """Returns the header with the token. It is read before connecting, which may take the last file descriptor."""
         return {"Authorization": f"Bearer {token}"} if (token := self._token()) else {}
+
+    def reported_service(self) -> str:
+        return self.service or ProcessService.name
 
     def request(self, node: SplitResult, timeout: float, method: str, path: str, body: Json | None) -> Json:
         headers = self.credentials()
@@ -128,6 +142,8 @@ class Transport:
     def send(
         self, connection: HTTPConnection, node: SplitResult, method: str, path: str, body: Json | None, headers: Json
     ) -> HTTPResponse:
+        if service := self.reported_service():
+            headers["Registry-Reported-Service"] = service
         if body:
             headers["Content-Type"] = "application/json"
         connection.request(method, node.path + path, json.dumps(body).encode() if body else None, headers)

@@ -55,6 +55,7 @@ class View(Resource):
         self._watcher: object | None = None
         self._socket: socket.socket | None = None
         self._reconnect_spread = 0.2
+        self._reported = ""  # the service that the current stream has reported
         self._updated_at = self._stopped_at = self._start_at = self._catch_up_by = -math.inf
         _fork.tracked.add(self)
         self._check()
@@ -206,7 +207,9 @@ class View(Resource):
             while self._watcher is watcher:
                 try:
                     with retry.attempt() as node:
-                        return self._watch(node, retry, watcher, once=deadline is not None)
+                        while self._watch(node, retry, watcher, once=deadline is not None):
+                            pass
+                        return
                 except RegistryError as error:
                     if self._watcher is not watcher:
                         return
@@ -246,7 +249,9 @@ class View(Resource):
                 self._watcher = None
                 self._changed.notify_all()
 
-    def _watch(self, node: SplitResult, retry: Retry, watcher: object, once: bool) -> None:
+    def _watch(self, node: SplitResult, retry: Retry, watcher: object, once: bool) -> bool:
+        """Follows one stream. Returns true if it must be resumed, because the client has learned its service."""
+        self._reported = self._transport.reported_service()
         position, self._replica.parts = self._replica.position, []
         # A resumed watch cannot go back in time. For a first snapshot, stale data is better than none.
         local = position or (not self._synced and retry.failures >= 2)
@@ -254,18 +259,18 @@ class View(Resource):
         headers = self._transport.credentials() | ({"Last-Event-ID": position} if position else {})
         with closing(self._transport.connect(node, retry.timeout)) as connection:
             if self._watcher is not watcher:
-                return
+                return False
             self._socket = stream = connection.sock
             with self._transport.send(connection, node, "GET", path, None, headers) as response:
                 stream.settimeout(max(MAX_SILENCE, retry.timeout))
-                self._follow(node, response, retry, watcher, once)
+                return self._follow(node, response, retry, watcher, once)
 
-    def _follow(self, node: SplitResult, response: HTTPResponse, retry: Retry, watcher: object, once: bool) -> None:
+    def _follow(self, node: SplitResult, response: HTTPResponse, retry: Retry, watcher: object, once: bool) -> bool:
         opened = time.monotonic()
         for event in read_events(response):
             kind = event.get("event", "")
             if self._watcher is not watcher:
-                return
+                return False
             if kind == "error":
                 raise decode_error(node, 200, event["data"].encode())
             if kind not in ("snapshot", "synced", "changes", "bookmark", "resync"):
@@ -283,10 +288,12 @@ class View(Resource):
             if changed:
                 notify(self._on_change, self)
             if once:
-                return
+                return False
             if not stale:
                 retry.timeout = MIN_TIMEOUT
                 retry.succeeded()
+                if self._reported != self._transport.reported_service():
+                    return True
             elif time.monotonic() - opened >= MAX_AGE:
                 raise RegistryError("NO_QUORUM", f"{node.geturl()} has no quorum, so its data may be stale")
         raise ConnectionError("the watch was closed")

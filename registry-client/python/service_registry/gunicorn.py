@@ -13,6 +13,7 @@ from typing import Any
 
 from . import Client, InstanceSpec
 from ._server import POLL_INTERVAL, ServerRegistration
+from ._transport import ProcessService
 
 Hook = Callable[[Any], None]
 
@@ -25,6 +26,7 @@ def hooks(client: Client, spec: InstanceSpec) -> tuple[Hook, Hook, Hook]:
     """Returns `when_ready`, `post_worker_init` and `on_exit` for gunicorn.conf.py."""
     index = len(_declared)
     _declared.append((client, spec))
+    ProcessService.adopt(spec.service)
 
     def when_ready(arbiter: Any) -> None:
         _masters.append(_Master(arbiter, index, _Generation(client, spec)))

@@ -13,6 +13,7 @@ import uvicorn
 from . import Client, InstanceSpec, Registration
 from ._model import require
 from ._server import MAX_SHUTDOWN_TIME
+from ._transport import ProcessService
 
 
 class Server(uvicorn.Server):
@@ -29,6 +30,7 @@ class Server(uvicorn.Server):
         super().__init__(config)
         self.registration: Registration | None = None
         self._client, self._spec = client, spec
+        ProcessService.adopt(spec.service)
 
     async def main_loop(self) -> None:
         self.registration = self._client.register(self._spec)

@@ -36,7 +36,8 @@ def run(command: Sequence[str], client: Client, spec: InstanceSpec) -> int:
             stack.callback(signal.signal, number, signal.signal(number, lambda received, _: signals.append(received)))
         state = _create_state_file(stack.enter_context(tempfile.TemporaryDirectory(prefix="service-registry-")))
         stack.callback(server.close)
-        process = subprocess.Popen([*command, *_options(state)])
+        environment = {"REGISTRY_REPORTED_SERVICE": client._transport.service or spec.service, **os.environ}
+        process = subprocess.Popen([*command, *_options(state)], env=environment)
         stack.callback(_stop, process)
         started = False
         while process.poll() is None and not {signal.SIGTERM, signal.SIGINT} & set(signals):

@@ -43,8 +43,24 @@ public record ConsumerPage(
             boolean wholeNamespace,
             String cluster,
             List<String> nodeIds) {
+        private static final RecordAttachments<String> REPORTED_SERVICES = new RecordAttachments<>();
+
         public Usage {
             nodeIds = List.copyOf(nodeIds);
+        }
+
+        /** Returns the unverified name of the service that the client says it belongs to, or an empty string. {@code equals} ignores it. */
+        public String reportedService() {
+            return REPORTED_SERVICES.getOrDefault(this, "");
+        }
+
+        /** Returns a copy with the given {@link #reportedService}. */
+        public Usage withReportedService(String service) {
+            Usage copy = new Usage(caller, address, protocol, openWatches, idle, wholeNamespace, cluster, nodeIds);
+            if (!service.isEmpty()) {
+                REPORTED_SERVICES.put(copy, service);
+            }
+            return copy;
         }
     }
 

@@ -5,6 +5,7 @@ import static io.serviceregistry.client.internal.call.BlockingCalls.join;
 import io.serviceregistry.client.federation.RemoteLink;
 import io.serviceregistry.client.federation.RemoteLinks;
 import io.serviceregistry.client.internal.ClientRuntime;
+import io.serviceregistry.client.internal.ConsumerInterceptor;
 import io.serviceregistry.client.internal.DependencyCheck;
 import io.serviceregistry.client.internal.backup.BackupFileVerifier;
 import io.serviceregistry.client.internal.channel.BearerToken;
@@ -15,6 +16,7 @@ import io.serviceregistry.client.internal.tls.ClientTlsFiles;
 import io.serviceregistry.client.kv.KeyStoreDescription;
 import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.lock.LockClient;
+import io.serviceregistry.internal.ConsumerHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,8 +67,8 @@ public final class RegistryClient implements AutoCloseable {
     private final ClientRuntime runtime;
     private final AsyncRegistryClient async;
 
-    private RegistryClient(ClientConfig config, ClientCredentials credentials, boolean listedAsConsumer) {
-        this.runtime = new ClientRuntime(config, credentials, listedAsConsumer);
+    private RegistryClient(ClientConfig config, ClientCredentials credentials, ConsumerInterceptor consumer) {
+        this.runtime = new ClientRuntime(config, credentials, consumer);
         this.async = new AsyncRegistryClient(runtime);
     }
 
@@ -688,6 +690,7 @@ public final class RegistryClient implements AutoCloseable {
         private @Nullable Duration attemptTimeout;
         private boolean learnMembers = true;
         private boolean listedAsConsumer = true;
+        private @Nullable String reportedService;
         private @Nullable ClientTls tls;
         private @Nullable BearerToken token;
 
@@ -719,6 +722,17 @@ public final class RegistryClient implements AutoCloseable {
          */
         public Builder listedAsConsumer(boolean listedAsConsumer) {
             this.listedAsConsumer = listedAsConsumer;
+            return this;
+        }
+
+        /**
+         * Sets the service under which this client is {@linkplain RegistryClient#listConsumers listed as a consumer}, or none if the name is
+         * empty. The default is the service of the first instance that it {@linkplain RegistryClient#keepRegistered keeps registered}.
+         *
+         * @throws IllegalArgumentException if the name is not a valid service name
+         */
+        public Builder reportedService(String service) {
+            this.reportedService = ConsumerHeader.requireService("reportedService", service);
             return this;
         }
 
@@ -823,7 +837,7 @@ public final class RegistryClient implements AutoCloseable {
             return new RegistryClient(
                     new ClientConfig(name, addresses, callDeadline, attempt, closeTimeout, learnMembers, tls),
                     new ClientCredentials(tls == null ? null : tls.files(), token, tlsByCluster, tokenByCluster),
-                    listedAsConsumer);
+                    new ConsumerInterceptor(listedAsConsumer, reportedService));
         }
     }
 }

@@ -29,10 +29,13 @@ final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEv
     static final String FUNCTION = "org.springframework.cloud.config.client.ConfigServerInstanceProvider$Function";
 
     private volatile ServiceRegistryProperties properties;
+    private final String applicationName;
     private volatile @Nullable DiscoveryViewCache applicationViews;
 
     ConfigServerLookup(Binder binder, BindHandler decryption) {
         this.properties = bind(binder, decryption);
+        this.applicationName =
+                binder.bind("spring.application.name", String.class).orElse("");
     }
 
     static boolean isEnabled(Binder binder) {
@@ -80,7 +83,7 @@ final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEv
         if (shared != null) {
             return new RegistryDiscoveryClient(shared).getInstances(service);
         }
-        try (RegistryClient client = RegistryClientFactory.create(properties)) {
+        try (RegistryClient client = RegistryClientFactory.create(properties, applicationName)) {
             return new RegistryDiscoveryClient(new DiscoveryViewCache(client, properties)).getInstances(service);
         }
     }
@@ -92,7 +95,8 @@ final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEv
             public <T> @Nullable Bindable<T> onStart(
                     ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
                 return name.toString()
-                                .matches("serviceregistry\\.(instance|registration|discovery\\.heartbeat-interval)")
+                                .matches(
+                                        "serviceregistry\\.(instance|registration|reported-service|discovery\\.heartbeat-interval)")
                         ? null
                         : super.onStart(name, target, context);
             }

@@ -17,8 +17,9 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 final class RegistryClientFactory {
     private RegistryClientFactory() {}
 
-    static RegistryClient create(ServiceRegistryProperties properties) {
+    static RegistryClient create(ServiceRegistryProperties properties, String applicationName) {
         RegistryClient.Builder client = RegistryClient.builder().addresses(properties.addresses());
+        reportService(client, properties.reportedService(), applicationName);
         var general = new Credentials(
                 "serviceregistry.",
                 new CredentialProperties(
@@ -47,6 +48,19 @@ final class RegistryClientFactory {
             throw (ofCluster == null ? general.findTlsError(message) : ofCluster.findTlsError(parts[1]))
                     .orElseGet(() -> new InvalidConfigurationPropertyValueException(
                             "serviceregistry.addresses", properties.addresses(), message));
+        }
+    }
+
+    private static void reportService(
+            RegistryClient.Builder client, @Nullable String configured, String applicationName) {
+        try {
+            client.reportedService(configured == null ? applicationName : configured);
+        } catch (IllegalArgumentException e) {
+            // An application that does not register may have any name, and then reports none.
+            if (configured != null) {
+                throw new InvalidConfigurationPropertyValueException(
+                        "serviceregistry.reported-service", configured, String.valueOf(e.getMessage()));
+            }
         }
     }
 

@@ -18,6 +18,7 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /** Auto-configuration for the application's shared {@code RegistryClient}, its locks, keys and metrics, and the leader election. */
 @AutoConfiguration
@@ -33,8 +34,8 @@ class ServiceRegistryAutoConfiguration {
     /** Creates the registry client. Like all beans, it is closed after the web server has stopped. */
     @Bean
     @ConditionalOnMissingBean
-    RegistryClient registryClient(ServiceRegistryProperties properties) {
-        return RegistryClientFactory.create(properties);
+    RegistryClient registryClient(ServiceRegistryProperties properties, Environment environment) {
+        return RegistryClientFactory.create(properties, environment.getProperty("spring.application.name", ""));
     }
 
     /** Provides the locks of the application's namespace. The bean has no threads and sends nothing until it is used. */

@@ -24,6 +24,8 @@ import org.springframework.boot.convert.DurationUnit;
  * @param token Registry token or JWT to authenticate with. Without TLS, it is sent only to loopback addresses.
  * @param tokenFile File that contains the token. Changes apply without a restart. Do not set it together with 'serviceregistry.token'.
  * @param namespace Namespace in which the application registers and discovers other services.
+ * @param reportedService Name under which the application is listed as a consumer of the services that it discovers. Defaults to
+ *     'spring.application.name'. An empty value reports none.
  * @param registration Settings for registering the application.
  * @param instance Description of this instance, as other services discover it.
  * @param discovery Settings for discovering other services.
@@ -43,6 +45,7 @@ record ServiceRegistryProperties(
         @Nullable Path tokenFile,
 
         @DefaultValue("default") String namespace,
+        @Nullable String reportedService,
         @DefaultValue RegistrationProperties registration,
         @DefaultValue InstanceProperties instance,
         @DefaultValue DiscoveryProperties discovery,

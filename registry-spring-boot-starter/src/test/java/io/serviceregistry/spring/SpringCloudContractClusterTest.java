@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.client.ConsumerPage;
+import io.serviceregistry.client.ConsumersQuery;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InvalidFieldException;
 import io.serviceregistry.client.RegistryClient;
@@ -21,6 +23,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -37,6 +41,29 @@ import org.springframework.context.event.EventListener;
 class SpringCloudContractClusterTest {
     private static final String NO_DRAIN = "serviceregistry.registration.drain=0";
     private static final String NO_WEB = "spring.main.web-application-type=none";
+
+    @ParameterizedTest
+    @CsvSource({"reports, unused=, reports", "My Reports, unused=, ''", "a, serviceregistry.reported-service=b, b"})
+    void anApplicationThatOnlyDiscoversReportsItsName(
+            String name, String property, String listed, EmbeddedRegistry registry) {
+        try (var application = TestApplications.start(
+                Recorder.class,
+                name,
+                registry.address(),
+                NO_WEB,
+                "serviceregistry.registration.enabled=false",
+                property)) {
+            String service = "called-by-" + listed;
+            application.getBean(DiscoveryClient.class).getInstances(service);
+
+            assertThat(application
+                            .getBean(RegistryClient.class)
+                            .listConsumers(ConsumersQuery.of(service))
+                            .consumers())
+                    .extracting(ConsumerPage.Usage::reportedService)
+                    .containsExactly(listed);
+        }
+    }
 
     @Test
     void theStatusFollowsActuatorHealthAndTheServiceRegistryEndpoint(EmbeddedRegistry registry, @TempDir Path directory)

@@ -1,8 +1,5 @@
 package io.serviceregistry.client.internal;
 
-import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.MetadataUtils;
 import io.serviceregistry.client.BackupProgress;
 import io.serviceregistry.client.BackupSummary;
 import io.serviceregistry.client.CallObserver;
@@ -37,7 +34,6 @@ import io.serviceregistry.client.internal.view.LiveServiceView;
 import io.serviceregistry.client.internal.watch.CountingWatchStreams;
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
 import io.serviceregistry.client.internal.watch.WatchListenerAdapter;
-import io.serviceregistry.internal.ConsumerHeader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,6 +56,7 @@ import java.util.stream.Stream;
 public final class ClientRuntime implements AutoCloseable {
 
     private final ClientConfig config;
+    private final ConsumerInterceptor consumer;
     private final ClientEnvironment environment;
     private final ListenerNotifier notifier;
     private final ClientResources shared;
@@ -74,7 +71,8 @@ public final class ClientRuntime implements AutoCloseable {
     private final DeregisterOnExitHook exitHook;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    public ClientRuntime(ClientConfig config, ClientCredentials credentials, boolean listedAsConsumer) {
+    public ClientRuntime(ClientConfig config, ClientCredentials credentials, ConsumerInterceptor consumer) {
+        this.consumer = consumer;
         this.config = config;
         environment = ClientEnvironment.forClient(config.name());
         notifier = environment.notifier();
@@ -83,9 +81,7 @@ public final class ClientRuntime implements AutoCloseable {
                 environment.scheduler(),
                 environment.watcher(),
                 notifier,
-                listedAsConsumer
-                        ? environment.channelOptions()
-                        : environment.channelOptions().andThen(ClientRuntime::markUnlisted),
+                environment.channelOptions().andThen(channel -> channel.intercept(consumer)),
                 new RpcCounters(),
                 new CopyOnWriteArrayList<>(),
                 new LeaseCounters(),
@@ -98,12 +94,6 @@ public final class ClientRuntime implements AutoCloseable {
         loops = new BackgroundLoop.Group(environment.unqueued(), ClusterConnection.BACKGROUND_BACKOFF);
         exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), BlockingCalls::await);
         credentials.reloadable().forEach(this::scheduleTlsReload);
-    }
-
-    private static void markUnlisted(NettyChannelBuilder channel) {
-        Metadata headers = new Metadata();
-        headers.put(ConsumerHeader.KEY, ConsumerHeader.NONE);
-        channel.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
     private void scheduleTlsReload(ClientTlsContexts tls) {
@@ -188,6 +178,10 @@ public final class ClientRuntime implements AutoCloseable {
             exitHook.install();
         }
         registration.start();
+        if (consumer.adopt(spec.key().service())) {
+            watches.forEach(ReconnectingWatch::resendHeaders);
+            views.forEach(view -> view.watch().resendHeaders());
+        }
         return registration;
     }
 

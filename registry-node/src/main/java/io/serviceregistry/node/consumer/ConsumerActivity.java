@@ -8,14 +8,19 @@ class ConsumerActivity {
     /** Limits the writes to an object that all event loops may read. */
     private static final long RESOLUTION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Maximum time between the end of a watch and the start of the one that resumes it under a name. */
+    private static final long RENAME_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     static final long RETENTION_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final AtomicInteger watches = new AtomicInteger();
     private volatile long usedAtNanos;
+    private volatile long renamedAtNanos;
 
     /** Creates an activity that counts as expired until it is touched. */
     ConsumerActivity(long nowNanos) {
         this.usedAtNanos = nowNanos - 2 * RETENTION_NANOS;
+        this.renamedAtNanos = usedAtNanos;
     }
 
     final void touch(long nowNanos) {
@@ -40,6 +45,21 @@ class ConsumerActivity {
     final void closeWatch(long nowNanos) {
         touch(nowNanos); // first, so that a long watch never appears expired
         watches.decrementAndGet();
+    }
+
+    /** Records that the same caller has opened a watch with a reported service. */
+    final void markRenamed(long nowNanos) {
+        if (!isRenamed()) {
+            renamedAtNanos = nowNanos;
+        }
+    }
+
+    /**
+     * Returns true if the last use coincides with the start of a named watch. A client that registers after it has opened a watch resumes
+     * that watch under its name, and must not be listed twice. A later use without a name shows that there is another client.
+     */
+    final boolean isRenamed() {
+        return watches() == 0 && Math.abs(usedAtNanos - renamedAtNanos) <= RENAME_NANOS;
     }
 
     final int watches() {

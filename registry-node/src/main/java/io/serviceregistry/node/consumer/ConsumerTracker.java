@@ -44,6 +44,7 @@ public final class ConsumerTracker {
     private static final int CONSUMER_BYTES = 240;
     private static final int PERMISSIONS_BYTES = 80;
     private static final int SERVICE_BYTES = 440;
+    private static final int STRING_BYTES = 48;
 
     /** Number of overflow activities for names without a record. Names that share one can only cause a needless warning. */
     private static final int OVERFLOW_BUCKETS = 256;
@@ -136,6 +137,9 @@ public final class ConsumerTracker {
         List<ConsumerActivity> activities = new ArrayList<>(watched.size());
         watched.forEach(service -> activities.add(touch(service, consumer, context)));
         activities.forEach(ConsumerActivity::openWatch);
+        if (!consumer.reportedService().isEmpty()) {
+            watched.forEach(service -> markRenamed(service, consumer.unnamed()));
+        }
         AtomicBoolean open = new AtomicBoolean(true);
         return () -> {
             if (open.getAndSet(false)) {
@@ -164,7 +168,7 @@ public final class ConsumerTracker {
                 boolean applies = isNamespace(key)
                         ? consumer.permissions.canDiscover(wanted)
                         : key.equals(wanted) || id.protocol().ignoresCase();
-                if (applies && !consumer.isExpired(nowNanos)) {
+                if (applies && !consumer.isExpired(nowNanos) && !consumer.isRenamed()) {
                     addInRange(
                             rows,
                             range,
@@ -173,6 +177,7 @@ public final class ConsumerTracker {
                                     id.ipAddress(),
                                     id.protocol().label(),
                                     id.cluster(),
+                                    range.byReportedService() ? id.reportedService() : "",
                                     isNamespace(key),
                                     consumer.watches(),
                                     TimeUnit.NANOSECONDS.toMillis(consumer.idleNanos(nowNanos)),
@@ -207,6 +212,14 @@ public final class ConsumerTracker {
 
     long usedBytes() {
         return IntStream.range(0, usedBytes.length()).mapToLong(usedBytes::get).sum();
+    }
+
+    private void markRenamed(ServiceKey key, ConsumerId unnamed) {
+        ServiceRecord service = services.get(key);
+        ConsumerRecord consumer = service == null ? null : service.consumers.get(unnamed);
+        if (consumer != null) {
+            consumer.markRenamed(clock.monotonicNanos());
+        }
     }
 
     private ConsumerActivity touch(ServiceKey requested, ConsumerId id, ReadContext context) {
@@ -294,7 +307,7 @@ public final class ConsumerTracker {
     private static void addInRange(NavigableMap<String, ConsumerUsage> rows, ConsumerRange range, ConsumerUsage row) {
         String sortKey = row.sortKey();
         if (sortKey.compareTo(range.after()) > 0) {
-            rows.put(sortKey, row);
+            rows.merge(sortKey, row, ConsumerUsage::plus);
             if (rows.size() > range.limit()) {
                 rows.pollLastEntry();
             }
@@ -315,6 +328,9 @@ public final class ConsumerTracker {
     }
 
     private static long bytes(ServiceKey key, ConsumerId id) {
-        return CONSUMER_BYTES + (isNamespace(key) ? PERMISSIONS_BYTES : 0L) + id.textLength();
+        return CONSUMER_BYTES
+                + (isNamespace(key) ? PERMISSIONS_BYTES : 0L)
+                + id.textLength()
+                + (id.reportedService().isEmpty() ? 0 : STRING_BYTES);
     }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
  *
  * @param protocol the protocol's name, which may be unknown to this node if a later release reported it
  * @param cluster the remote cluster whose mirror is read, or empty for the local catalog
+ * @param reportedService the service that the client says it belongs to, or empty
  * @param idleMillis the time since the last use, which needs no synchronized clocks; 0 while a watch is open
  */
 public record ConsumerUsage(
@@ -16,6 +17,7 @@ public record ConsumerUsage(
         String address,
         String protocol,
         String cluster,
+        String reportedService,
         boolean wholeNamespace,
         int openWatches,
         long idleMillis,
@@ -28,19 +30,31 @@ public record ConsumerUsage(
     public String sortKey() {
         int group = protocol.equals(ConsumerProtocol.DNS.label()) ? 2 : wholeNamespace ? 1 : 0;
         String name = caller.equals(CallerIdentity.ANONYMOUS) ? "~" : caller;
-        return group + name + '\n' + address + '\n' + protocol + '\n' + cluster;
+        return group
+                + name
+                + '\n'
+                + address
+                + '\n'
+                + protocol
+                + '\n'
+                + cluster
+                + (reportedService.isEmpty() ? "" : '\n' + reportedService);
     }
 
-    /** Adds the row that another node has for the same consumer. */
+    /** Adds another row with the same sort key. */
     public ConsumerUsage plus(ConsumerUsage other) {
         return new ConsumerUsage(
                 caller,
                 address,
                 protocol,
                 cluster,
+                reportedService,
                 wholeNamespace,
                 openWatches + other.openWatches,
                 Math.min(idleMillis, other.idleMillis),
-                Stream.concat(nodeIds.stream(), other.nodeIds.stream()).sorted().toList());
+                Stream.concat(nodeIds.stream(), other.nodeIds.stream())
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 }

@@ -25,6 +25,7 @@ public final class ConsumerProtoMapper {
                 .setAddress(row.address())
                 .setProtocol(row.protocol())
                 .setCluster(row.cluster())
+                .setReportedService(row.reportedService())
                 .setWholeNamespace(row.wholeNamespace())
                 .setOpenWatches(row.openWatches())
                 .setIdleMillis(Math.toIntExact(row.idleMillis()))
@@ -55,6 +56,7 @@ public final class ConsumerProtoMapper {
                 row.getAddress(),
                 row.getProtocol(),
                 row.getCluster(),
+                row.getReportedService(),
                 row.getWholeNamespace(),
                 row.getOpenWatches(),
                 row.getIdleMillis(),

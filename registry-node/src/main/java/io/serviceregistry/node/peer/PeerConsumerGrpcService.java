@@ -33,7 +33,8 @@ public final class PeerConsumerGrpcService extends PeerConsumerServiceGrpc.PeerC
         ConsumerRange range = new ConsumerRange(
                 new ServiceKey(request.getNamespace(), request.getService()),
                 request.getAfter(),
-                Math.min(request.getMaxConsumers(), PageSize.MAX + 1));
+                Math.min(request.getMaxConsumers(), PageSize.MAX + 1),
+                request.getByReportedService());
         PeerResponses.sendWhenDone(
                 observer,
                 CompletableFuture.supplyAsync(() -> consumers.report(self.nodeId(), range), scans),

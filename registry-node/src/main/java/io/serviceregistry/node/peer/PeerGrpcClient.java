@@ -127,6 +127,7 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
                 .setNamespace(range.service().namespace())
                 .setService(range.service().service())
                 .setAfter(range.after())
+                .setByReportedService(range.byReportedService())
                 .setMaxConsumers(range.limit())
                 .build();
         return call(nodeId, PeerConsumerServiceGrpc.getLocalConsumersMethod(), request, timeout)

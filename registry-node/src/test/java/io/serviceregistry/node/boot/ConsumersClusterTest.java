@@ -99,6 +99,20 @@ class ConsumersClusterTest {
         awaitRows(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"orders, 1, orders", "Order_s.2, 1, Order_s.2", "<b>, 1, ''", "two words, 1, ''", "x, 256, ''"})
+    void aReportedServiceIsListedIfItIsAValidName(String text, int repeats, String listed) throws Exception {
+        HttpRequest read = HttpRequest.newBuilder(URI.create(clusters.http(EAST) + "/v1/health/service/" + service))
+                .header("Registry-Reported-Service", text.repeat(repeats))
+                .build();
+
+        assertThat(HTTP.send(read, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+        assertThat(list(clusters.channel(EAST), request()).getConsumersList())
+                .filteredOn(row -> !row.getWholeNamespace())
+                .extracting(ServiceConsumer::getReportedService)
+                .containsExactly(listed);
+    }
+
     @Test
     void aGrpcWatcherOutlivesTheInstancesAndItsWatch() {
         var writer = new ProtocolClient.Grpc(clusters.nodes(EAST));

@@ -10,6 +10,7 @@ import io.serviceregistry.node.testkit.ManualClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the retention and the memory limits of the consumer records. */
@@ -29,6 +30,37 @@ class ConsumerTrackerTest {
 
     private final ManualClock clock = new ManualClock();
     private final ConsumerTracker tracker = new ConsumerTracker(clock, MAX_BYTES);
+
+    @Test
+    void servicesOnOneHostAreSeparateRowsExceptForAnOlderNode() {
+        Stream.of("orders", "", "cart").forEach(name -> tracker.recordRead(key("ledger"), named(name), REGISTERED));
+
+        assertThat(reportedServices()).containsExactly("", "cart", "orders");
+        assertThat(tracker.report("n1", new ConsumerRange(key("ledger"), "", 2, false))
+                        .consumers())
+                .containsExactly(new ConsumerUsage("anonymous", "a", "grpc", "", "", false, 0, 0, List.of("n1")));
+    }
+
+    @Test
+    void aWatchThatResumesUnderANameIsListedOnce() {
+        Runnable unnamed = tracker.recordWatch(List.of(key("ledger")), named(""), REGISTERED);
+        var unused = tracker.recordWatch(List.of(key("ledger")), named("orders"), REGISTERED);
+        assertThat(reportedServices()).containsExactly("", "orders");
+        unnamed.run();
+        pass(1);
+        assertThat(reportedServices()).containsExactly("orders");
+
+        tracker.recordRead(key("ledger"), named(""), REGISTERED);
+        assertThat(reportedServices()).containsExactly("", "orders");
+    }
+
+    @Test
+    void inventedServiceNamesStayWithinTheMemoryLimit() {
+        for (int i = 0; i < FLOOD; i++) {
+            tracker.recordRead(key("ledger"), named("x".repeat(250) + i), REGISTERED);
+        }
+        assertThat(reportedServices()).hasSizeBetween(1, MAX_BYTES / 3 / 500);
+    }
 
     @Test
     void aReaderIsListedForAnHourAfterItsLastRead() {
@@ -171,11 +203,21 @@ class ConsumerTrackerTest {
         return new ServiceKey("default", service);
     }
 
+    private List<String> reportedServices() {
+        return report("ledger").consumers().stream()
+                .map(ConsumerUsage::reportedService)
+                .toList();
+    }
+
+    private static ConsumerId named(String service) {
+        return new ConsumerId("anonymous", "a", ConsumerProtocol.GRPC, "", service);
+    }
+
     private static ConsumerId grpc(String address) {
-        return new ConsumerId("anonymous", address, ConsumerProtocol.GRPC, "");
+        return new ConsumerId("anonymous", address, ConsumerProtocol.GRPC, "", "");
     }
 
     private static ConsumerId dns(String address) {
-        return new ConsumerId("anonymous", ConsumerProtocol.DNS_ADDRESS_PREFIX + address, ConsumerProtocol.DNS, "");
+        return new ConsumerId("anonymous", ConsumerProtocol.DNS_ADDRESS_PREFIX + address, ConsumerProtocol.DNS, "", "");
     }
 }

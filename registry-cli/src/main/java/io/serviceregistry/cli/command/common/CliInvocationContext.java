@@ -15,6 +15,7 @@ import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.text.ShellQuoting;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.internal.ConsumerHeader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -225,9 +226,16 @@ public final class CliInvocationContext {
         return credentialsResolver;
     }
 
+    /** Never derives the name from a registration, because the agent and the bridge register the instances of other programs. */
+    private String reportedService() {
+        String name = "REGISTRY_REPORTED_SERVICE";
+        return ConsumerHeader.requireService(name, variable(name).orElse(""));
+    }
+
     private RegistryClient.Builder builder(List<String> addresses, CliCredentials credentials) {
         return credentials.applyTo(RegistryClient.builder()
                 .name("registryctl")
+                .reportedService(reportedService())
                 .addresses(addresses)
                 .callDeadline(options.timeout()));
     }

@@ -22,6 +22,7 @@ public final class ConsumerJson {
             ArrayNode nodeIds = consumers
                     .addObject()
                     .put("caller", row.caller())
+                    .put("reported_service", row.reportedService().isEmpty() ? null : row.reportedService())
                     .put("address", row.address())
                     .put("protocol", row.protocol())
                     .put("open_watches", row.openWatches())

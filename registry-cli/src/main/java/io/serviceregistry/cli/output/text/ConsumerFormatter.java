@@ -12,12 +12,19 @@ public final class ConsumerFormatter {
     private ConsumerFormatter() {}
 
     public static TextTable table(ConsumerPage page) {
-        TextTable table = new TextTable("CALLER", "ADDRESS", "PROTOCOL", "SCOPE", "LAST USE", "NODES");
+        TextTable table =
+                new TextTable("CALLER", "ADDRESS", "PROTOCOL", "SCOPE", "LAST USE", "NODES", "SERVICE (SELF-REPORTED)");
         for (ConsumerPage.Usage row : page.consumers()) {
             String scope = (row.wholeNamespace() ? "namespace" : "service")
                     + (row.cluster().isEmpty() ? "" : " in " + row.cluster());
             table.row(
-                    row.caller(), row.address(), row.protocol(), scope, lastUse(row), String.join(",", row.nodeIds()));
+                    row.caller(),
+                    row.address(),
+                    row.protocol(),
+                    scope,
+                    lastUse(row),
+                    String.join(",", row.nodeIds()),
+                    row.reportedService().isEmpty() ? "-" : row.reportedService());
         }
         return table;
     }

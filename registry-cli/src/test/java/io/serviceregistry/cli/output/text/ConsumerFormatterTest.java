@@ -2,15 +2,29 @@ package io.serviceregistry.cli.output.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.cli.output.ColorMode;
 import io.serviceregistry.cli.output.json.ConsumerJson;
 import io.serviceregistry.client.ConsumerPage;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that the text and the JSON of {@code consumers} report every gap. */
 class ConsumerFormatterTest {
+    @Test
+    void theServiceOfAConsumerIsMarkedAsSelfReported() {
+        var row = new ConsumerPage.Usage("anonymous", "10.0.0.1", "grpc", 1, Duration.ZERO, false, "", List.of("n1"));
+        var page = new ConsumerPage(
+                null, List.of(row, row.withReportedService("orders")), List.of(), Duration.ZERO, true, "", "");
+
+        assertThat(String.join("\n", ConsumerFormatter.table(page).lines(ColorMode.PLAIN)))
+                .containsPattern("SELF-REPORTED.*\n.* -\n.* orders");
+        assertThat(ConsumerJson.of("default", "ledger", page).findValuesAsText("reported_service"))
+                .containsExactly("null", "orders");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "COMPLETE, 60, '', '', ''",

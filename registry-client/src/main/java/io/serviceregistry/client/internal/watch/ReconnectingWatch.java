@@ -178,6 +178,15 @@ public final class ReconnectingWatch {
         });
     }
 
+    /** Resumes an open stream as a new one, without reporting a disconnection. */
+    public void resendHeaders() {
+        loop.execute(() -> {
+            if (stream != null) {
+                moveToPreferredNode();
+            }
+        });
+    }
+
     /** Closes the watch. The future completes once it has terminated. */
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> ended = new CompletableFuture<>();

@@ -23,7 +23,7 @@ import java.util.TreeSet;
  */
 record PageTokenCodec(String list, String parameterNames) {
     private static final int CHECKSUM_BYTES = 8;
-    private static final int MAX_LENGTH = 1_400; // the longest key and the checksum, in Base64
+    private static final int MAX_LENGTH = 1_750; // the longest key and the checksum, in Base64
 
     /** Returns the token codec for listing the services of a namespace. */
     static PageTokenCodec ofServices(String clusterId, String namespace) {

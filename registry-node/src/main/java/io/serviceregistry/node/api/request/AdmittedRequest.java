@@ -179,7 +179,8 @@ public final class AdmittedRequest {
 
     /** Returns the caller as a consumer of a remote cluster's mirror, or of the local catalog if {@code cluster} is empty. */
     public ConsumerId asConsumerOf(String cluster) {
-        return new ConsumerId(identity().toString(), caller.address(), caller.protocol(), cluster);
+        return new ConsumerId(
+                identity().toString(), caller.address(), caller.protocol(), cluster, caller.reportedService());
     }
 
     private @Nullable String firstForeignNamespace(CatalogView view) {

@@ -1,8 +1,10 @@
 package io.serviceregistry.node.api.request;
 
+import io.serviceregistry.internal.ConsumerHeader;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.consumer.ConsumerProtocol;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The address, timeout and credentials of an API request. Created by the protocol server, and the first argument of every API operation.
@@ -10,8 +12,14 @@ import java.time.Duration;
  * @param address the client's address, as seen directly or as reported by a trusted proxy; empty if unknown
  * @param timeout the request timeout
  * @param protocol the protocol under which the caller is listed as a consumer of the services that it reads
+ * @param reportedService the service that the client says it belongs to, or empty
  */
-public record ApiCaller(String address, Duration timeout, RequestCredentials credentials, ConsumerProtocol protocol) {
+public record ApiCaller(
+        String address,
+        Duration timeout,
+        RequestCredentials credentials,
+        ConsumerProtocol protocol,
+        String reportedService) {
     /** The node itself, for writes that no client requested. Has all permissions. */
     public static final ApiCaller INTERNAL = new ApiCaller("", Duration.ofSeconds(10), RequestCredentials.INTERNAL);
 
@@ -20,8 +28,20 @@ public record ApiCaller(String address, Duration timeout, RequestCredentials cre
         this(address, timeout, credentials, ConsumerProtocol.NONE);
     }
 
+    /** Creates a caller that reports no service. */
+    public ApiCaller(String address, Duration timeout, RequestCredentials credentials, ConsumerProtocol protocol) {
+        this(address, timeout, credentials, protocol, "");
+    }
+
+    /** Returns this caller with the service that it has reported. Ignores a value that is not a service name. */
+    public ApiCaller reporting(@Nullable String service) {
+        return service == null
+                ? this
+                : new ApiCaller(address, timeout, credentials, protocol, ConsumerHeader.serviceOrEmpty(service));
+    }
+
     public ApiCaller withTimeout(Duration other) {
-        return new ApiCaller(address, other, credentials, protocol);
+        return new ApiCaller(address, other, credentials, protocol, reportedService);
     }
 
     /** Returns the smaller of the request timeout and {@code bound}. */

@@ -84,7 +84,8 @@ public final class CallerContext implements ServerInterceptor {
             case ConsumerHeader.NONE -> ConsumerProtocol.NONE;
             default -> ConsumerProtocol.GRPC;
         };
-        return Contexts.interceptCall(
-                withCaller(new ApiCaller(address, Duration.ZERO, credentials, protocol)), call, headers, next);
+        ApiCaller caller = new ApiCaller(address, Duration.ZERO, credentials, protocol)
+                .reporting(headers.get(ConsumerHeader.REPORTED_SERVICE));
+        return Contexts.interceptCall(withCaller(caller), call, headers, next);
     }
 }

@@ -5,6 +5,7 @@ import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
+import io.serviceregistry.internal.ConsumerHeader;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.value.TrustedProxies;
@@ -68,7 +69,8 @@ public final class HttpCallerResolver {
             ServiceRequestContext request, ConsumerProtocol protocol, RequestCredentials credentials) {
         InetAddress address = Objects.requireNonNullElse(
                 request.attr(ADDRESS), request.remoteAddress().getAddress());
-        return new ApiCaller(address.getHostAddress(), TIMEOUT, credentials, protocol);
+        return new ApiCaller(address.getHostAddress(), TIMEOUT, credentials, protocol)
+                .reporting(request.request().headers().get(ConsumerHeader.REPORTED_SERVICE.name()));
     }
 
     private static List<String> authorization(ServiceRequestContext request) {

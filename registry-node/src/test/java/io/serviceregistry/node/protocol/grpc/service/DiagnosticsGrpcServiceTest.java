@@ -12,7 +12,7 @@ class DiagnosticsGrpcServiceTest {
     @ParameterizedTest
     @CsvSource({"fd00:0:0:0:0:0:0:7, fd00::7", "fe80:0:0:0:0:0:0:1%2, fe80::1", "10.0.0.1, 10.0.0.1", "'', ''"})
     void anAddressHasItsShortForm(String recorded, String shown) {
-        var row = new ConsumerUsage("anonymous", recorded, "grpc", "", false, 0, 0, List.of("n1"));
+        var row = new ConsumerUsage("anonymous", recorded, "grpc", "", "", false, 0, 0, List.of("n1"));
 
         assertThat(DiagnosticsGrpcService.consumer(row).getAddress()).isEqualTo(shown);
     }
