@@ -29,7 +29,6 @@ final class InstanceTemplateVariables {
     /** Maximum length of a template value, enough for any host name. nginx rejects a whole configuration for one token of 4 KB. */
     private static final int MAX_VALUE_LENGTH = 255;
 
-    private static final int MAX_HAPROXY_WEIGHT = 256;
     private static final Pattern NAME = Pattern.compile(NAMES.replace(", ", "|").replaceAll("\\.[A-Z]+", "[.].+"));
     private static final Pattern UNSAFE_CHARACTER = Pattern.compile("[^A-Za-z0-9._-]");
 
@@ -50,12 +49,12 @@ final class InstanceTemplateVariables {
             List<InstanceSpec> instances, Map<String, Object> origin, Set<String> names, Consumer<String> warnings) {
         Map<InstanceSpec, Map<String, Object>> addresses = new LinkedHashMap<>();
         instances.forEach(spec -> address(spec, warnings).ifPresent(address -> addresses.put(spec, address)));
-        int maxWeight =
-                addresses.keySet().stream().mapToInt(InstanceSpec::weight).reduce(MAX_HAPROXY_WEIGHT, Math::max);
+        HaproxyWeightScale scale =
+                HaproxyWeightScale.of(addresses.keySet().stream().mapToInt(InstanceSpec::weight));
         List<Map<String, @Nullable Object>> all = new ArrayList<>();
         addresses.forEach((spec, address) -> {
             Map<String, @Nullable Object> values = new HashMap<>();
-            names.forEach(name -> values.put(name, value(spec, name, maxWeight, warnings)));
+            names.forEach(name -> values.put(name, value(spec, name, scale, warnings)));
             address.forEach(values::put);
             origin.forEach(values::put);
             all.add(values);
@@ -71,7 +70,8 @@ final class InstanceTemplateVariables {
                 .or(() -> namedEndpoint(spec, "ip", warnings));
     }
 
-    private static @Nullable Object value(InstanceSpec spec, String name, int maxWeight, Consumer<String> warnings) {
+    private static @Nullable Object value(
+            InstanceSpec spec, String name, HaproxyWeightScale scale, Consumer<String> warnings) {
         String[] parts = name.split("\\.", 2);
         return switch (parts[0]) {
             case "name" -> sanitize(spec.key().service());
@@ -79,7 +79,7 @@ final class InstanceTemplateVariables {
             case "id" -> sanitize(spec.key().instanceId());
             case "zone" -> sanitizeOrNull(spec.zone());
             case "weight" -> spec.weight();
-            case "weight256" -> Math.max(1, (long) spec.weight() * MAX_HAPROXY_WEIGHT / maxWeight);
+            case "weight256" -> scale.apply(spec.weight());
             case "tags" ->
                 spec.tags().stream()
                         .sorted()

@@ -158,6 +158,16 @@ class FileTemplateTest {
                 .isEqualTo("1 128 256 ");
     }
 
+    @Test
+    void aLightCanaryKeepsItsShareInTheRangeOfHaproxy() {
+        for (int canary = 4; canary < 100; canary++) {
+            String[] weights = renderEach("{{weight256}} ", P1.withWeight(canary), P1.withWeight(1_000))
+                    .split(" ", -1);
+            assertThat(1_000.0 * Integer.parseInt(weights[0]) / Integer.parseInt(weights[1]))
+                    .isBetween(0.98 * canary, 1.021 * canary);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "{{#service a}}{{adress}}{{/service a}}, adress",
