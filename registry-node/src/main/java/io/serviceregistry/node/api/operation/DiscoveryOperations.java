@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * API operations that look up services and instances. Thread-safe and non-blocking.
@@ -169,12 +170,20 @@ public final class DiscoveryOperations {
         });
     }
 
+    /** The instance that a registrant asked for, or null, and the view that was searched. The caller may not discover its content. */
+    public record RegistrantLookup(
+            CatalogView view, @Nullable InstanceView instance) {
+        public Optional<InstanceView> found() {
+            return Optional.ofNullable(instance);
+        }
+    }
+
     /**
      * Finds an instance for a caller that may register it, ignoring the case of the service name. Rate-limited as a renewal.
      *
      * @param aliases the {@link AliasPermissions} that the caller is about to register for the instance, and must be allowed to use
      */
-    public CompletableFuture<Optional<InstanceView>> findForRegistrant(
+    public CompletableFuture<RegistrantLookup> findForRegistrant(
             ApiCaller caller, InstanceKey instance, List<String> aliases, ReadConsistencyParameters read) {
         InstanceKey key = InstanceValidator.key("key", instance);
         RequiredPermission[] needs = Stream.concat(
@@ -185,14 +194,17 @@ public final class DiscoveryOperations {
                 .distinct()
                 .toArray(RequiredPermission[]::new);
         return catalog.viewToWrite(caller, read, needs)
-                .thenApply(from -> from.view()
-                        .find(key)
-                        .or(() -> CaseInsensitiveServiceFinder.of(key.service(), from.view()).stream()
-                                .filter(service ->
-                                        from.permissions().allows(RequiredPermission.of(AccessVerb.REGISTER, service)))
-                                .flatMap(service ->
-                                        from.view().find(new InstanceKey(service, key.instanceId())).stream())
-                                .findFirst()));
+                .thenApply(from -> new RegistrantLookup(
+                        from.view(),
+                        from.view()
+                                .find(key)
+                                .or(() -> CaseInsensitiveServiceFinder.of(key.service(), from.view()).stream()
+                                        .filter(service -> from.permissions()
+                                                .allows(RequiredPermission.of(AccessVerb.REGISTER, service)))
+                                        .flatMap(service ->
+                                                from.view().find(new InstanceKey(service, key.instanceId())).stream())
+                                        .findFirst())
+                                .orElse(null)));
     }
 
     /**

@@ -32,6 +32,9 @@ public record ConsulOriginFields(
     /** The name of the service that represents Consul's own servers, which are the members of this cluster. */
     public static final String SERVER_SERVICE = "consul";
 
+    /** Consul's largest weight in registry units. It exceeds the largest weight that an instance can store. */
+    private static final int MAX_WEIGHT = 65_535 * InstanceSpec.DEFAULT_WEIGHT;
+
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Returns the namespace that stores the Consul nodes of a namespace. The name is a storage format. */
@@ -84,12 +87,15 @@ public record ConsulOriginFields(
      */
     public static int effectiveWeight(InstanceSpec spec) {
         boolean warns = spec.checks().stream().anyMatch(check -> check.status() == CheckStatus.WARNING);
-        ConsulOriginFields given = warns ? of(spec).orElse(null) : null;
+        boolean capped = spec.weight() == InstanceSanitizer.weight(Long.MAX_VALUE);
+        ConsulOriginFields given = warns || capped ? of(spec).orElse(null) : null;
         if (given == null) {
             return spec.weight();
         }
-        return given.warning == 0
-                ? 0
-                : Math.toIntExact(InstanceSanitizer.weight((long) spec.weight() * given.warning / given.passing));
+        long weight = capped ? Math.max(spec.weight(), given.passing * InstanceSpec.DEFAULT_WEIGHT) : spec.weight();
+        if (warns) {
+            weight = given.warning == 0 ? 0 : Math.max(1, weight * given.warning / given.passing);
+        }
+        return (int) Math.min(MAX_WEIGHT, weight);
     }
 }

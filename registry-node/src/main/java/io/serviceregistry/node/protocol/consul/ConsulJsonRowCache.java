@@ -72,9 +72,9 @@ final class ConsulJsonRowCache {
         }
     }
 
-    /** The cache key. The {@link ConsulWeights} of an instance depend on whether any weight in its service is not a multiple of 100. */
+    /** The cache key. The {@link ConsulWeights} of an instance depend on the other weights in its service. */
     private record Key(
-            ConsulJsonBuilder format, InstanceKey instance, RowType type, boolean fineWeights, boolean preserved) {}
+            ConsulJsonBuilder format, InstanceKey instance, RowType type, int weightUnit, boolean preserved) {}
 
     /**
      * A query of a service.
@@ -92,7 +92,7 @@ final class ConsulJsonRowCache {
             ConsulJsonBuilder format,
             ServiceKey service,
             RowType type,
-            boolean fineWeights,
+            int weightUnit,
             boolean liveOnly,
             List<List<String>> parameters) {
         long bytes() {
@@ -118,7 +118,7 @@ final class ConsulJsonRowCache {
      */
     InstanceRows<List<Row>> select(ServiceQuery query, ConsulCatalog catalog, ServiceKey service, boolean liveOnly) {
         QueryKey key = new QueryKey(
-                query.format(), service, query.type(), catalog.hasFineWeights(service), liveOnly, query.parameters());
+                query.format(), service, query.type(), catalog.weightUnit(service), liveOnly, query.parameters());
         return selections.get(key, catalog.view(), service, stored -> {
             InstanceView instance = liveOnly ? TrafficGroup.expiredIfPreserved(stored) : stored;
             List<Row> rows = query.select().apply(of(query.format(), catalog, instance, query.type()));
@@ -147,7 +147,7 @@ final class ConsulJsonRowCache {
     EncodedInstance of(ConsulJsonBuilder jsonBuilder, ConsulCatalog catalog, InstanceView instance, RowType type) {
         InstanceKey key = instance.instance().key();
         return cache.get(
-                new Key(jsonBuilder, key, type, catalog.hasFineWeights(key.service()), instance.preserved()),
+                new Key(jsonBuilder, key, type, catalog.weightUnit(key.service()), instance.preserved()),
                 instance,
                 changed -> encode(jsonBuilder, catalog, catalog.listing(changed), type));
     }

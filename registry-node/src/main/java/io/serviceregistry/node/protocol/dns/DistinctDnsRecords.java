@@ -1,6 +1,9 @@
 package io.serviceregistry.node.protocol.dns;
 
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.common.PersistentSortedMap;
+import io.serviceregistry.node.protocol.common.ConsulOriginFields;
+import io.serviceregistry.node.protocol.common.WeightUnit;
 import io.serviceregistry.node.protocol.dns.wire.DnsHost;
 import io.serviceregistry.node.protocol.dns.wire.DnsRecordType;
 import io.serviceregistry.node.protocol.dns.wire.SrvTarget;
@@ -44,21 +47,38 @@ final class DistinctDnsRecords {
     /** The number of instances with each weight. */
     private final NavigableMap<Integer, Integer> weights = new TreeMap<>();
 
+    /** The number of instances with each set of {@link WeightUnit#misfits}. */
+    private final Map<Integer, Integer> misfits = new HashMap<>();
+
+    /** The number of instances from the Consul API. If there is one, the records have Consul's weights instead of the registry's. */
+    private int consulInstances;
+
     /** Adds the target of an instance if {@code present} is true, and otherwise removes the target that was added. */
-    void update(String id, SrvTarget target, boolean present) {
-        Member member = new Member(id, target);
+    void update(InstanceSpec spec, SrvTarget target, boolean present) {
+        Member member = new Member(spec.key().instanceId(), target);
         hosts.computeIfAbsent(target.host().type(), type -> new FirstByKey()).update(target.host(), member, present);
         ports.update(Map.entry(target.host(), target.port()), member, present);
         weights.merge(target.weight(), present ? 1 : -1, Integer::sum);
         weights.remove(target.weight(), 0);
+        int unfit = WeightUnit.misfits(target.weight());
+        misfits.merge(unfit, present ? 1 : -1, Integer::sum);
+        misfits.remove(unfit, 0);
+        if (spec.origin().protocol().equals(ConsulOriginFields.PROTOCOL)) {
+            consulInstances += present ? 1 : -1;
+        }
     }
 
     /** Returns an immutable copy in constant time. Weights that are too large for SRV are scaled down. There must be an instance. */
     DnsRecordSet toRecordSet(double weightScale) {
-        double scale = Math.min(weightScale, SrvTarget.MAX_WEIGHT / (double) weights.lastKey());
+        int unit = consulInstances == 0
+                ? 1
+                : WeightUnit.largest(misfits.keySet().stream().mapToInt(Integer::intValue));
+        double scale =
+                Math.min(weightScale, SrvTarget.MAX_WEIGHT / (double) WeightUnit.convert(weights.lastKey(), unit));
         Map<DnsRecordType, List<DnsHost>> byType = new EnumMap<>(DnsRecordType.class);
         hosts.forEach((type, ofType) -> byType.put(type, ofType.listed.values(SrvTarget::host)));
         byType.values().removeIf(List::isEmpty);
-        return new DnsRecordSet(ports.listed.values(target -> target.scaled(scale)), byType);
+        return new DnsRecordSet(
+                ports.listed.values(target -> target.inUnit(unit).scaled(scale)), byType);
     }
 }

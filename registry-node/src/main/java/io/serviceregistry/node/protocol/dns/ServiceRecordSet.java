@@ -55,7 +55,7 @@ final class ServiceRecordSet {
         void update(Listed listed, boolean present) {
             selection = null;
             if (!liveOnly || !listed.view().preserved()) {
-                distinct.update(listed.view().instance().key().instanceId(), listed.target(), present);
+                distinct.update(listed.view().instance().spec(), listed.target(), present);
             }
         }
     }

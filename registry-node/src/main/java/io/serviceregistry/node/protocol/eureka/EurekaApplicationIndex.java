@@ -4,10 +4,10 @@ import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.view.InstanceRows;
 import io.serviceregistry.node.api.view.TrafficGroup;
 import io.serviceregistry.node.core.catalog.Instance;
-import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.view.ServiceView;
+import io.serviceregistry.node.protocol.common.WeightUnit;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaRegion;
 import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
@@ -19,16 +19,15 @@ import java.util.Optional;
 record EurekaApplicationIndex(
         InstanceRows<ModifiedInstance> rows,
         PersistentSortedMap<ModifiedInstance, ModifiedInstance> newestFirst,
-        boolean fractionalWeights) {
+        int weightMisfits) {
     static final EurekaApplicationIndex EMPTY =
-            new EurekaApplicationIndex(InstanceRows.empty(), PersistentSortedMap.empty(), false);
+            new EurekaApplicationIndex(InstanceRows.empty(), PersistentSortedMap.empty(), 0);
 
     /** Approximate heap size of a {@link ModifiedInstance} and its place in {@link #newestFirst}. */
     private static final int INSTANCE_BYTES = 56;
 
-    private enum Weight {
-        FRACTIONAL
-    }
+    /** The group of the instances with the same {@link WeightUnit#misfits}. */
+    private record Misfits(int units) {}
 
     /** An instance id and the registry time of the instance's last change. The newest sorts first. */
     record ModifiedInstance(String id, long atMillis) implements Comparable<ModifiedInstance> {
@@ -51,7 +50,11 @@ record EurekaApplicationIndex(
                     .map(added -> without.plus(added, added))
                     .orElse(without);
         }
-        return new EurekaApplicationIndex(patched, byTime, patched.count(Weight.FRACTIONAL) > 0);
+        int misfits = 0;
+        for (Object group : patched.groups()) {
+            misfits |= group instanceof Misfits unfit ? unfit.units() : 0;
+        }
+        return new EurekaApplicationIndex(patched, byTime, misfits);
     }
 
     /** Adds a service whose name differs only in case. Its instances hide those with the same id, whose weights still count. */
@@ -63,13 +66,12 @@ record EurekaApplicationIndex(
                                 view.instance().key().instanceId(), view))
                         .toList(),
                 region);
-        return new EurekaApplicationIndex(
-                merged.rows, merged.newestFirst, fractionalWeights || merged.fractionalWeights);
+        return new EurekaApplicationIndex(merged.rows, merged.newestFirst, weightMisfits | merged.weightMisfits);
     }
 
     /** Returns the registry weight that is listed as 1; see {@link EurekaListEntry}. */
     int weightUnit() {
-        return fractionalWeights ? 1 : InstanceSpec.DEFAULT_WEIGHT;
+        return WeightUnit.largest(weightMisfits);
     }
 
     /** Returns the expired instances that count as healthy. */
@@ -103,8 +105,9 @@ record EurekaApplicationIndex(
 
     private static InstanceRows.Row<ModifiedInstance> row(InstanceView view) {
         List<Object> groups = new ArrayList<>(List.of(EurekaListEntry.statusOf(view)));
-        if (EurekaListEntry.hasFractionalWeight(view)) {
-            groups.add(Weight.FRACTIONAL);
+        int misfits = EurekaListEntry.weightMisfits(view);
+        if (misfits != 0) {
+            groups.add(new Misfits(misfits));
         }
         if (TrafficGroup.of(view) == TrafficGroup.PRESERVED) {
             groups.add(TrafficGroup.PRESERVED);

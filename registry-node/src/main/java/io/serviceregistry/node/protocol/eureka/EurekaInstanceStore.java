@@ -8,6 +8,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.api.ApiOperations;
+import io.serviceregistry.node.api.operation.DiscoveryOperations.RegistrantLookup;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.core.catalog.Instance;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -46,12 +48,13 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
      * instance as unknown.
      */
     CompletableFuture<HttpStatus> readAndWrite(WriteStep step) {
-        return readAndWrite(List.of(), step);
+        return readAndWrite(List.of(), lookup -> step.apply(lookup.found()));
     }
 
     /** Reads the instance and runs a registration, retrying on conflicts. The caller also needs the permission for each VIP. */
-    CompletableFuture<HttpStatus> readAndWrite(List<String> vips, WriteStep step) {
-        return ConditionalWrites.retryOnConflict(() -> find(vips, LINEARIZABLE).thenCompose(step::apply));
+    CompletableFuture<HttpStatus> readAndWrite(
+            List<String> vips, Function<RegistrantLookup, CompletableFuture<HttpStatus>> step) {
+        return ConditionalWrites.retryOnConflict(() -> find(vips, LINEARIZABLE).thenCompose(step));
     }
 
     /**
@@ -61,7 +64,8 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
     CompletableFuture<HttpStatus> renewOrElse(
             Predicate<Instance> canRenew, EurekaHeartbeatBatcher.RenewalPolicy policy, WriteStep fallback) {
         return find(List.of(), LOCAL)
-                .thenCompose(found -> found.map(InstanceView::instance)
+                .thenCompose(lookup -> lookup.found()
+                        .map(InstanceView::instance)
                         .filter(canRenew)
                         .map(existing -> policy.renew(existing, () -> renew(existing))
                                 .exceptionallyCompose(failure -> ConditionalWrites.isConflict(failure)
@@ -70,9 +74,9 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
                         .orElseGet(() -> readAndWrite(fallback)));
     }
 
-    CompletableFuture<HttpStatus> register(@Nullable Instance existing, EurekaInstance next) {
+    CompletableFuture<HttpStatus> register(@Nullable Instance existing, EurekaInstance next, boolean keepWeight) {
         InstanceSpec.Builder draft = EurekaMapper.draft(existing == null ? key : existing.key(), next);
-        if (existing != null && echoesWeight(existing, next)) {
+        if (existing != null && keepWeight) {
             draft.weight(existing.declaredSpec().weight());
         }
         return ok(
@@ -80,13 +84,13 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
     }
 
     CompletableFuture<HttpStatus> save(Instance existing, EurekaInstance next) {
-        return asUpdate(existing, next).map(this::update).orElseGet(() -> register(existing, next));
+        return asUpdate(existing, next).map(this::update).orElseGet(() -> register(existing, next, false));
     }
 
     CompletableFuture<HttpStatus> saveAndRenew(Instance existing, EurekaInstance next) {
         return asUpdate(existing, next)
                 .map(update -> update(update).thenCompose(updated -> renew(existing)))
-                .orElseGet(() -> register(existing, next));
+                .orElseGet(() -> register(existing, next, false));
     }
 
     CompletableFuture<HttpStatus> deregister(Instance existing) {
@@ -131,7 +135,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
                 || !spec.zone().equals(draft.zone())) {
             return Optional.empty();
         }
-        int weight = current.weight() == next.weight() || echoesWeight(existing, next) ? KEEP_WEIGHT : draft.weight();
+        int weight = current.weight() == next.weight() ? KEEP_WEIGHT : draft.weight();
         return Optional.of(new UpdateInstance(
                 existing.key(),
                 existing.leaseId(),
@@ -143,13 +147,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
                 draft.origin()));
     }
 
-    /** Returns true if a client sends back the weight of an override, as a list with unscaled weights shows it. */
-    private static boolean echoesWeight(Instance existing, EurekaInstance next) {
-        return existing.overriddenWeight() != null
-                && next.weight() == existing.spec().weight();
-    }
-
-    private CompletableFuture<Optional<InstanceView>> find(List<String> vips, ReadConsistencyParameters read) {
+    private CompletableFuture<RegistrantLookup> find(List<String> vips, ReadConsistencyParameters read) {
         return operations.discovery().findForRegistrant(caller, key, vips, read);
     }
 

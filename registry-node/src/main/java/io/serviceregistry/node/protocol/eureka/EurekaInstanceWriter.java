@@ -12,10 +12,13 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
+import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
 import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
+import io.serviceregistry.node.protocol.eureka.model.EurekaWriteBack;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -42,8 +45,13 @@ record EurekaInstanceWriter(EurekaInstanceStore stored, boolean fromPeer, Eureka
     }
 
     private CompletableFuture<HttpStatus> registerWithVips(EurekaInstance given, long nowMillis) {
-        EurekaInstance incoming = (fromPeer ? given.asReplicated() : given).registeredAt(nowMillis);
-        return stored.readAndWrite(EurekaVipIndex.aliasesOf(given), found -> {
+        EurekaInstance received = (fromPeer ? given.asReplicated() : given).registeredAt(nowMillis);
+        return stored.readAndWrite(EurekaVipIndex.aliasesOf(given), lookup -> {
+            Optional<InstanceView> found = lookup.found();
+            EurekaWriteBack writeBack = found.filter(EurekaListEntry::isListable)
+                    .map(view -> new EurekaWriteBack(lookup.view(), view, received))
+                    .orElse(null);
+            EurekaInstance incoming = writeBack == null ? EurekaWriteBack.unmarked(received) : writeBack.restored();
             Instance existing = found.map(InstanceView::instance).orElse(null);
             if (fromPeer && peers.isCancelled(stored.key(), given.dirtyMillis())) {
                 return completedFuture(OK);
@@ -56,11 +64,16 @@ record EurekaInstanceWriter(EurekaInstanceStore stored, boolean fromPeer, Eureka
             if (existing != null && EurekaMapper.isEurekaRegistered(existing)) {
                 return stored.saveAndRenew(existing, merged(EurekaMapper.instance(existing), incoming, nowMillis));
             }
-            if (existing != null && fromPeer && !existing.expired()) {
+            if (existing != null
+                    && !existing.expired()
+                    && (fromPeer || (writeBack != null && writeBack.repeatsForeignInstance()))) {
                 return completedFuture(OK);
             }
             EurekaInstance dated = incoming.dirtyMillis() == 0 ? incoming.withDirtyMillis(nowMillis) : incoming;
-            return stored.register(existing, resolveStatus(dated, dated.override(), UNKNOWN));
+            return stored.register(
+                    existing,
+                    resolveStatus(dated, dated.override(), UNKNOWN),
+                    writeBack != null && writeBack.repeatsWeight());
         });
     }
 

@@ -152,8 +152,8 @@ record EurekaQuery(Kind kind, String app, String name) {
         AuthorizedNamespaceView.RecentChanges recent = from.view().changesSince(sinceMillis);
         SortedMap<Name, EurekaListEntry> delta = EurekaListEntry.previousVersions(recent.changes());
         Set<String> reweighted = recent.changes().stream()
-                .filter(change -> EurekaListEntry.hasFractionalWeight(change.before())
-                        != EurekaListEntry.hasFractionalWeight(change.after()))
+                .filter(change ->
+                        EurekaListEntry.weightMisfits(change.before()) != EurekaListEntry.weightMisfits(change.after()))
                 .map(change -> Name.of(change.key()).app())
                 .collect(Collectors.toSet());
         Map<String, Set<String>> changedIds = delta.keySet().stream()

@@ -123,7 +123,7 @@ class ConsulReadsTest {
                 .zone("eu")
                 .weight(10)
                 .checks(List.of(new HealthCheck("disk", CheckStatus.WARNING, ""))));
-        assertThat(agent.findValues("Passing", "health/service/web")).containsExactly("200", "10");
+        assertThat(agent.findValues("Passing", "health/service/web")).containsExactly("20", "1");
         assertThat(agent.findValues("CheckID", "health/state/warning")).containsExactly("service:p1");
         assertThat(agent.get("agent/service/p1").get("Meta"))
                 .isEqualTo(ConsulApiFixture.json("{'zone':'eu','secure':'true'}"));

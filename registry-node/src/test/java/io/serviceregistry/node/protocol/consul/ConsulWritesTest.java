@@ -21,6 +21,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.protocol.http.UnescapedQueries;
 import io.serviceregistry.node.replication.NoQuorumException;
+import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LogCapture;
 import java.net.URLEncoder;
 import java.time.Duration;
@@ -33,6 +34,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the write endpoints of the Consul API. */
 class ConsulWritesTest {
@@ -45,6 +48,18 @@ class ConsulWritesTest {
     @AfterEach
     void close() throws Exception {
         agent.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"300, 10, 3", "105, 10, 1", "150, 20, 3", "158, 50, 8", "53, 200, 11", "1, 1000, 1"})
+    void aCanaryScalesTheOtherWeightsNoMoreThanNecessary(int override, String other, String canary) throws Exception {
+        agent.register("'Name':'web','ID':'a','Weights':{'Passing':10,'Warning':1}");
+        agent.register("'Name':'web','ID':'b','Tags':['canary'],'Weights':{'Passing':10,'Warning':1}");
+        agent.node.applyAsOperator(
+                new SetWeightOverride(new WeightScope(Fixtures.service("web"), "", "canary"), override, "", "", 0));
+
+        assertThat(agent.findValues("Passing", "health/service/web")).containsExactly(other, canary);
+        assertThat(agent.findValues("Warning", "health/service/web")).doesNotContain("0");
     }
 
     @Test

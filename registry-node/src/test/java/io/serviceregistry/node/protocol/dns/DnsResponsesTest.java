@@ -77,8 +77,8 @@ class DnsResponsesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"consul, 3, 600", "consul, 0, 0", "consul, 20, 4000", "eureka, 3, 2000"})
-    void anInstanceOfConsulHasItsWarningWeightWhileACheckWarns(String protocol, int warning, int weight) {
+    @CsvSource({"consul, 3, 6, 20", "consul, 0, 0, 20", "consul, 20, 40, 20", "eureka, 3, 2000, 2000"})
+    void anInstanceOfConsulHasItsWarningWeightWhileACheckWarns(String protocol, int warning, int weight, int passing) {
         zone = new DnsFixture(Map.of("REGISTRY_DNS_WEIGHT_SCALE", "2"));
         zone.apply(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
         zone.register(instance("orders", "a", "a")
@@ -89,7 +89,7 @@ class DnsResponsesTest {
         assertThat(zone.query("SRV", ORDERS).data()).containsExactly("1 " + weight + " 80 a.");
 
         zone.apply(Fixtures.report("orders/a", "ttl", CheckStatus.PASSING, ""));
-        assertThat(zone.query("SRV", ORDERS).data()).containsExactly("1 2000 80 a.");
+        assertThat(zone.query("SRV", ORDERS).data()).containsExactly("1 " + passing + " 80 a.");
     }
 
     @Test
@@ -98,6 +98,21 @@ class DnsResponsesTest {
 
         assertThat(zone.query("SRV", ORDERS).data()).hasSize(3).doesNotHaveDuplicates();
         assertThat(zone.query("A", ORDERS).data()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"511, 100, 511, 1", "65535, 100, 65535, 1", "10, 158, 50, 8"})
+    void aServiceWithAnInstanceOfConsulHasConsulsWeights(int passing, int other, int first, int second) {
+        zone.apply(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
+        zone.register(instance("orders", "a", "a")
+                .weight(Math.min(1_000_000, 100 * passing))
+                .origin(new ProtocolSpecificData("consul", "{\"service\": {\"passing\": " + passing + "}}")));
+        zone.register(instance("orders", "b", "b").weight(other));
+        assertThat(zone.query("SRV", ORDERS).data())
+                .containsExactlyInAnyOrder("1 " + first + " 80 a.", "1 " + second + " 80 b.");
+
+        zone.register(instance("orders", "a", "a"));
+        assertThat(zone.query("SRV", ORDERS).data()).containsExactlyInAnyOrder("1 100 80 a.", "1 " + other + " 80 b.");
     }
 
     @Test

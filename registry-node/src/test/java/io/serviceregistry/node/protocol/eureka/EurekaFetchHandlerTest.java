@@ -133,7 +133,7 @@ class EurekaFetchHandlerTest {
         assertThat(response.hash()).isEqualTo("OUT_OF_SERVICE_1_UP_1_");
         assertThat(response.json().at("/applications/application")).hasSize(1);
         assertThat(response.findValues("hostName")).containsExactly("b_1", "10.0.0.8");
-        assertThat(response.findValues("weight")).containsExactly("50", "100");
+        assertThat(response.findValues("weight")).containsExactly("1", "2");
         assertThat(response.body())
                 .contains("\"securePort\":{\"$\":443,\"@enabled\":\"true\"}", "\"tags\":\"x,y\"", "\"zone\":\"z\"");
     }
@@ -170,7 +170,7 @@ class EurekaFetchHandlerTest {
                                     Fixtures.updateStatus(path, 0, DeclaredInstanceStatus.values()[random.nextInt(5)]);
                                 default ->
                                     Fixtures.register(spec(path)
-                                            .weight(random.nextInt(80) == 0 ? 7 : 100)
+                                            .weight(random.nextInt(80) == 0 ? 5 * random.nextInt(1, 11) : 100)
                                             .build());
                             });
                 }

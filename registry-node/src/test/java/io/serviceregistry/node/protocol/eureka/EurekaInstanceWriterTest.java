@@ -30,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the write endpoints of the Eureka API. */
 class EurekaInstanceWriterTest {
@@ -58,7 +60,8 @@ class EurekaInstanceWriterTest {
         api.apply(Fixtures.updateMetadata("orders/a", 0, "k", "v"));
         assertThat(api.listedStatus("ORDERS/a")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
         assertThat(client.get("/instances/a").json().at("/instance/metadata"))
-                .isEqualTo(EurekaTestClient.parse("{'a b': 'kept aside', 'k': 'v', 'weight': '3'}"));
+                .isEqualTo(EurekaTestClient.parse(
+                        "{'a b': 'kept aside', 'k': 'v', 'weight': '3', 'registry-listed-weight': '3'}"));
     }
 
     @Test
@@ -76,6 +79,58 @@ class EurekaInstanceWriterTest {
         api.apply(SetWeightOverride.clear(scope));
 
         assertThat(api.stored("orders/a").weight()).isEqualTo(300);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b, 5, false", "b, 5, true", "a, 300, false", "a, 300, true", "a, 37, false"})
+    void writingAnInstanceBackKeepsItsWeight(String overridden, int weight, boolean readIsOutdated) {
+        client.register("ORDERS/a", "'metadata': {'k': 'v'}");
+        client.register("ORDERS/b", "'metadata': {}");
+        InstanceSpec before = api.stored("orders/a");
+        WeightScope scope = new WeightScope(Fixtures.service("orders"), overridden, "");
+        api.apply(new SetWeightOverride(scope, weight, "", "", 0));
+        String read = client.get("/instances/a").body();
+        if (readIsOutdated) {
+            api.apply(new SetWeightOverride(scope, 50, "", "", 0));
+        }
+
+        assertThat(client.send("POST", "/apps/ORDERS", read).status()).isEqualTo(204);
+        api.apply(SetWeightOverride.clear(scope));
+
+        assertThat(api.stored("orders/a")).isEqualTo(before);
+    }
+
+    @Test
+    void aWeightThatIsEditedAfterAReadTakesEffect() {
+        client.register("ORDERS/a", "'metadata': {}");
+        api.register(spec("orders/b").weight(5));
+
+        client.send(
+                "POST",
+                "/apps/ORDERS",
+                client.get("/instances/a").body().replace("\"weight\":\"20\"", "\"weight\":\"2\""));
+
+        assertThat(api.stored("orders/a").weight()).isEqualTo(200);
+        assertThat(api.stored("orders/a").metadata()).containsOnlyKeys("weight");
+    }
+
+    @Test
+    void writingBackADrainedInstanceOrOneOfAnotherProtocolChangesNothing() {
+        client.register("ORDERS/a", "'metadata': {}");
+        api.register(spec("orders/b").weight(37).zone("z"));
+        for (String id : List.of("a", "b")) {
+            InstanceSpec before = api.stored("orders/" + id);
+            api.apply(Fixtures.override("orders/" + id, DeclaredInstanceStatus.DRAINING));
+
+            assertThat(client.send(
+                                    "POST",
+                                    "/apps/ORDERS",
+                                    client.get("/instances/" + id).body())
+                            .status())
+                    .isEqualTo(204);
+
+            assertThat(api.stored("orders/" + id)).isEqualTo(before);
+        }
     }
 
     @Test

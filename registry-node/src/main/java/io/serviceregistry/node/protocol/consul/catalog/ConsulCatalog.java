@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.common.ConsulOriginFields;
+import io.serviceregistry.node.protocol.common.WeightUnit;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulServiceNames;
@@ -214,11 +215,13 @@ public record ConsulCatalog(
     }
 
     public ConsulWeights weights(ConsulInstance listing) {
-        return ConsulWeights.of(listing, hasFineWeights(listing.key().service()));
+        return ConsulWeights.of(listing, weightUnit(listing.key().service()));
     }
 
-    public boolean hasFineWeights(ServiceKey service) {
-        return indexes.fineWeights().keys().contains(ConsulServiceNames.toConsul(service.service()));
+    /** Returns the registry weight that is listed as 1 in a service. */
+    public int weightUnit(ServiceKey service) {
+        return WeightUnit.largest(indexes.weightMisfits().get(ConsulServiceNames.toConsul(service.service())).stream()
+                .mapToInt(Integer::intValue));
     }
 
     private Stream<ConsulInstance> findAll(Set<InstanceKey> keys) {

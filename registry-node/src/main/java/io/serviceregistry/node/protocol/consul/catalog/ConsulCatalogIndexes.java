@@ -1,9 +1,9 @@
 package io.serviceregistry.node.protocol.consul.catalog;
 
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.protocol.common.WeightUnit;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
-import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
 import java.util.Locale;
 import java.util.Set;
 
@@ -14,7 +14,7 @@ import java.util.Set;
  * @param byCheck instances by node and check id
  * @param byLowerCaseName service names by their lower-case form
  * @param tags tags by service
- * @param fineWeights the weights that are not multiples of 100, by service
+ * @param weightMisfits the {@link WeightUnit#misfits} other than 0, by service
  * @param withTimers the instances with a check that {@link TtlCheckTimers} expire, by the name of its {@link TtlCheckTimers.Group}
  */
 public record ConsulCatalogIndexes(
@@ -23,7 +23,7 @@ public record ConsulCatalogIndexes(
         CountingMultimap<InstanceKey> byCheck,
         CountingMultimap<String> byLowerCaseName,
         CountingMultimap<String> tags,
-        CountingMultimap<Integer> fineWeights,
+        CountingMultimap<Integer> weightMisfits,
         CountingMultimap<InstanceKey> withTimers) {
     static final ConsulCatalogIndexes EMPTY = new ConsulCatalogIndexes(
             new CountingMultimap<>(),
@@ -57,20 +57,20 @@ public record ConsulCatalogIndexes(
             }
         }
         if (listing.isNodeRecord()) {
-            return new ConsulCatalogIndexes(byNode, byId, checks, byLowerCaseName, tags, fineWeights, timed);
+            return new ConsulCatalogIndexes(byNode, byId, checks, byLowerCaseName, tags, weightMisfits, timed);
         }
         CountingMultimap<String> tagged = tags;
         for (String tag : listing.document().service().tags()) {
             tagged = tagged.add(listing.name(), tag, delta);
         }
-        int weight = listing.spec().weight();
+        int misfits = WeightUnit.misfits(listing.spec().weight());
         return new ConsulCatalogIndexes(
                 byNode.add(listing.node(), listing.key(), delta),
                 byId.add(nodeScopedKey(listing.node(), listing.id()), listing.key(), delta),
                 checks,
                 byLowerCaseName.add(listing.name().toLowerCase(Locale.ROOT), listing.name(), delta),
                 tagged,
-                ConsulWeights.isFractional(weight) ? fineWeights.add(listing.name(), weight, delta) : fineWeights,
+                misfits != 0 ? weightMisfits.add(listing.name(), misfits, delta) : weightMisfits,
                 timed);
     }
 }

@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.consul.model;
 
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.protocol.common.WeightUnit;
 
 /**
  * The load-balancing weights of an instance in the Consul API. Consul's default weight is 1 and the registry's is 100, and a service may
@@ -16,20 +17,16 @@ public record ConsulWeights(int passing, int warning) {
         return InstanceSanitizer.weight(passing * UNIT);
     }
 
-    /** Returns true if a registry weight is not a multiple of 100, and so has no exact Consul equivalent. */
-    public static boolean isFractional(int weight) {
-        return weight % UNIT != 0;
-    }
-
-    /** Returns the Consul weights of an instance. {@code fractional} is true if any weight in its service is not a multiple of 100. */
-    public static ConsulWeights of(ConsulInstance listing, boolean fractional) {
+    /** Returns the Consul weights of an instance, given the {@link WeightUnit} of its service. */
+    public static ConsulWeights of(ConsulInstance listing, int unit) {
         ConsulInstanceData.Service given = listing.document().service();
         int weight = listing.spec().weight();
-        if (!fractional && weight == toRegistry(given.passing())) {
+        if (unit == UNIT && weight == toRegistry(given.passing())) {
             return new ConsulWeights(given.passing(), given.warning());
         }
-        int passing = Math.min(MAX_CONSUL_WEIGHT, fractional ? weight : weight / UNIT);
-        return new ConsulWeights(
-                passing, (int) Math.min(MAX_CONSUL_WEIGHT, (long) passing * given.warning() / given.passing()));
+        int passing = Math.min(MAX_CONSUL_WEIGHT, WeightUnit.convert(weight, unit));
+        // A weight of 0 would take the instance out of rotation.
+        long warning = given.warning() == 0 ? 0 : Math.max(1, (long) passing * given.warning() / given.passing());
+        return new ConsulWeights(passing, (int) Math.min(MAX_CONSUL_WEIGHT, warning));
     }
 }

@@ -4,6 +4,7 @@ import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.protocol.common.ConsulOriginFields;
+import io.serviceregistry.node.protocol.common.WeightUnit;
 import java.util.Optional;
 
 /** The host, port and weight of an instance in an SRV record. */
@@ -22,6 +23,11 @@ public record SrvTarget(DnsHost host, int port, int weight) {
         ParsedEndpoint uri = ParsedEndpoint.of(endpoint.uri());
         return DnsHost.of(uri.host())
                 .map(host -> new SrvTarget(host, uri.port(), ConsulOriginFields.effectiveWeight(spec)));
+    }
+
+    /** Returns this target with its weight in a {@link WeightUnit}. */
+    public SrvTarget inUnit(int unit) {
+        return unit == 1 ? this : new SrvTarget(host, port, WeightUnit.convert(weight, unit));
     }
 
     /** Returns this target with a scaled weight. A positive weight never becomes 0, which would take it out of a proxy's rotation. */

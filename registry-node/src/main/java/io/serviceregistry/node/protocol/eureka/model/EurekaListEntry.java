@@ -10,14 +10,13 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.protocol.common.WeightUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -58,19 +57,19 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
             long leaseId, long revision, boolean selfPreserved, int weightUnit, boolean deleted, EurekaRegion region) {}
 
     /**
-     * Returns the entries sorted by name, without duplicate names. Weights are divided by 100 only if all weights of the application are
-     * multiples of 100, which preserves their ratios.
+     * Returns the entries sorted by name, without duplicate names. Each application has its own {@link WeightUnit}.
      */
     public static List<EurekaListEntry> sorted(Stream<InstanceView> instances) {
         List<EurekaListEntry> all = new ArrayList<>();
         Map<String, String> apps = new HashMap<>();
-        Set<String> fractionalApps = new HashSet<>();
+        Map<String, Integer> misfits = new HashMap<>();
         instances.filter(EurekaListEntry::isListable).forEach(view -> {
             InstanceKey key = view.instance().key();
             String app = apps.computeIfAbsent(key.service().service(), Name::appOf);
             all.add(new EurekaListEntry(new Name(app, key.instanceId()), view, InstanceSpec.DEFAULT_WEIGHT, false));
-            if (hasFractionalWeight(view)) {
-                fractionalApps.add(app);
+            int unfit = weightMisfits(view);
+            if (unfit != 0) {
+                misfits.merge(app, unfit, (a, b) -> a | b);
             }
         });
         // Takes linear time, unless letter case changes the catalog's order.
@@ -78,8 +77,12 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
         return IntStream.range(0, all.size())
                 .filter(i -> i == all.size() - 1 || all.get(i).name.compareTo(all.get(i + 1).name) != 0)
                 .mapToObj(all::get)
-                .map(listed -> fractionalApps.contains(listed.name.app())
-                        ? new EurekaListEntry(listed.name, listed.view, 1, false)
+                .map(listed -> misfits.containsKey(listed.name.app())
+                        ? new EurekaListEntry(
+                                listed.name,
+                                listed.view,
+                                WeightUnit.largest(misfits.getOrDefault(listed.name.app(), 0)),
+                                false)
                         : listed)
                 .toList();
     }
@@ -107,8 +110,11 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
         return previous;
     }
 
-    public static boolean hasFractionalWeight(@Nullable InstanceView view) {
-        return view != null && view.instance().spec().weight() % InstanceSpec.DEFAULT_WEIGHT != 0;
+    /** Returns the {@link WeightUnit#misfits} of an instance, or 0 if it is not listed. */
+    public static int weightMisfits(@Nullable InstanceView view) {
+        return view == null || !isListable(view)
+                ? 0
+                : WeightUnit.misfits(view.instance().spec().weight());
     }
 
     public static boolean isListable(InstanceView view) {
@@ -162,9 +168,9 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
                 : EurekaStatus.of(override.status().effective());
         EurekaInstance listed = own.withStatus(status(), overridden);
         int weight = instance().spec().weight();
-        return weightUnit != 1 && weight == EurekaMapper.weight(own)
+        return weightUnit == InstanceSpec.DEFAULT_WEIGHT && weight == EurekaMapper.weight(own)
                 ? listed
-                : listed.plusMetadata(Map.of("weight", Integer.toString(weight / weightUnit)));
+                : EurekaWriteBack.withListedWeight(listed, WeightUnit.convert(weight, weightUnit));
     }
 
     public ObjectNode json() {
