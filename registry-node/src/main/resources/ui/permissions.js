@@ -46,9 +46,9 @@ export function missingPermission(verb, service, namespace = state.route.namespa
 }
 
 /** Returns true if the user may read the stored history and the consumers of a service, or of any if none is given. */
-export function mayReadHistory(service) {
-  const has = verb => (service === undefined ? !isEnforced() || rulesWith(verb).length > 0 : !missingPermission(verb, service));
-  return has('OPERATE') || (has('REGISTER') && has('DISCOVER'));
+export function mayReadHistory(service, namespace) {
+  const has = verb => (service === undefined ? !isEnforced() || rulesWith(verb).length > 0 : !missingPermission(verb, service, namespace));
+  return has('INSPECT') || has('OPERATE') || (has('REGISTER') && has('DISCOVER'));
 }
 
 function covers(pattern, name) {

@@ -90,7 +90,7 @@ export function deniedNotice(verb, service) {
 export function historyDeniedNote(subject, service = state.route.service) {
   const {namespace} = state.route;
   const scope = service === undefined ? 'a service' : `${namespace}/${service}`;
-  return el.p({class: 'dim'}, `To see the ${subject}, ${callerName()} needs both REGISTER and DISCOVER, or OPERATE, on ${scope}.`);
+  return el.p({class: 'dim'}, `To see the ${subject}, ${callerName()} needs INSPECT, OPERATE, or both REGISTER and DISCOVER, on ${scope}.`);
 }
 
 /** Returns a note if the user has a permission on only some services of the current namespace, and otherwise null. */

@@ -9,7 +9,8 @@ import {field, selectField} from './components.js';
 const VERBS = {
   DISCOVER: 'Look up and watch services',
   REGISTER: 'Register, renew and deregister instances',
-  OPERATE: 'Set status overrides and end self-preservation',
+  INSPECT: 'Read the history and the consumers of services',
+  OPERATE: 'Drain instances, shift traffic and end self-preservation',
   ADMIN: 'Manage tokens and take backups. Requires * as the namespace and the service.',
   LOCK: 'Use and read the locks and sessions with matching names',
   KV_READ: 'Read and watch matching keys',

@@ -67,8 +67,8 @@ public record Rule(Set<Verb> verbs, String namespace, String service) {
         return Stream.of(Verb.values())
                 .filter(verb -> verb != Verb.UNRECOGNIZED && word(verb).equalsIgnoreCase(word.replace('_', '-')))
                 .findFirst()
-                .orElseThrow(() ->
-                        invalidRule(text, "the verbs discover, register, operate, admin, lock, kv-read, kv-write"));
+                .orElseThrow(() -> invalidRule(
+                        text, "the verbs discover, register, operate, inspect, admin, lock, kv-read, kv-write"));
     }
 
     private static String word(Verb verb) {

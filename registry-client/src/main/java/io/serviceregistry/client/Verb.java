@@ -20,5 +20,7 @@ public enum Verb {
     /** Allows reading and watching matching keys. */
     KV_READ,
     /** Allows writing and deleting matching keys. */
-    KV_WRITE
+    KV_WRITE,
+    /** Allows reading the history and the consumers of a service. */
+    INSPECT
 }

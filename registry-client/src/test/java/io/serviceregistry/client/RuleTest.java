@@ -15,6 +15,7 @@ class RuleTest {
                 "Register, DISCOVER : payments|discover,register:default/payments",
                 "discover:*|discover:default/*",
                 "operate:shop/pay*|operate:shop/pay*",
+                "Inspect,discover:shop/*|discover,inspect:shop/*",
                 "KV_WRITE,kv-read:default/config/a:b/*|kv-read,kv-write:default/config/a:b/*",
                 "lock:nightly|lock:default/nightly",
                 "admin|admin:*/*"

@@ -24,7 +24,7 @@ public enum RequiredPermission {
     LOCK,
     KV_READ,
     KV_WRITE,
-    /** OPERATE, or both REGISTER and DISCOVER. */
+    /** INSPECT, OPERATE, or both REGISTER and DISCOVER. */
     HISTORY,
     /** DISCOVER or OPERATE. */
     INCIDENTS,
@@ -48,6 +48,7 @@ public enum RequiredPermission {
             grants.add(AuthFixtures.grant("with-" + permission, rules(permission::is)));
             grants.add(AuthFixtures.grant("without-" + permission, rules(verb -> !permission.is(verb))));
         }
+        grants.add(AuthFixtures.grant("inspector", rules(AccessVerb.INSPECT::equals)));
         return grants;
     }
 
@@ -85,6 +86,9 @@ public enum RequiredPermission {
                 AuthFixtures.token("without-" + this),
                 Stream.of(AccessVerb.values()).anyMatch(this::is) ? Verdict.DENIED : Verdict.ALLOWED);
         verdicts.put(AuthFixtures.token("with-" + this), Verdict.ALLOWED);
+        if (this == HISTORY) {
+            verdicts.put(AuthFixtures.token("inspector"), Verdict.ALLOWED);
+        }
         return verdicts;
     }
 
@@ -92,7 +96,7 @@ public enum RequiredPermission {
         return switch (this) {
             case RENEW -> verb == AccessVerb.REGISTER || verb == AccessVerb.LOCK;
             case INCIDENTS -> verb == AccessVerb.DISCOVER || verb == AccessVerb.OPERATE;
-            case HISTORY -> verb == AccessVerb.REGISTER || verb == AccessVerb.OPERATE;
+            case HISTORY -> verb == AccessVerb.INSPECT || verb == AccessVerb.REGISTER || verb == AccessVerb.OPERATE;
             default -> verb.name().equals(name());
         };
     }

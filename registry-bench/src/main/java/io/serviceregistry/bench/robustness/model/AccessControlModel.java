@@ -21,6 +21,8 @@ import java.util.function.Predicate;
  * modeled here.
  */
 record AccessControlModel(ModelState state) {
+    static final int INSPECT_LEVEL = 12;
+
     private static final int MAX_GRANTS = 10_000;
     private static final String ALL = "*";
 

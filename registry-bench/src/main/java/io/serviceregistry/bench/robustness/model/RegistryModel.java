@@ -154,6 +154,9 @@ public final class RegistryModel {
         List<Integer> verbs = grant.getRulesList().stream()
                 .flatMap(rule -> rule.getVerbsList().stream())
                 .toList();
+        if (verbs.contains(Verb.VERB_INSPECT_VALUE)) {
+            return AccessControlModel.INSPECT_LEVEL;
+        }
         if (verbs.contains(Verb.VERB_KV_READ_VALUE) || verbs.contains(Verb.VERB_KV_WRITE_VALUE)) {
             return KeyValueModel.LEVEL;
         }

@@ -60,7 +60,9 @@ public final class BackupResourceReader {
             6,
             Verb.KV_READ,
             7,
-            Verb.KV_WRITE);
+            Verb.KV_WRITE,
+            8,
+            Verb.INSPECT);
 
     private BackupResourceReader() {}
 

@@ -19,7 +19,7 @@ public final class GrantOptions {
             description = {
                 "Permission rules of the form VERB[,VERB]:[NAMESPACE/]SERVICE, such as"
                         + " register,discover:payments or 'discover:*/*'.",
-                "The verbs are discover, register and operate. Names may end in the wildcard *.",
+                "The verbs are discover, register, operate and inspect (history and consumers). Names may end in the wildcard *.",
                 "The verbs lock, kv-read and kv-write apply to lock names and keys. Give the namespace if these"
                         + " contain a slash: 'kv-read:default/config/*'.",
                 "The rule 'admin' allows managing grants and saving backups. 'none' allows only reading"

@@ -35,7 +35,7 @@ class ExactImportClusterTest {
         String files = """
                 keys: {key: a, namespace: lost, value: a}
                 grants:
-                  - {who: "token:lost", note: app, allow: ["discover:lost/*", "register:b", "operate:c", "lock:d", "kv-read:e", "kv-write:f"]}
+                  - {who: "token:lost", note: app, allow: ["discover:lost/*", "register:b", "operate:c", "lock:d", "kv-read:e", "kv-write:f", "inspect:g"]}
                   - {who: "jwt:lost:*", allow: none}
                   - {who: "jwt:lost:bob", allow: admin}
                 """;

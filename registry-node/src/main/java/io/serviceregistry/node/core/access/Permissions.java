@@ -34,9 +34,13 @@ public record Permissions(boolean unenforced, List<Grant> grants) {
                 }
             }
         }
-        return !required.alternative().isEmpty()
-                && required.alternative().stream()
-                        .allMatch(other -> rules().stream().anyMatch(rule -> rule.allows(other, required.scope())));
+        for (List<AccessVerb> verbs : required.alternatives()) {
+            if (verbs.stream()
+                    .allMatch(other -> rules().stream().anyMatch(rule -> rule.allows(other, required.scope())))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public boolean allowsAll(List<RequiredPermission> required) {

@@ -84,6 +84,9 @@ public final class FeatureLevel {
      */
     public static final int QUOTAS = 12;
 
+    /** The feature level from which a grant may contain the verb INSPECT. */
+    public static final int INSPECT_VERB = 12;
+
     /** The feature level from which self-preservation does not prolong the time for which an expiry counts toward a mass expiry. */
     public static final int RECENT_EVIDENCE = 12;
 

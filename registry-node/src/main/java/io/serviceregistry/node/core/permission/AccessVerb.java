@@ -12,7 +12,8 @@ public enum AccessVerb {
     ADMIN(4),
     LOCK(5),
     KV_READ(6),
-    KV_WRITE(7);
+    KV_WRITE(7),
+    INSPECT(8);
 
     private final int number;
 
@@ -31,12 +32,13 @@ public enum AccessVerb {
             case DISCOVER, REGISTER, OPERATE, ADMIN -> FeatureLevel.ACCESS_CONTROL;
             case LOCK -> FeatureLevel.LOCKS;
             case KV_READ, KV_WRITE -> FeatureLevel.KEY_VALUE;
+            case INSPECT -> FeatureLevel.INSPECT_VERB;
         };
     }
 
     /** Returns true if rules with this verb match the names of locks or keys instead of services. */
     public boolean appliesToLocksOrKeys() {
-        return requiredLevel() >= FeatureLevel.LOCKS;
+        return this == LOCK || this == KV_READ || this == KV_WRITE;
     }
 
     /** Returns the verb with the given protobuf number, or empty if there is none. */

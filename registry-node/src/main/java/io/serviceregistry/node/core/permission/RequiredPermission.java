@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param verb the required verb, or null if any grant is sufficient
  * @param alwaysEnforced true if the permission is required even when access control is not enforced
- * @param alternative verbs that together can replace {@code verb}; empty if none can
+ * @param alternatives the combinations of verbs that can each replace {@code verb}
  */
 public record RequiredPermission(
-        @Nullable AccessVerb verb, AccessScope scope, boolean alwaysEnforced, List<AccessVerb> alternative) {
+        @Nullable AccessVerb verb, AccessScope scope, boolean alwaysEnforced, List<List<AccessVerb>> alternatives) {
     public static final RequiredPermission ANY_GRANT =
             new RequiredPermission(null, AccessScope.ANY_SERVICE, false, List.of());
 
@@ -36,19 +36,22 @@ public record RequiredPermission(
         return of(verb, AccessScope.of(service));
     }
 
-    /** Returns the permission to read the history of a service, which its operators have, and the team that runs it. */
+    /** Returns the permission to read the history and the consumers of a service. Its operators and the team that runs it need no INSPECT. */
     public static RequiredPermission toReadHistory(ServiceKey service) {
         return toReadHistory(AccessScope.of(service));
     }
 
     public static RequiredPermission toReadHistory(AccessScope scope) {
         return new RequiredPermission(
-                AccessVerb.OPERATE, scope, false, List.of(AccessVerb.REGISTER, AccessVerb.DISCOVER));
+                AccessVerb.OPERATE,
+                scope,
+                false,
+                List.of(List.of(AccessVerb.INSPECT), List.of(AccessVerb.REGISTER, AccessVerb.DISCOVER)));
     }
 
     /** Returns the permission to see the losses and the self-preservation of a service, which its consumers and operators have. */
     public static RequiredPermission toSeeIncidents(AccessScope scope) {
-        return new RequiredPermission(AccessVerb.DISCOVER, scope, false, List.of(AccessVerb.OPERATE));
+        return new RequiredPermission(AccessVerb.DISCOVER, scope, false, List.of(List.of(AccessVerb.OPERATE)));
     }
 
     public static RequiredPermission onName(AccessVerb verb, QualifiedName name) {
@@ -64,8 +67,9 @@ public record RequiredPermission(
             return verb + " on "
                     + (scope.service().equals(AccessScope.ANY_PERMITTED) ? "any name in " + scope.namespace() : scope);
         }
-        StringJoiner otherVerbs = new StringJoiner(" and ", " (or ", ")").setEmptyValue("");
-        alternative.forEach(other -> otherVerbs.add(other.name()));
+        StringJoiner otherVerbs = new StringJoiner(", or ", " (or ", ")").setEmptyValue("");
+        alternatives.forEach(verbs -> otherVerbs.add(
+                String.join(" and ", verbs.stream().map(AccessVerb::name).toList())));
         return verb == null ? "a grant" : verb + " on " + scope + otherVerbs;
     }
 }

@@ -79,7 +79,7 @@ class PermissionsTest {
                         "a grant",
                         "REGISTER on any service",
                         "DISCOVER on any service of shop",
-                        "OPERATE on default/orders (or REGISTER and DISCOVER)",
+                        "OPERATE on default/orders (or INSPECT, or REGISTER and DISCOVER)",
                         "LOCK on any name",
                         "LOCK on any name in shop",
                         "KV_READ on shop/db/*");

@@ -44,7 +44,7 @@ final class AccessControlMapper {
                 .orElseThrow(() -> new FieldValidationException(
                         field,
                         Integer.toString(number),
-                        "DISCOVER, REGISTER, OPERATE, ADMIN, LOCK, KV_READ or KV_WRITE"));
+                        "DISCOVER, REGISTER, OPERATE, INSPECT, ADMIN, LOCK, KV_READ or KV_WRITE"));
     }
 
     static boolean closed(SetAccessModeRequest request) {

@@ -144,6 +144,17 @@ class AccessDomainTest {
     }
 
     @Test
+    void inspectNeedsItsFeatureLevelAndAllowsNoWrite() {
+        var grant = byOperator(grant("reader", rule(AccessVerb.INSPECT, "payments")));
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.INSPECT_VERB - 1));
+        assertThat(apply(grant)).isEqualTo(new CommandOutcome.Rejected(RejectionReason.FEATURE_LEVEL_TOO_LOW, 12));
+
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.INSPECT_VERB));
+        assertThat(apply(grant)).isEqualTo(CommandOutcome.DONE);
+        assertThat(apply(by(tokenIdentity("reader"), REGISTER))).isEqualTo(DENIED);
+    }
+
+    @Test
     void limitsTheNumberOfGrants() {
         ApplyContext context = new ApplyContext(1, 1, 0, 1, 0, ClusterSettings.DEFAULT, FeatureLevel.NEWEST);
         AccessDomain grants =
