@@ -264,6 +264,14 @@ ui:
   # changes, such as `[https://registry.example.com]`. IP addresses, `localhost` and the host names of members need no
   # entry. Any page at a listed origin can send changes.
   origins: ""
+  # The id of a public client at `auth.jwt-issuer`. It enables single sign-on (docs/guides/web-ui.md#sign-in).
+  oidc-client-id: ""
+  # The scopes to request in addition to `openid`.
+  oidc-scopes: profile
+  # Additional parameters of the authorization request, such as `[audience=registry]`. Anyone can read them.
+  oidc-parameters: ""
+  # The origin of the provider's token endpoint, if it is not that of the issuer.
+  oidc-origins: ""
 
 # Rate limits. Each rate limit (docs/operations/security.md#rate-limits) is the number of requests per second that one
 # caller may send to this node. 0 means unlimited.

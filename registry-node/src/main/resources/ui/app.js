@@ -2,6 +2,7 @@
 import {el, render} from './dom.js';
 import {refresh, startPolling} from './polling.js';
 import {parseRoute} from './route.js';
+import {startSignIn} from './sign-in.js';
 import {changed, onChange, resetPage, state} from './state.js';
 import {isSigningIn} from './view/access.js';
 import {openDialogFromUrl, syncDialog} from './view/dialog.js';
@@ -31,11 +32,13 @@ function navigate() {
   openDialogFromUrl(state.route.params);
 }
 
+const signInError = await startSignIn();
 window.addEventListener('hashchange', () => {
   focusPending = true;
   navigate();
 });
 app.replaceChildren();
 navigate();
+state.signIn = signInError ? {error: signInError} : null;
 startPolling();
 render(el.p({class: 'loading'}, 'Loading…'), app);

@@ -1,4 +1,4 @@
-// SHA-256 as specified in FIPS 180-4, for hashing new tokens. Browsers provide crypto.subtle only over HTTPS and on localhost.
+// SHA-256 as specified in FIPS 180-4, for new tokens and PKCE. Browsers provide crypto.subtle only over HTTPS and on localhost.
 
 const PRIMES = Array.from({length: 310}, (_, i) => i + 2).filter((n, _, all) => all.every(d => d >= n || n % d !== 0));
 const fractionBits = root => Math.floor((root % 1) * 2 ** 32) | 0;

@@ -1,21 +1,31 @@
 // Stores the user's token for this tab. It is not a cookie, so another site cannot make the browser send it.
 
-const KEY = 'token';
+const KEY = 'credentials';
 
 /** Half of a node's limit on the total size of request headers. */
 export const MAX_TOKEN_LENGTH = 8_192;
 
 /** Returns the stored token, or null if the user has not signed in. */
 export function token() {
-  return sessionStorage.getItem(KEY);
+  return credentials()?.token ?? null;
 }
 
-/** Stores a token, or removes the stored token if `next` is null. */
-export function storeToken(next) {
+/** Returns {token} or null. After a sign-in with the identity provider, it also has `user`, `idToken`, `renewAt` and `expiresAt`. */
+export function credentials() {
+  return JSON.parse(sessionStorage.getItem(KEY));
+}
+
+/** Returns a value that changes if the user signs in or out, but not if the token is renewed. */
+export function signInId() {
+  return credentials()?.idToken ?? token();
+}
+
+/** Stores credentials, or removes them if `next` is null. */
+export function storeCredentials(next) {
   if (next === null) {
     sessionStorage.removeItem(KEY);
   } else {
-    sessionStorage.setItem(KEY, next);
+    sessionStorage.setItem(KEY, JSON.stringify(next));
   }
 }
 

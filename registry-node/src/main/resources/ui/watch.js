@@ -101,6 +101,7 @@ class Watch {
       if (this.stopped) {
         return;
       }
+      const sent = token();
       try {
         await this.stream(origin);
         this.onFailure(new ApiError('The node closed the stream'));
@@ -108,6 +109,10 @@ class Watch {
         if (this.abort.signal.reason === HIDDEN) {
           this.onFailure(new ApiError(HIDDEN));
           continue; // resumes on the same node
+        }
+        if (error.denied && token() !== sent) {
+          this.resume = null; // the renewed token may have other permissions
+          continue;
         }
         if (!this.stopped && isPermissionError(error, origin)) {
           await this.awaitPermission(error);

@@ -1,29 +1,40 @@
 // The sign-in form, and the notices that explain missing permissions.
 import {el} from '../dom.js';
 import {allowedServices, callerName, isEnforced, mayDiscover, missingPermission, rulesWith} from '../permissions.js';
-import {refresh} from '../polling.js';
-import {changed, resetCaller, state} from '../state.js';
-import {MAX_TOKEN_LENGTH, parseToken, storeToken, token} from '../token.js';
-import {watchRoute} from '../watch.js';
+import {OIDC} from '../settings.js';
+import {isResuming, signInWithProvider, signInWithToken, signOut} from '../sign-in.js';
+import {changed, state} from '../state.js';
+import {MAX_TOKEN_LENGTH, credentials, parseToken, token} from '../token.js';
 import {field} from './components.js';
 
 /** Returns true if the sign-in form replaces the page. */
 export function isSigningIn() {
-  return state.authError !== null || state.signIn !== null;
+  return state.authError !== null || state.signIn !== null || isResuming();
 }
 
 export function signInPage() {
+  if (isResuming()) {
+    return el.p({key: 'resuming', class: 'loading'}, 'Signing in…');
+  }
   const error = state.signIn?.error || (token() !== null && state.authError?.text);
   return el.form({key: 'sign-in', class: 'card sign-in', onSubmit: submit},
       el.h1({tabindex: -1}, 'Sign in'),
-      el.p({class: 'dim'}, 'Enter an access token. It is stored in this tab until you close the tab or sign out.'),
       isSecureContext ? null : el.p({class: 'notice warn'}, 'This connection does not use TLS, so others on the network can read the token.'),
       error ? el.p({class: 'notice bad', role: 'alert'}, error) : null,
+      OIDC === null ? tokenFields() : [
+        el.p({class: 'dim'}, `Continue with your account at ${new URL(OIDC.issuer).host}. You then return to this page.`),
+        el.button({type: 'button', class: 'primary', ref: focus, onClick: () => signInWithProvider(false)}, 'Sign in with single sign-on'),
+        el.details(null, el.summary(null, 'Use a token instead'), tokenFields()),
+      ],
+      state.authError === null ? el.button({type: 'button', onClick: () => setSignIn(null)}, 'Cancel') : null);
+}
+
+function tokenFields() {
+  return el.div({class: 'stack'},
+      el.p({class: 'dim'}, 'Enter an access token. Your open tabs share it until you close them or sign out.'),
       field('Token', el.input({name: 'token', type: 'password', placeholder: 'reg_…', autocomplete: 'off', ref: focus})),
       field('Or load it from a file', el.input({type: 'file', onChange: readFile})),
-      el.p({class: 'buttons'},
-          state.authError === null ? el.button({type: 'button', onClick: () => setSignIn(null)}, 'Cancel') : null,
-          el.button({type: 'submit', class: 'primary'}, 'Sign in')));
+      el.button({type: 'submit', class: OIDC === null ? 'primary' : ''}, 'Sign in'));
 }
 
 function focus(input) {
@@ -49,7 +60,7 @@ function signIn(text) {
   if (parsed === null) {
     setSignIn({error: 'Invalid token format. Expected reg_NAME_SECRET or a JWT.'});
   } else {
-    switchToken(parsed);
+    signInWithToken(parsed);
   }
 }
 
@@ -58,26 +69,17 @@ function setSignIn(form) {
   changed();
 }
 
-/** Reloads all data with another token. The page itself is not reloaded, because the node that served it may be down. */
-function switchToken(next) {
-  storeToken(next);
-  resetCaller();
-  watchRoute(refresh);
-  refresh();
-  changed();
-}
-
 export function signInButton() {
   return el.button({type: 'button', onClick: () => setSignIn({error: ''})}, 'Sign in');
 }
 
-/** Returns the user's name and the sign-in or sign-out button, or null if there is no token and access control is not enforced. */
+/** Returns the user's name and the sign-in or sign-out button, or null if the cluster has no use for a sign-in. */
 export function userMenu() {
   if (token() !== null) {
-    return el.p({class: 'caller'}, state.caller ? el.span({class: 'mono', title: callerName()}, callerName()) : null,
-        el.button({type: 'button', onClick: () => switchToken(null)}, state.authError === null ? 'Sign out' : 'Clear token'));
+    return el.p({class: 'caller'}, state.caller ? el.span({class: 'mono', title: callerName()}, credentials().user ?? callerName()) : null,
+        el.button({type: 'button', onClick: signOut}, state.authError === null || credentials().user ? 'Sign out' : 'Clear token'));
   }
-  return isEnforced() && !isSigningIn() ? el.p({class: 'caller'}, el.span({class: 'mono'}, callerName()), signInButton()) : null;
+  return (isEnforced() || OIDC !== null) && !isSigningIn() ? el.p({class: 'caller'}, el.span({class: 'mono'}, callerName()), signInButton()) : null;
 }
 
 /** Returns a notice if the user lacks a permission on a service or in the current namespace, and otherwise null. */

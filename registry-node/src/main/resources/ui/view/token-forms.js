@@ -3,7 +3,7 @@ import {ApiError, write} from '../api.js';
 import {el} from '../dom.js';
 import {sha256} from '../sha256.js';
 import {changed, state} from '../state.js';
-import {token} from '../token.js';
+import {signInId} from '../token.js';
 import {field, selectField} from './components.js';
 
 const VERBS = {
@@ -53,10 +53,10 @@ async function createToken(values) {
   }
   const secret = [...crypto.getRandomValues(new Uint8Array(32))].map(byte => byte.toString(16).padStart(2, '0')).join('');
   const text = `reg_${values.name}_${secret}`;
-  const creator = token();
+  const creator = signInId();
   const response = await write('POST', '/v1/grants',
       {who: `token:${values.name}`, rules, note: values.note, expires_after_millis: values.expires, token_hash: sha256(text)});
-  if (token() === creator) {
+  if (signInId() === creator) {
     state.newToken = {name: values.name, text};
   }
   return response;

@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.section.OidcConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.metrics.MetricHistory;
 import io.serviceregistry.node.metrics.NodeMetrics;
@@ -91,6 +92,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                 new MetricsRoutes(diagnostics, scraper, node.threads.scrapes()),
                 metricHistory(),
                 node.tls.mode(),
+                config.ui().oidc(),
                 node.threads.searches(),
                 node.stalls::failure));
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class)) {
@@ -133,6 +135,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
             MetricsRoutes metricsRoutes,
             MetricHistory history,
             NodeTlsMode tls,
+            Optional<OidcConfig> oidc,
             Executor searches,
             Supplier<Optional<String>> failure) {
         ApiOperations operations = node.operations();
@@ -150,7 +153,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                         operations.discovery(),
                         operations.administration()::self,
                         node.random()),
-                new UiRoutes(node.cluster(), tls),
+                new UiRoutes(node.cluster(), tls, oidc),
                 new UiDataRoutes(operations.discovery().catalog(), searches, node.clock()),
                 new MetricHistoryRoutes(operations.administration(), history));
     }

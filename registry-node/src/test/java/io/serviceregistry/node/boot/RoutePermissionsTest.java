@@ -64,6 +64,7 @@ class RoutePermissionsTest {
                         Runnable::run),
                 new MetricHistory(metrics, () -> true, () -> 0, node.clock),
                 NodeTlsMode.OFF,
+                Optional.empty(),
                 Runnable::run,
                 Optional::empty));
         NodeConfig config = NodeConfigs.with("eureka: {enabled: true}\nconsul: {enabled: true}");

@@ -6,6 +6,7 @@ import io.serviceregistry.node.config.value.SettingsSection;
 import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * The settings of the web UI.
@@ -13,9 +14,9 @@ import java.util.Locale;
  * @param origins the additional origins whose pages may send writes, such as that of a load balancer, formatted like an {@code Origin}
  *     header: in lower case and without a default port
  */
-public record WebUiConfig(List<String> origins) {
+public record WebUiConfig(List<String> origins, Optional<OidcConfig> oidc) {
     public static final String ORIGINS = "ui.origins";
-    public static final WebUiConfig DEFAULT = new WebUiConfig(List.of());
+    public static final WebUiConfig DEFAULT = new WebUiConfig(List.of(), Optional.empty());
 
     public WebUiConfig {
         origins = origins.stream().map(WebUiConfig::normalize).toList();
@@ -47,6 +48,6 @@ public record WebUiConfig(List<String> origins) {
                 Origins of [load balancers](../guides/web-ui.md#use-the-ui-behind-a-load-balancer) at which the web UI may make changes,
                 such as `[https://registry.example.com]`. IP addresses, `localhost` and the host names of members need no entry. Any page at
                 a listed origin can send changes.""");
-        return new WebUiConfig(origins);
+        return new WebUiConfig(origins, OidcConfig.read(section, values));
     }
 }

@@ -1,10 +1,15 @@
 package io.serviceregistry.node.protocol.ui;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.file.HttpFile;
+import io.serviceregistry.node.config.section.OidcConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -12,10 +17,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A static file of the web UI, read once from the jar.
+ * A static file of the web UI.
  *
  * @param path the path below {@code /ui/}, both in the URL and on the class path
  */
@@ -32,6 +38,23 @@ record UiFile(String path, MediaType type, byte[] content) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the module with the settings that the web UI needs before the user has signed in. */
+    static UiFile settings(Optional<OidcConfig> oidc) {
+        String module = "export const OIDC = " + oidc.map(UiFile::json).orElse("null") + ";\n";
+        return new UiFile("settings.js", MediaType.TEXT_JAVASCRIPT_UTF_8, module.getBytes(UTF_8));
+    }
+
+    private static String json(OidcConfig oidc) {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("issuer", oidc.issuer())
+                .put("audience", oidc.audience())
+                .put("clientId", oidc.clientId())
+                .put("scope", String.join(" ", oidc.scopes()));
+        oidc.parameters().forEach(json.putArray("parameters")::add);
+        return json.toString();
     }
 
     private static MediaType type(String path) {

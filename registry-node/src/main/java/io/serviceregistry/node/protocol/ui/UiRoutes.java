@@ -7,6 +7,7 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.section.OidcConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
@@ -31,6 +32,7 @@ public final class UiRoutes implements HttpRoutes {
             "dom.js",
             "format.js",
             "history.js",
+            "oidc.js",
             "ownership.js",
             "permissions.js",
             "polling.js",
@@ -38,6 +40,7 @@ public final class UiRoutes implements HttpRoutes {
             "route.js",
             "sha256.js",
             "shares.js",
+            "sign-in.js",
             "sse.js",
             "state.js",
             "theme.js",
@@ -77,11 +80,13 @@ public final class UiRoutes implements HttpRoutes {
 
     private final ClusterTopology cluster;
     private final NodeTlsMode mode;
+    private final Optional<OidcConfig> oidc;
 
-    /** Creates the routes. The Content-Security-Policy lets the web UI connect only to the current members of {@code cluster}. */
-    public UiRoutes(ClusterTopology cluster, NodeTlsMode mode) {
+    /** Creates the routes. The Content-Security-Policy lets the web UI connect only to the current members and the identity provider. */
+    public UiRoutes(ClusterTopology cluster, NodeTlsMode mode, Optional<OidcConfig> oidc) {
         this.cluster = cluster;
         this.mode = mode;
+        this.oidc = oidc;
     }
 
     @Override
@@ -93,6 +98,8 @@ public final class UiRoutes implements HttpRoutes {
                 server.service("exact:" + ROOT, service);
             }
         }
+        UiFile settings = UiFile.settings(oidc);
+        server.service("exact:" + ROOT + settings.path(), settings.service(this::contentSecurityPolicy));
         server.route().get("exact:/ui").build((ctx, request) -> redirectToRoot());
         server.route().get("exact:/").build((ctx, request) -> redirectToRoot());
     }
@@ -111,7 +118,9 @@ public final class UiRoutes implements HttpRoutes {
                 .flatMap(address -> MemberCorsOrigins.of(address, mode))
                 .map(origin -> " " + origin)
                 .collect(Collectors.joining());
-        return "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'" + members
+        String provider =
+                oidc.map(config -> " " + String.join(" ", config.origins())).orElse("");
+        return "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'" + members + provider
                 + "; img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
                 + "; require-trusted-types-for 'script'; trusted-types 'none'";
     }

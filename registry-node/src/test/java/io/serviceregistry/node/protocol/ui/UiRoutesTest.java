@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,7 +42,8 @@ class UiRoutesTest {
         http = HttpServerFixture.open(unused -> new UiRoutes(
                 ClusterConfigs.withHttpAddresses(
                         "127.0.0.1:7501", "registry-2.example.com:7501", "[fd00::3]:7501", "a_b:7501"),
-                NodeTlsMode.OFF));
+                NodeTlsMode.OFF,
+                Optional.empty()));
     }
 
     @AfterAll

@@ -1,0 +1,176 @@
+package io.serviceregistry.node.boot;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.serviceregistry.node.boot.UiLocators.named;
+import static io.serviceregistry.node.boot.UiLocators.row;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.AriaRole;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Signs in to the web UI of one node at npm's {@code oidc-provider}, which requires PKCE and rotates refresh tokens. */
+@Tag("browser")
+class SingleSignOnInABrowser {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Path PROVIDER = Path.of("src/browser/identity-provider");
+
+    private static InProcessCluster nodes;
+    private static Process provider;
+    private static Chromium chromium;
+    private static String link;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        assertThat(PROVIDER.resolve("node_modules"))
+                .as("run npm ci in %s", PROVIDER)
+                .exists();
+        PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT.toMillis());
+        int port = FreePorts.find(1).get(0);
+        Path operators = Files.writeString(directory.resolve("operators"), "root " + AuthFixtures.hash("root"));
+        nodes = new InProcessCluster(1, directory, InProcessCluster.QUICK_STOP + """
+                auth: {mode: closed, operators: "%s", jwt-issuer: "http://localhost:%d", jwt-keys: "http://127.0.0.1:%d/jwks",
+                       jwt-audience: registry, jwt-claim: groups}
+                ui: {oidc-client-id: registry-ui, oidc-parameters: ["resource=urn:registry"]}
+                """.formatted(operators, port, port));
+        provider = new ProcessBuilder("node", "provider.mjs", String.valueOf(port), nodes.http("n1"))
+                .directory(PROVIDER.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(Path.of("target/identity-provider.log").toFile())
+                .start();
+        chromium = new Chromium();
+        link = nodes.http("n1") + "/ui/#/services/default/payments?q=p1";
+        ClusterHttpClient root = new ClusterHttpClient(nodes).withToken(AuthFixtures.token("root"));
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+            new Socket("127.0.0.1", port).close();
+            root.ok("POST", "n1", "/v1/grants", """
+                    {"who": "jwt:viewers", "rules": [{"verbs": ["discover", "inspect"], "service": "*"}]}""");
+        });
+        root.ok("POST", "n1", "/v1/grants", """
+                {"who": "jwt:team", "rules": [{"verbs": ["discover", "operate"], "service": "*"}]}""");
+        root.ok("POST", "n1", "/v1/namespaces/default/services/payments/instances", """
+                {"instance": {"key": {"instance_id": "p1"}, "lease": {"no_ttl": true}}}""");
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        provider.destroyForcibly().waitFor();
+        chromium.close();
+        nodes.close();
+    }
+
+    @AfterEach
+    void assertNoBrowserErrors() {
+        chromium.closePages();
+        assertThat(chromium.errors()).allMatch(error -> error.startsWith("Failed to load resource"));
+    }
+
+    @Test
+    void aSharedLinkOpensItsPageInEveryTabUntilTheUserSignsOut() {
+        Page first = signIn("ana");
+        assertThat(row(first, "p1")).isVisible();
+        assertThat(first).hasURL(link);
+        assertThat(first.evaluate("JSON.stringify(localStorage) + document.cookie"))
+                .isEqualTo("{\"singleSignOn\":\"true\"}");
+
+        Page later = first.context().newPage();
+        first.close();
+        later.navigate(link);
+        assertThat(row(later, "p1")).isVisible();
+
+        Page other = later.context().newPage();
+        other.route("**/.well-known/*", Route::abort);
+        other.navigate(link);
+        assertThat(other.locator(".caller")).containsText("ana");
+
+        later.getByText("Sign out").click();
+        later.getByText("Log out").click();
+        assertThat(other.locator("h1")).hasText("Sign in");
+        assertThat(other.evaluate("sessionStorage.length + localStorage.length"))
+                .isEqualTo(0);
+        goToProvider(later);
+    }
+
+    @Test
+    void aReadOnlyUserSeesHistoryAndConsumers() {
+        Page page = signIn("rené");
+        assertThat(page.locator(".caller")).containsText("rené");
+        assertThat(page.locator("table[aria-label=History]")).containsText("operator:root");
+        assertThat(page.locator("main")).containsText("No client is known");
+    }
+
+    @Test
+    void renewsTheTokenUntilTheSessionAtTheProviderEnds() {
+        Page page = signIn("brief");
+        assertThat(row(page, "p1")).isVisible();
+        page.evaluate("window.table = document.querySelector('table')");
+        page.waitForResponse(response -> response.url().contains("/v1/watch") && response.ok(), () -> {});
+        assertThat(page.evaluate("window.table?.isConnected"))
+                .as("the page outlives its first token")
+                .isEqualTo(true);
+
+        page.route("**/token", route -> {
+            if (route.request().postData().contains("refresh_token")) {
+                route.abort();
+            } else {
+                route.resume();
+            }
+        });
+        page.getByText("Set weights…").click();
+        page.waitForRequest(
+                request -> request.url().contains("prompt=none"),
+                () -> page.getByLabel("Reason").fill("half typed"));
+        page.waitForFunction("() => window.table === undefined");
+        assertThat(page.getByLabel("Reason")).hasValue("half typed");
+
+        page.context().clearCookies();
+        assertThat(page.locator(".sign-in")).containsText("Your session has expired");
+    }
+
+    @Test
+    void namesTheCauseOfAFailedSignIn() {
+        assertThat(signIn("stranger").getByRole(AriaRole.ALERT)).containsText("jwt:sales");
+        Page page = signIn("misconfigured");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("no JWT for the audience registry");
+
+        page.context().clearCookies();
+        goToProvider(page);
+        page.getByText("Cancel").click();
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("access_denied");
+
+        goToProvider(page);
+        page.navigate(nodes.http("n1") + "/ui/?code=old&state=other");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("not started in this tab");
+
+        page.route("**/.well-known/*", Route::abort);
+        page.getByText("single sign-on").click();
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("identity provider is unreachable");
+    }
+
+    private static Page signIn(String user) {
+        Page page = chromium.open(link);
+        goToProvider(page);
+        page.getByLabel("User").fill(user);
+        page.getByLabel("Password").fill(user);
+        page.getByRole(AriaRole.BUTTON, named("Log in")).click();
+        return page;
+    }
+
+    private static void goToProvider(Page page) {
+        page.getByText("single sign-on").click();
+        assertThat(page.getByLabel("Password")).isVisible();
+    }
+}

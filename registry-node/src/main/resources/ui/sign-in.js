@@ -1,0 +1,147 @@
+// Signs the user in and out, renews the token, and shares it with the other open tabs of this origin.
+import {authorizationUrl, completeAuthorization, logoutUrl, refreshTokens} from './oidc.js';
+import {refresh} from './polling.js';
+import {currentWith} from './route.js';
+import {OIDC} from './settings.js';
+import {changed, resetCaller, state} from './state.js';
+import {credentials, storeCredentials} from './token.js';
+import {watchRoute} from './watch.js';
+
+/** Present in localStorage if the provider probably has a session. Each attempt to use that removes it, so redirects cannot loop. */
+const RESUME_KEY = 'singleSignOn';
+/** Also the time that other tabs have to respond before a new tab goes to the provider. */
+const TICK_MILLIS = 500;
+const RETRY_MILLIS = 10_000;
+
+const tabs = new BroadcastChannel('credentials');
+
+/** Neither stored nor shared: a provider that rotates refresh tokens ends the session if two tabs use the same one. */
+let refreshToken = null;
+let retryAt = 0;
+let isLeaving = false;
+
+/** Completes a sign-in if the provider has redirected to this page. Must finish before the route is read. Returns an error message or ''. */
+export async function startSignIn() {
+  let error = '';
+  try {
+    const tokens = await completeAuthorization();
+    if (tokens !== null) {
+      keep(tokens);
+      localStorage.setItem(RESUME_KEY, 'true');
+    }
+  } catch (failure) {
+    error = credentials() === null ? failure.message : '';
+  }
+  tabs.onmessage = onMessage;
+  if (credentials() === null) {
+    tabs.postMessage({wanted: true});
+  }
+  if (OIDC !== null) {
+    keepSignedIn();
+  }
+  return error;
+}
+
+export function signInWithToken(token) {
+  localStorage.removeItem(RESUME_KEY);
+  tabs.postMessage({next: token && {token}});
+  adopt(token && {token});
+}
+
+/** Goes to the provider, which returns to the current page and its open dialog. */
+export async function signInWithProvider(silent) {
+  const {dialog} = state;
+  isLeaving = silent;
+  try {
+    const returnTo = dialog ? currentWith({...dialog.values, dialog: dialog.name}) : location.hash;
+    location[silent ? 'replace' : 'assign'](await authorizationUrl(returnTo, silent));
+  } catch (error) {
+    isLeaving = false;
+    showError(error.message);
+  }
+}
+
+export async function signOut() {
+  const {idToken} = credentials();
+  signInWithToken(null);
+  try {
+    const url = idToken && await logoutUrl(idToken);
+    if (url) {
+      location.assign(url);
+    }
+  } catch (error) {
+    showError(`You are signed out of the registry, but not of the identity provider. ${error.message}`);
+  }
+}
+
+/** Returns true if the page is about to sign in without the user's help. */
+export function isResuming() {
+  return isLeaving || (OIDC !== null && credentials() === null && localStorage.getItem(RESUME_KEY) !== null);
+}
+
+function onMessage({data: {wanted, offered, next}}) {
+  const own = credentials();
+  if (wanted) {
+    if (own !== null && !isExpired(own) && state.authError === null) {
+      tabs.postMessage({offered: true, next: own});
+    }
+  } else if (own?.idToken && own.idToken === next?.idToken && !offered) {
+    storeCredentials(next); // a renewal
+  } else if (!offered || own === null) {
+    adopt(next);
+  }
+}
+
+async function keepSignedIn() {
+  while (!isLeaving) {
+    await new Promise(resolve => setTimeout(resolve, TICK_MILLIS));
+    if (refreshToken !== null && Date.now() >= Math.max(retryAt, credentials().renewAt)) {
+      await renew(credentials());
+    }
+    if (!document.hidden && !state.dialog?.busy) {
+      if (isExpired(credentials())) {
+        adopt(null);
+      }
+      if (isResuming()) {
+        localStorage.removeItem(RESUME_KEY);
+        await signInWithProvider(true);
+      }
+    }
+  }
+}
+
+/** Keeps the first ID token, by which the other tabs recognize the sign-in. A failure is retried until the token expires. */
+async function renew({user, idToken}) {
+  const tokens = await refreshTokens(refreshToken).catch(() => null);
+  if (tokens === null) {
+    retryAt = Date.now() + RETRY_MILLIS;
+  } else if (credentials()?.idToken === idToken) { // the user may have signed out in the meantime
+    keep({...tokens, user, idToken});
+    refresh();
+  }
+}
+
+function keep({refreshToken: rotated, ...next}) {
+  refreshToken = rotated ?? refreshToken;
+  storeCredentials(next);
+  tabs.postMessage({next});
+}
+
+/** Reloads all data with other credentials. The page itself is not reloaded, because the node that served it may be down. */
+function adopt(next) {
+  refreshToken = null;
+  storeCredentials(next);
+  resetCaller();
+  watchRoute(refresh);
+  refresh();
+  changed();
+}
+
+function isExpired(own) {
+  return Date.now() >= (own?.expiresAt ?? Infinity);
+}
+
+function showError(error) {
+  state.signIn = {error};
+  changed();
+}
