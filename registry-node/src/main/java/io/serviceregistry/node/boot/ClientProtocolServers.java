@@ -11,7 +11,6 @@ import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.metrics.MetricHistory;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.metrics.RequestMetrics;
-import io.serviceregistry.node.net.listener.EarlyListener;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.listener.ProtocolServer;
@@ -53,7 +52,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
     }
 
     /** Builds and starts the enabled servers. The gRPC port is listening before any class of the HTTP server is loaded. */
-    void startAll(ServerStarter starter, EarlyListener early) throws IOException, PortInUseException {
+    void startAll(ServerStarter starter) throws IOException, PortInUseException {
         NodeConfig config = node.config;
         RequestMetrics calls = new RequestMetrics(metrics);
         MetricsScraper scraper = new MetricsScraper(metrics, node.admission::view, node.clock);
@@ -75,7 +74,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
             services.add(protocol.serving().apply(this));
         }
         starter.open(new GrpcServer(
-                ListenerSettings.forClients(config, node.tls, node.quotas).takingOver(early),
+                ListenerSettings.forClients(config, node.tls, node.quotas),
                 services.stream()
                         .<BindableService>map(service -> new InstrumentedGrpcService(service, calls, node.clock))
                         .toList(),

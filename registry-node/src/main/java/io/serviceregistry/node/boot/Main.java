@@ -13,7 +13,6 @@ import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.fault.HaltingFaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.jvm.HeapSizer;
-import io.serviceregistry.node.net.listener.EarlyListener;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
@@ -87,7 +86,6 @@ public final class Main {
 
     private static void run(NodeArguments arguments) throws StartException, InterruptedException {
         NodeConfig config = load(arguments);
-        EarlyListener early = EarlyListener.openIfAlone(config);
         StandardStreams.makeAsynchronous();
         LoggingConfigurator.apply(config.log());
         FaultHandler faults = new HaltingFaultHandler(System.err, StandardStreams::flush);
@@ -96,12 +94,11 @@ public final class Main {
         CompletableFuture<Node> started = new CompletableFuture<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(started, faults, uncaught), "stop"));
         try {
-            started.complete(new NodeStartup(config, faults, NodeTestHooks.STANDARD).run(LISTEN_TIME, early));
+            started.complete(new NodeStartup(config, faults, NodeTestHooks.STANDARD).run(LISTEN_TIME));
         } catch (StartException e) {
             if (!(e.getCause() instanceof RecoveredClusterException recovered)) {
                 throw e;
             }
-            early.close();
             ClusterRecovery.adopt(config, recovered.clusterId());
             started.complete(Node.start(load(arguments), faults));
         }

@@ -7,7 +7,6 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.metrics.NodeMetrics;
-import io.serviceregistry.node.net.listener.EarlyListener;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.listener.ProtocolServer;
 import java.io.IOException;
@@ -56,14 +55,14 @@ public final class Node {
 
     /** Like {@link #start(NodeConfig, FaultHandler)}, with components that a test replaces. */
     static Node start(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) throws StartException {
-        return new NodeStartup(config, faults, hooks).run(Duration.ZERO, EarlyListener.NONE);
+        return new NodeStartup(config, faults, hooks).run(Duration.ZERO);
     }
 
     /**
      * Starts Raft on another thread, and meanwhile the servers: peer, gRPC, then the others. The election and the log replay overlap with
      * building the servers, and liveness probes succeed while a large state is loading.
      */
-    void startComponents(EarlyListener early) throws IOException, PortInUseException {
+    void startComponents() throws IOException, PortInUseException {
         components.auth.start(config.tls().reloadEvery(), threads.certificates(), threads.issuer(), threads.audit());
         RenewalTicker.start(
                 components.replica.renewals(),
@@ -75,7 +74,7 @@ public final class Node {
                 this::startRaft, NodeThreads.threadPerTask(config.node().id() + "-start"));
         try {
             open(components.peerServer);
-            clientServers().startAll(this::open, early);
+            clientServers().startAll(this::open);
         } finally {
             member.exceptionally(failure -> null).join(); // Ratis must not be closed while it is starting.
         }

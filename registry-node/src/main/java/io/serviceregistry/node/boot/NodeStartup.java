@@ -15,7 +15,6 @@ import io.serviceregistry.node.identity.MemberIdentity;
 import io.serviceregistry.node.identity.OutdatedCopyRejoin;
 import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
-import io.serviceregistry.node.net.listener.EarlyListener;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.tls.NodeTls;
@@ -36,7 +35,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     /** See {@link Node#start}, and {@link ClusterJoiner#await} for {@code listenTime}. */
-    Node run(Duration listenTime, EarlyListener early) throws StartException {
+    Node run(Duration listenTime) throws StartException {
         LOG.info("Starting node {}, version {}", config.node().id(), NodeVersion.CURRENT);
         NodeTls tls = loadTlsAndWarn(config);
         DataDirectory directory = DataDirectory.open(
@@ -50,8 +49,8 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
             // Must follow the creation of the data directory, which may contain the audit log.
             AuthServices auth = AuthServices.of(config.auth(), config.budget(), config.audit(), new SystemClock());
             LocalMembership membership = membership(directory);
-            requireFreePorts(tls, early);
-            WaitingNode waiting = new WaitingNode(config, tls, membership, hooks.supportedLevel(), early);
+            requireFreePorts(tls);
+            WaitingNode waiting = new WaitingNode(config, tls, membership, hooks.supportedLevel());
             IdentityMonitor identities = null;
             try {
                 boolean isNew = membership.phase() == NodeMembershipPhase.NEW;
@@ -72,7 +71,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
                 }
                 waiting.close();
             }
-            node.startComponents(early);
+            node.startComponents();
             return node;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -151,14 +150,11 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
     /**
      * Fails early if a port is in use. The servers start after Raft, so the node would otherwise bootstrap or join a cluster and then exit.
      */
-    private void requireFreePorts(NodeTls tls, EarlyListener early)
-            throws StartException, PortInUseException, IOException {
+    private void requireFreePorts(NodeTls tls) throws StartException, PortInUseException, IOException {
         ListenerCheck check = ListenerCheck.of(config, tls);
         check.requireDistinct();
         for (ListenerSettings listener : check.listeners()) {
-            if (!early.isBoundTo(listener.address())) {
-                listener.requireFree();
-            }
+            listener.requireFree();
         }
     }
 

@@ -10,7 +10,6 @@ import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
-import io.serviceregistry.node.net.listener.EarlyListener;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.listener.ProtocolServer;
@@ -59,14 +58,12 @@ final class WaitingNode {
     private final NodeTls tls;
     private final LocalMembership membership;
     private final Capabilities supported;
-    private final EarlyListener early;
     private final Clock clock = new SystemClock();
     private final long createdAtNanos = clock.monotonicNanos();
     private volatile String reason = "";
     private @Nullable ProtocolServer peerServer;
 
-    WaitingNode(NodeConfig config, NodeTls tls, LocalMembership membership, int supportedLevel, EarlyListener early) {
-        this.early = early;
+    WaitingNode(NodeConfig config, NodeTls tls, LocalMembership membership, int supportedLevel) {
         this.config = config;
         this.tls = tls;
         this.membership = membership;
@@ -79,7 +76,6 @@ final class WaitingNode {
     /** Waits without a timeout. The peer port stays open until {@link #close}. */
     void await(IdentityCheck identity, Condition condition)
             throws IOException, PortInUseException, InterruptedException {
-        early.close(); // the wait may be long
         close();
         PortQuotas quotas = PortQuotas.of(config, clock);
         quotas.clients().backlog().attach(List.of(), () -> true);

@@ -23,9 +23,6 @@ public final class HandshakePacer {
 
     static final int MAX_PER_SLOW_ROUND = 4;
 
-    /** Limits the wait in a full restart to 15 s. The other nodes may serve by then, and suspend expiry no longer for one node. */
-    static final int MAX_PAUSED_ROUNDS = 30;
-
     /** Maximum duration of a round, so that a stuck pool does not close the ports. */
     static final Duration MAX_ROUND = Duration.ofMillis(500);
 
@@ -48,7 +45,6 @@ public final class HandshakePacer {
     private boolean roundFull;
     private boolean takeOldest;
     private boolean slowStart;
-    private int pausedRoundsLeft;
 
     private record Handshake(Runnable start, long arrivalTick) {}
 
@@ -61,12 +57,8 @@ public final class HandshakePacer {
     /**
      * Makes each round smaller, and last {@link #MAX_ROUND} while the node starts: it could only reject the calls, and their retries would delay its
      * start. Not for the event loops that serve liveness probes.
-     *
-     * @param isFullRestart true if the other nodes start too. A long queue then waits until this node can serve, because its clients have
-     *     no better node.
      */
-    public void enableSlowStart(boolean isFullRestart) {
-        pausedRoundsLeft = isFullRestart ? MAX_PAUSED_ROUNDS : 0;
+    public void enableSlowStart() {
         slowStart = true;
     }
 
@@ -92,12 +84,6 @@ public final class HandshakePacer {
 
     private void startQueued() {
         while (!roundFull && !queue.isEmpty()) {
-            if (pausedRoundsLeft > 0 && queue.size() > MAX_PER_ROUND && isSlow()) {
-                pausedRoundsLeft--;
-                roundFull = true;
-                scheduleNextRound();
-                break;
-            }
             takeOldest = !takeOldest;
             Handshake handshake = (takeOldest ? queue.pollFirstEntry() : queue.pollLastEntry()).getValue();
             publishQueue();

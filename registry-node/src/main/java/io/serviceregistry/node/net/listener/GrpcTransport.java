@@ -7,6 +7,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.FastThreadLocal;
@@ -88,9 +89,7 @@ public final class GrpcTransport {
         ConnectionQuota quota = listener.quota();
         PortLimits limits = quota.limits();
         if (this == FOR_CLIENTS) {
-            workerGroup.forEach(loop -> quota.backlog()
-                    .pacerOf(loop)
-                    .enableSlowStart(listener.early().isOpen()));
+            workerGroup.forEach(loop -> quota.backlog().pacerOf(loop).enableSlowStart());
         }
         return server.bossEventLoopGroup(bossGroup)
                 .workerEventLoopGroup(workerGroup)
@@ -110,7 +109,7 @@ public final class GrpcTransport {
     }
 
     private ServerChannel newServerChannel(ListenerSettings listener) {
-        ServerChannel channel = listener.early().newChannel();
+        ServerChannel channel = new NioServerSocketChannel();
         channel.pipeline().addFirst(new ConnectionAcceptor(listener.quota()));
         if (this == FOR_CLIENTS) {
             channel.pipeline().addLast(new TransportDeferringHandler());

@@ -26,19 +26,9 @@ import java.util.concurrent.locks.LockSupport;
  * @param key the configuration key of the address, for error messages if it cannot be bound
  */
 public record ListenerSettings(
-        String key,
-        InetSocketAddress address,
-        NodeTls tls,
-        ConnectionQuota quota,
-        TrustedProxies proxies,
-        EarlyListener early) {
+        String key, InetSocketAddress address, NodeTls tls, ConnectionQuota quota, TrustedProxies proxies) {
 
     private static final Duration FREE_POLL = Duration.ofMillis(5);
-
-    public ListenerSettings(
-            String key, InetSocketAddress address, NodeTls tls, ConnectionQuota quota, TrustedProxies proxies) {
-        this(key, address, tls, quota, proxies, EarlyListener.NONE);
-    }
 
     /** Creates a listener that trusts no proxy. */
     public ListenerSettings(String key, InetSocketAddress address, NodeTls tls, ConnectionQuota quota) {
@@ -90,11 +80,6 @@ public record ListenerSettings(
         HostPort bound = config.bind(advertised);
         var address = new InetSocketAddress(bound.host(), bound.port());
         return new ListenerSettings("cluster.members[" + index + "]." + name, address, tls, quota, config.proxies());
-    }
-
-    /** Returns these settings for a gRPC server that takes over the given socket. */
-    public ListenerSettings takingOver(EarlyListener listener) {
-        return new ListenerSettings(key, address, tls, quota, proxies, listener);
     }
 
     public interface ServerStarter {

@@ -144,7 +144,7 @@ class ConnectionQuotaTest {
     private void fillQueue() throws IOException {
         ManualScheduler eventLoop = new ManualScheduler(clock);
         quota.backlog().attach(List.of(), () -> true);
-        quota.backlog().pacerOf(eventLoop).enableSlowStart(false);
+        quota.backlog().pacerOf(eventLoop).enableSlowStart();
         for (int i = 0; i < HandshakePacer.MAX_PER_SLOW_ROUND; i++) {
             quota.backlog().pacerOf(eventLoop).submit(() -> {});
         }

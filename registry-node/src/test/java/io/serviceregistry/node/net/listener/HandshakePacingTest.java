@@ -131,43 +131,13 @@ class HandshakePacingTest {
     @Test
     void aStartingNodeRunsTwoRoundsPerSecond() {
         starting = true;
-        pacer.enableSlowStart(false);
+        pacer.enableSlowStart();
         submit(20);
         catchUp();
         assertThat(started).hasSize(4);
 
         loop.advanceTimeBy(500, TimeUnit.MILLISECONDS);
         loop.runPendingTasks();
-
-        assertThat(started).hasSize(8);
-    }
-
-    @Test
-    void inAFullRestartALongQueueWaitsUntilTheNodeCanServe() {
-        starting = true;
-        pacer.enableSlowStart(true);
-        submit(40);
-        loop.advanceTimeBy(500, TimeUnit.MILLISECONDS);
-        loop.runPendingTasks();
-        assertThat(started).hasSize(4);
-
-        starting = false;
-        loop.advanceTimeBy(500, TimeUnit.MILLISECONDS);
-        loop.runPendingTasks();
-
-        assertThat(started).hasSize(20);
-    }
-
-    @Test
-    void inAFullRestartALongQueueWaitsForAtMostFifteenSeconds() {
-        starting = true;
-        pacer.enableSlowStart(true);
-        submit(40);
-
-        for (int round = 0; round <= 30; round++) {
-            loop.advanceTimeBy(500, TimeUnit.MILLISECONDS);
-            loop.runPendingTasks();
-        }
 
         assertThat(started).hasSize(8);
     }
