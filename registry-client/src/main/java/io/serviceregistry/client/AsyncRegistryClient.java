@@ -14,6 +14,7 @@ import io.serviceregistry.client.internal.model.ClientIncidentMapper;
 import io.serviceregistry.client.internal.model.ClientQuotaMapper;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
+import io.serviceregistry.client.internal.model.ClientTrafficMapper;
 import io.serviceregistry.client.internal.model.ClientWeightMapper;
 import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.proto.v1.AddMemberRequest;
@@ -199,7 +200,7 @@ public final class AsyncRegistryClient {
     /** Returns one page of the active status overrides. */
     public CompletableFuture<OverridePage> listOverrides(OverridesQuery query) {
         var request = ClientRequestMapper.listOverrides(query);
-        return listIn(query.namespace(), calls -> calls.listOverrides(request))
+        return callIn(query.namespace(), calls -> calls.listOverrides(request))
                 .thenApply(ClientResponseMapper::overrides);
     }
 
@@ -220,8 +221,51 @@ public final class AsyncRegistryClient {
     /** Returns one page of the active weight overrides. */
     public CompletableFuture<WeightOverridePage> listWeightOverrides(OverridesQuery query) {
         var request = ClientWeightMapper.list(query);
-        return listIn(query.namespace(), calls -> calls.listWeightOverrides(request))
+        return callIn(query.namespace(), calls -> calls.listWeightOverrides(request))
                 .thenApply(ClientWeightMapper::page);
+    }
+
+    /** Sets or replaces the status override of a selection of instances, and returns its effect. */
+    public CompletableFuture<DrainEffect> drain(Drain drain) {
+        return drain(drain, false);
+    }
+
+    /** Returns the effect that {@link #drain(Drain)} would have, and changes nothing. */
+    public CompletableFuture<DrainEffect> previewDrain(Drain drain) {
+        return drain(drain, true);
+    }
+
+    /** Removes the status override of exactly this selection. */
+    public CompletableFuture<AnswerHeader> undrain(InstanceSelection selection) {
+        return selection
+                .findScope()
+                .map(this::clearOverride)
+                .orElseGet(() -> callIn(
+                                ClientTrafficMapper.namespace(selection),
+                                calls -> calls.undrain(ClientTrafficMapper.undrain(selection)))
+                        .thenApply(response -> header(response.getHeader())));
+    }
+
+    /** Returns one page of all status overrides. {@link #listOverrides} has only those of an instance, a service or a zone. */
+    public CompletableFuture<DrainPage> listDrains(OverridesQuery query) {
+        return callIn(query.namespace(), calls -> calls.listOverrides(ClientRequestMapper.listOverrides(query)))
+                .thenApply(ClientTrafficMapper::drains);
+    }
+
+    /** Sets or edits a weight override, and returns its effect. {@link #clearWeightOverride} removes it. Needs feature level 12. */
+    public CompletableFuture<ShiftEffect> shiftTraffic(TrafficShift shift) {
+        return shiftTraffic(shift, false);
+    }
+
+    /** Returns the effect that {@link #shiftTraffic(TrafficShift)} would have, and changes nothing. */
+    public CompletableFuture<ShiftEffect> previewTrafficShift(TrafficShift shift) {
+        return shiftTraffic(shift, true);
+    }
+
+    /** Returns one page of the weight overrides, with their shares. */
+    public CompletableFuture<TrafficShiftPage> listTrafficShifts(OverridesQuery query) {
+        return callIn(query.namespace(), calls -> calls.listWeightOverrides(ClientWeightMapper.list(query)))
+                .thenApply(ClientTrafficMapper::shifts);
     }
 
     /** Replaces the quota of a namespace; see {@link RegistryClient#setQuota}. */
@@ -239,22 +283,22 @@ public final class AsyncRegistryClient {
     public CompletableFuture<HistorySearchPage> searchHistory(HistorySearch search) {
         HistoryQuery query = search.query();
         if (ClientIncidentMapper.isServiceHistory(search)) {
-            return listIn(query.namespace(), calls -> calls.listHistory(ClientAccessMapper.listHistory(query)))
+            return callIn(query.namespace(), calls -> calls.listHistory(ClientAccessMapper.listHistory(query)))
                     .thenApply(response -> ClientIncidentMapper.matches(query, response));
         }
-        return listIn(query.namespace(), calls -> calls.searchHistory(ClientIncidentMapper.searchHistory(search)))
+        return callIn(query.namespace(), calls -> calls.searchHistory(ClientIncidentMapper.searchHistory(search)))
                 .thenApply(ClientIncidentMapper::matches);
     }
 
     /** Returns one page of the recently lost instances, and the mass expiries. */
     public CompletableFuture<LossPage> listLosses(IncidentQuery query) {
-        return listIn(query.namespace(), calls -> calls.listLosses(ClientIncidentMapper.listLosses(query)))
+        return callIn(query.namespace(), calls -> calls.listLosses(ClientIncidentMapper.listLosses(query)))
                 .thenApply(ClientIncidentMapper::losses);
     }
 
     /** Returns one page of the services in self-preservation. */
     public CompletableFuture<HoldPage> listHolds(IncidentQuery query) {
-        return listIn(query.namespace(), calls -> calls.listHolds(ClientIncidentMapper.listHolds(query)))
+        return callIn(query.namespace(), calls -> calls.listHolds(ClientIncidentMapper.listHolds(query)))
                 .thenApply(ClientIncidentMapper::holds);
     }
 
@@ -419,7 +463,22 @@ public final class AsyncRegistryClient {
     }
 
     /** Calls the home of a namespace, or the local cluster if the name is empty, which stands for all namespaces. */
-    private <R> CompletableFuture<R> listIn(String namespace, Function<RegistryRpcs, CompletableFuture<R>> call) {
+    private <R> CompletableFuture<R> callIn(String namespace, Function<RegistryRpcs, CompletableFuture<R>> call) {
         return namespace.isEmpty() ? call.apply(calls()) : router().call(namespace, call);
+    }
+
+    private CompletableFuture<DrainEffect> drain(Drain drain, boolean dryRun) {
+        return callIn(
+                        ClientTrafficMapper.namespace(drain.selection()),
+                        calls -> calls.drain(ClientTrafficMapper.drain(drain).setDryRun(dryRun)))
+                .thenApply(ClientTrafficMapper::drainEffect);
+    }
+
+    private CompletableFuture<ShiftEffect> shiftTraffic(TrafficShift shift, boolean dryRun) {
+        return router().call(
+                        shift.scope().namespace(),
+                        calls -> calls.shiftTraffic(
+                                ClientTrafficMapper.shift(shift).setDryRun(dryRun)))
+                .thenApply(ClientTrafficMapper::shiftEffect);
     }
 }

@@ -119,5 +119,7 @@ public enum ErrorReason {
     /** The cluster has reached its maximum number of remote clusters. */
     TOO_MANY_REMOTES,
     /** A namespace cannot be given a home, because it has another one, or has instances, sessions or keys in this cluster. */
-    NAMESPACE_IN_USE
+    NAMESPACE_IN_USE,
+    /** A conditional override would leave a service without a healthy instance. */
+    LAST_HEALTHY_INSTANCE
 }

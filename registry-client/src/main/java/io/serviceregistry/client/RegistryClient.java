@@ -382,6 +382,41 @@ public final class RegistryClient implements AutoCloseable {
         return join(async.listWeightOverrides(query), false);
     }
 
+    /** Sets or replaces the status override of a selection of instances, and returns its effect. */
+    public DrainEffect drain(Drain drain) {
+        return join(async.drain(drain), true);
+    }
+
+    /** Returns the effect that {@link #drain(Drain)} would have, and changes nothing. */
+    public DrainEffect previewDrain(Drain drain) {
+        return join(async.previewDrain(drain), false);
+    }
+
+    /** Removes the status override of exactly this selection. */
+    public AnswerHeader undrain(InstanceSelection selection) {
+        return join(async.undrain(selection), true);
+    }
+
+    /** Returns one page of all status overrides. {@link #listOverrides} has only those of an instance, a service or a zone. */
+    public DrainPage listDrains(OverridesQuery query) {
+        return join(async.listDrains(query), false);
+    }
+
+    /** Sets or edits a weight override, and returns its effect. {@link #clearWeightOverride} removes it. Needs feature level 12. */
+    public ShiftEffect shiftTraffic(TrafficShift shift) {
+        return join(async.shiftTraffic(shift), true);
+    }
+
+    /** Returns the effect that {@link #shiftTraffic(TrafficShift)} would have, and changes nothing. */
+    public ShiftEffect previewTrafficShift(TrafficShift shift) {
+        return join(async.previewTrafficShift(shift), false);
+    }
+
+    /** Returns one page of the weight overrides, with their shares. */
+    public TrafficShiftPage listTrafficShifts(OverridesQuery query) {
+        return join(async.listTrafficShifts(query), false);
+    }
+
     /**
      * Replaces the quota of a namespace in the cluster that this client connects to. A limit of 0 means that there is none. Existing data
      * stays even if it exceeds the quota, and writes that add more fail with {@link LimitExceededException}.

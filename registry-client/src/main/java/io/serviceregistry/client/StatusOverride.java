@@ -6,7 +6,8 @@ import java.util.Objects;
  * A status that an operator has imposed on an instance, a service or a zone, for example for maintenance. It survives re-registration, can
  * only lower the effective status, and never hides an expired lease.
  *
- * @param scope the instance, service or zone that is overridden
+ * @param scope the instance, service or zone that is overridden. It is the instance if a share or another {@link InstanceSelection}
+ *     drains it; see {@link RegistryClient#listDrains}
  * @param status the imposed status: DRAINING, OUT_OF_SERVICE or DOWN
  * @param reason a human-readable reason
  * @param owner the person or team responsible for the override

@@ -68,18 +68,19 @@ class ArchitectureTest {
         replication: core config
         feed:        core
         lease:       core feed replication
+        traffic:     core replication
         consistency: core replication
         watch:       core feed
         mirror:      core feed
-        replica:     core feed replication lease consistency watch
+        replica:     core feed replication lease consistency watch traffic
         raft:        core codec config fault identity net replication storage
-        api:         core feed auth config consistency consumer mirror net replica replication watch
+        api:         core feed auth config consistency consumer mirror net replica replication watch traffic
         health:      core feed api config consistency net replica replication
         membership:  core api config identity replication
         mapper:      core api config consumer net replication
         peer:        core api codec config consumer fault health identity mapper membership net replication
         datadir:     core codec config fault identity membership raft replication storage
-        protocol:    core feed api auth codec config consumer mapper metrics mirror net replication watch
+        protocol:    core feed api auth codec config consumer mapper metrics mirror net replication watch traffic
         federation:  core api config mapper mirror net protocol.grpc storage
         migration:   core feed api config net.listener protocol replication
         """;

@@ -130,6 +130,7 @@ public record CliErrorReport(CliExitCode exitCode, String reason, String message
                     REMOTE_CHECK_FAILED,
                     TOO_MANY_REMOTES,
                     NAMESPACE_IN_USE,
+                    LAST_HEALTHY_INSTANCE,
                     TOO_MANY_SESSIONS,
                     TOO_MANY_LOCK_WAITERS,
                     TOO_MANY_LOCKS,

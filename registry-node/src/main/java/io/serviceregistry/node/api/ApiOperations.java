@@ -14,6 +14,7 @@ import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
+import io.serviceregistry.node.api.operation.TrafficOperations;
 import io.serviceregistry.node.api.operation.WatchOperations;
 
 /** All API operations of a node. Its protocol servers share one instance. */
@@ -24,6 +25,7 @@ public record ApiOperations(
         ConsumerLister consumers,
         AdminOperations administration,
         StatusOverrideLister overrides,
+        TrafficOperations traffic,
         BackupOperations backups,
         NamespaceLister namespaces,
         RecentChangesReader pastChanges,

@@ -28,6 +28,7 @@ import io.serviceregistry.node.api.operation.RemoteLinkChecker;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
+import io.serviceregistry.node.api.operation.TrafficOperations;
 import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
 import io.serviceregistry.node.auth.AuthServices;
@@ -341,6 +342,7 @@ final class NodeComponents {
                         threads.rpc(),
                         threads.timer()),
                 new StatusOverrideLister(roster.id(), reads, admission),
+                new TrafficOperations(reads, admission, submissions, threads.rpc()),
                 new BackupOperations(NodeVersion.CURRENT, reads, admission, clock),
                 new NamespaceLister(roster.id(), reads, admission),
                 new RecentChangesReader(

@@ -22,6 +22,7 @@ import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
 import io.serviceregistry.proto.log.v1.Metadata;
 import io.serviceregistry.proto.log.v1.SetWideOverride;
+import java.util.List;
 
 /** Converts the commands of the catalog domain to and from protobuf. */
 final class CatalogCommandCodec {
@@ -190,14 +191,17 @@ final class CatalogCommandCodec {
                     .setStatus(status)
                     .setReason(reason)
                     .setOwner(owner)
-                    .setExpiresAfterMillis(command.expiresAfterMillis());
+                    .setExpiresAfterMillis(command.expiresAfterMillis())
+                    .setIfAvailable(command.ifAvailable())
+                    .addAllExceptServices(OverrideScopeCodec.toProto(command.exceptions()));
         } else {
             out.getSetOverrideBuilder()
                     .setKey(OverrideScopeCodec.key(command.scope()))
                     .setStatus(status)
                     .setReason(reason)
                     .setOwner(owner)
-                    .setExpiresAfterMillis(command.expiresAfterMillis());
+                    .setExpiresAfterMillis(command.expiresAfterMillis())
+                    .setIfAvailable(command.ifAvailable());
         }
     }
 
@@ -208,7 +212,9 @@ final class CatalogCommandCodec {
                 SharedTypesCodec.status(proto.getStatus(), "SetOverride"),
                 proto.getReason(),
                 proto.getOwner(),
-                proto.getExpiresAfterMillis());
+                proto.getExpiresAfterMillis(),
+                List.of(),
+                proto.getIfAvailable());
     }
 
     private static SetOverride setWideOverride(SetWideOverride proto) {
@@ -218,7 +224,9 @@ final class CatalogCommandCodec {
                 SharedTypesCodec.status(proto.getStatus(), "SetWideOverride"),
                 proto.getReason(),
                 proto.getOwner(),
-                proto.getExpiresAfterMillis());
+                proto.getExpiresAfterMillis(),
+                OverrideScopeCodec.services(proto.getExceptServicesList()),
+                proto.getIfAvailable());
     }
 
     private static void encodeClearOverride(ClearOverride command, LoggedCommand.Builder out) {

@@ -131,6 +131,7 @@ final class CatalogRecordCodec {
     static WideOverrideRecord toWideProto(StatusOverride override) {
         return WideOverrideRecord.newBuilder()
                 .setScope(OverrideScopeCodec.wide(override.scope()))
+                .addAllExceptServices(OverrideScopeCodec.toProto(override.exceptions()))
                 .setStatus(SharedTypesCodec.toProto(override.status()))
                 .setReason(text(override.reason(), "reason"))
                 .setOwner(text(override.owner(), "owner"))
@@ -146,7 +147,8 @@ final class CatalogRecordCodec {
                 SharedTypesCodec.status(proto.getStatus(), "WideOverrideRecord"),
                 proto.getReason(),
                 proto.getOwner(),
-                proto.getExpiresAtMillis());
+                proto.getExpiresAtMillis(),
+                OverrideScopeCodec.services(proto.getExceptServicesList()));
     }
 
     static LapseRecord toProto(RecentLeaseExpiry expiry) {

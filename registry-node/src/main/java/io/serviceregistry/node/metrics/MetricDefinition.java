@@ -64,7 +64,7 @@ public enum MetricDefinition {
             "registry_instances_lost", "Instances lost in the last hour that have neither returned nor been replaced"),
     /**
      * See docs/operations/incidents.md#alert-on-a-service-without-a-healthy-instance. Labels: {@code cause} (unhealthy, removed,
-     * maintenance).
+     * drained, maintenance).
      */
     SERVICES_UNAVAILABLE("registry_services_unavailable", "Services without a healthy instance"),
     /** Covers up to 100 services that the scraper may discover. Labels: {@code cause}, {@code service_namespace}, {@code service_name}. */

@@ -17,6 +17,7 @@ import io.serviceregistry.node.replication.read.ReadIndexHandler;
 import io.serviceregistry.node.replication.write.LeaderTask;
 import io.serviceregistry.node.replication.write.WritePath;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.traffic.ShareCorrector;
 import java.util.stream.Stream;
 
 /**
@@ -63,6 +64,7 @@ public final class Replica {
                                         expirer,
                                         remover,
                                         new OverrideAndGrantExpirer(),
+                                        new ShareCorrector(clock),
                                         new AbandonedImportExpirer(),
                                         new AccessControlEnabler(settings.enforceAccess()),
                                         new KeyValueLimitsProposer(settings.keyValueLimits()),

@@ -104,6 +104,9 @@ final class RoutePermissionTable {
             INCIDENTS READ           OUTAGES    GET    /v1/losses
             INCIDENTS READ           OUTAGES    GET    /v1/holds
             ANY_GRANT READ           LIST       GET    /v1/usage
+            OPERATE   READ           NAMED      POST   /v1/overrides:drain {'group': {'namespace': '$ns', 'service': '$service', 'selector': 'old'}}
+            OPERATE   OVERRULE       NAMED      POST   /v1/overrides:undrain {'group': {'namespace': '$ns', 'service': '$service', 'selector': 'old'}}
+            OPERATE   READ           NAMED      POST   SERVICE/traffic {'selector': 'new', 'share_percent': 50}
             OPERATE   OVERRULE       BROAD      PUT    NS/quota {'max_instances': 1000000}
             OPERATE   OVERRULE       NAMED      PUT    SERVICE/hold {'min_remaining_millis': 60000}
             OPERATE   OVERRULE       NAMED      DELETE SERVICE/hold

@@ -56,6 +56,7 @@ import io.serviceregistry.node.testkit.LockAndKeySamples;
 import io.serviceregistry.node.testkit.QuotaSamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
+import io.serviceregistry.node.testkit.TrafficSamples;
 import io.serviceregistry.node.testkit.WeightSamples;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import java.io.ByteArrayInputStream;
@@ -101,7 +102,8 @@ class GoldenFormatTest {
             FeatureLevel.REPEATABLE_RECOVERY,
             RecoverySamples.COMMANDS,
             FeatureLevel.QUOTAS,
-            QuotaSamples.COMMANDS,
+            Stream.concat(QuotaSamples.COMMANDS.stream(), TrafficSamples.COMMANDS.stream())
+                    .toList(),
             FeatureLevel.WEIGHTS,
             Stream.concat(
                             WeightSamples.COMMANDS.stream(),

@@ -15,9 +15,11 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
+import io.serviceregistry.node.core.catalog.command.CorrectShare;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.ExtendHold;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
@@ -27,6 +29,7 @@ import io.serviceregistry.node.core.catalog.command.RemoveCritical;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
+import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
@@ -182,6 +185,21 @@ final class RandomValues {
             case 31 -> new ExtendHold(service(), number());
             case 32 -> new SetDataLimit(number(), number());
             case 33 -> new SetQuota(text(), number(), number());
+            case 34 ->
+                new ShiftTraffic(
+                        new WeightScope(service(), text(), text()),
+                        smallNumber(),
+                        new WeightOverride.Share(smallNumber(), smallNumber()),
+                        text(),
+                        text(),
+                        number(),
+                        true);
+            case 35 ->
+                new CorrectShare(
+                        number(),
+                        new WeightScope(service(), text(), text()),
+                        smallNumber(),
+                        new WeightOverride.Share(smallNumber(), smallNumber()));
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }

@@ -49,6 +49,7 @@ import io.serviceregistry.node.testkit.LockAndKeySamples;
 import io.serviceregistry.node.testkit.QuotaSamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
+import io.serviceregistry.node.testkit.TrafficSamples;
 import io.serviceregistry.node.testkit.WeightSamples;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -291,6 +292,7 @@ public final class SampleStateImages {
         outcomes.add(new CommandOutcome.Renewed(List.of(14L, 16L), List.of(9L), List.of(3L, 4L)));
         for (RejectionReason reason : RejectionReason.values()) {
             if ((featureLevel < FeatureLevel.WIDE_OVERRIDES && SINCE_WIDE_OVERRIDES.contains(reason))
+                    || (featureLevel < FeatureLevel.TRAFFIC_CONTROL && reason == RejectionReason.LAST_HEALTHY_INSTANCE)
                     || (featureLevel < FeatureLevel.FEDERATION
                             && (reason == RejectionReason.INVALID_FIELD
                                     || reason.number() >= RejectionReason.UNKNOWN_CLUSTER.number()))
@@ -365,8 +367,15 @@ public final class SampleStateImages {
                     0,
                     PersistentIdMap.from(leases),
                     TreePMap.from(replacedLeases),
-                    TreePMap.from(overrides),
-                    scalars.featureLevel() >= FeatureLevel.WEIGHTS ? WeightSamples.OVERRIDES : TreePMap.empty(),
+                    scalars.featureLevel() >= FeatureLevel.TRAFFIC_CONTROL
+                            ? TreePMap.from(overrides)
+                                    .plus(TrafficSamples.GROUP_OVERRIDE.scope(), TrafficSamples.GROUP_OVERRIDE)
+                            : TreePMap.from(overrides),
+                    scalars.featureLevel() >= FeatureLevel.TRAFFIC_CONTROL
+                            ? TrafficSamples.WEIGHTS
+                            : scalars.featureLevel() >= FeatureLevel.WEIGHTS
+                                    ? WeightSamples.OVERRIDES
+                                    : TreePMap.empty(),
                     TreePMap.from(expiries),
                     TreePMap.from(preserved),
                     TreePMap.from(clients),

@@ -32,6 +32,7 @@ class SchemaFilesTest {
                 "registry/v1/diagnostics.proto",
                 "registry/v1/federation.proto",
                 "registry/v1/incidents.proto",
+                "registry/v1/traffic.proto",
                 "registry/v1/admin.proto"));
         Set<String> read = new HashSet<>();
         while (!toRead.isEmpty()) {

@@ -233,6 +233,9 @@ public final class RandomLog {
             case 11:
                 return new DeregisterInstance(key(), oneIn(3) ? UpdateInstance.ANY : leaseId(image));
             case 12, 13:
+                if (image.featureLevel() >= FeatureLevel.TRAFFIC_CONTROL && oneIn(2)) {
+                    return TrafficSamples.randomCommand(random, proposerTerm(), key(), image);
+                }
                 if (image.featureLevel() >= FeatureLevel.WEIGHTS ? oneIn(2) : oneIn(20)) {
                     return weightOverride();
                 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.testkit;
 
+import io.serviceregistry.node.core.catalog.StoredSelector;
 import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.kv.ByteValue;
@@ -63,6 +64,8 @@ public final class SingleFieldVariants {
             found.accept(path, !truth);
         } else if (value instanceof String text) {
             found.accept(path, text + '\0');
+        } else if (value instanceof StoredSelector selector) {
+            found.accept(path, new StoredSelector(selector.text() + 'x'));
         } else if (value instanceof ByteValue bytes) {
             found.accept(path, ByteValue.wrap(Arrays.copyOf(bytes.array(), bytes.size() + 1)));
         } else if (value instanceof TreePSet<?> set) {

@@ -41,8 +41,10 @@ record AccessControlModel(ModelState state) {
                 authorizeOverride(command.getSetWideOverride().getScope(), caller);
             case CLEAR_WIDE_OVERRIDE ->
                 authorizeOverride(command.getClearWideOverride().getScope(), caller);
-            case SET_WEIGHT_OVERRIDE -> {
-                var scope = command.getSetWeightOverride().getScope();
+            case SET_WEIGHT_OVERRIDE, SHIFT_TRAFFIC -> {
+                var scope = command.hasShiftTraffic()
+                        ? command.getShiftTraffic().getScope()
+                        : command.getSetWeightOverride().getScope();
                 yield authorize(caller, Verb.VERB_OPERATE, scope.getNamespace(), scope.getService());
             }
             case SET_QUOTA -> authorize(caller, Verb.VERB_OPERATE, ALL, ALL);
@@ -91,7 +93,11 @@ record AccessControlModel(ModelState state) {
 
     private Optional<ErrorReason> authorizeOverride(WideScope wide, Identity caller) {
         ModelOverrideScope scope = ModelOverrideScope.of(wide);
-        return authorize(caller, Verb.VERB_OPERATE, scope.namespace(), wide.hasService() ? scope.name() : ALL);
+        return authorize(
+                caller,
+                Verb.VERB_OPERATE,
+                scope.namespace(),
+                wide.hasZone() || scope.name().isEmpty() ? ALL : scope.name());
     }
 
     private Optional<ErrorReason> authorizeLock(NameRecord name, Identity caller) {

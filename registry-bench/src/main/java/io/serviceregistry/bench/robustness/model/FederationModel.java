@@ -37,6 +37,7 @@ record FederationModel(ModelState state) {
                     case CLEAR_WIDE_OVERRIDE ->
                         ModelOverrideScope.of(command.getClearWideOverride().getScope())
                                 .namespace();
+                    case SHIFT_TRAFFIC -> command.getShiftTraffic().getScope().getNamespace();
                     case SET_WEIGHT_OVERRIDE ->
                         command.getSetWeightOverride().getScope().getNamespace();
                     case EXTEND_HOLD -> command.getExtendHold().getNamespace();

@@ -3,6 +3,7 @@ package io.serviceregistry.bench.robustness.model;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.v1.ErrorReason;
+import java.util.Set;
 
 /**
  * Dispatches one command to the model of its domain, after it has passed authorization and deduplication. Follows
@@ -62,21 +63,27 @@ record ModelCommandDispatcher(
             }
             case SET_OVERRIDE -> {
                 var set = command.getSetOverride();
-                yield overrides.set(new ModelStatusOverride(
-                        ModelOverrideScope.of(set.getKey()),
-                        set.getStatus(),
-                        set.getReason(),
-                        set.getOwner(),
-                        state.expiryAfter(set.getExpiresAfterMillis())));
+                yield overrides.set(
+                        new ModelStatusOverride(
+                                ModelOverrideScope.of(set.getKey()),
+                                set.getStatus(),
+                                set.getReason(),
+                                set.getOwner(),
+                                state.expiryAfter(set.getExpiresAfterMillis()),
+                                Set.of()),
+                        set.getIfAvailable());
             }
             case SET_WIDE_OVERRIDE -> {
                 var set = command.getSetWideOverride();
-                yield overrides.set(new ModelStatusOverride(
-                        ModelOverrideScope.of(set.getScope()),
-                        set.getStatus(),
-                        set.getReason(),
-                        set.getOwner(),
-                        state.expiryAfter(set.getExpiresAfterMillis())));
+                yield overrides.set(
+                        new ModelStatusOverride(
+                                ModelOverrideScope.of(set.getScope()),
+                                set.getStatus(),
+                                set.getReason(),
+                                set.getOwner(),
+                                state.expiryAfter(set.getExpiresAfterMillis()),
+                                Set.copyOf(set.getExceptServicesList())),
+                        set.getIfAvailable());
             }
             case CLEAR_OVERRIDE ->
                 overrides.clear(ModelOverrideScope.of(command.getClearOverride().getKey()));
@@ -84,6 +91,8 @@ record ModelCommandDispatcher(
                 overrides.clear(
                         ModelOverrideScope.of(command.getClearWideOverride().getScope()));
             case SET_WEIGHT_OVERRIDE -> weights.set(command.getSetWeightOverride());
+            case SHIFT_TRAFFIC -> weights.shift(command.getShiftTraffic());
+            case CORRECT_SHARE -> weights.correct(command.getCorrectShare());
             case SET_QUOTA -> new QuotaModel(state).set(command.getSetQuota());
             case SET_DATA_LIMIT -> new QuotaModel(state).set(command.getSetDataLimit());
             case EXTEND_HOLD -> preservation.extend(command.getExtendHold());

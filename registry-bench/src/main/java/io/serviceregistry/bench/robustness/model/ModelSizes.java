@@ -60,7 +60,17 @@ final class ModelSizes {
 
     static long override(ModelStatusOverride override) {
         ModelOverrideScope scope = override.scope();
-        return 176 + text(scope.namespace(), scope.name(), scope.id(), override.reason(), override.owner());
+        var group = scope.group();
+        long ofGroup = scope.kind() == ModelOverrideScope.Kind.GROUP
+                ? 64 + text(group.getHost(), group.getZone()) + 48 * text(group.getSelector())
+                : 0;
+        long ofExceptions = override.exceptions().stream()
+                .mapToLong(key -> 32 + text(key.getNamespace(), key.getService()))
+                .sum();
+        return 176
+                + ofGroup
+                + ofExceptions
+                + text(scope.namespace(), scope.name(), scope.id(), override.reason(), override.owner());
     }
 
     static long weight(WeightOverrideRecord override) {
@@ -72,7 +82,8 @@ final class ModelSizes {
                         scope.getInstanceId(),
                         override.getReason(),
                         override.getOwner())
-                + 48 * text(scope.getSelector());
+                + 48 * text(scope.getSelector())
+                + (override.hasShare() ? 256 : 0);
     }
 
     static long expiry(LapseRecord lapse) {

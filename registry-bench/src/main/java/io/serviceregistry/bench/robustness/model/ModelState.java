@@ -252,7 +252,8 @@ final class ModelState {
                         override.getStatus(),
                         override.getReason(),
                         override.getOwner(),
-                        override.getExpiresAtMillis()));
+                        override.getExpiresAtMillis(),
+                        Set.of()));
             }
             case WIDE_OVERRIDE -> {
                 var override = record.getWideOverride();
@@ -261,7 +262,8 @@ final class ModelState {
                         override.getStatus(),
                         override.getReason(),
                         override.getOwner(),
-                        override.getExpiresAtMillis()));
+                        override.getExpiresAtMillis(),
+                        Set.copyOf(override.getExceptServicesList())));
             }
             case WEIGHT_OVERRIDE -> weights.put(record.getWeightOverride().getScope(), record.getWeightOverride());
             case QUOTA -> quotas.put(record.getQuota().getNamespace(), record.getQuota());

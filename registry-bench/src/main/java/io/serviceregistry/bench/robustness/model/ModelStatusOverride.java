@@ -1,6 +1,9 @@
 package io.serviceregistry.bench.robustness.model;
 
+import io.serviceregistry.proto.log.v1.InstanceSpec;
+import io.serviceregistry.proto.log.v1.ServiceKey;
 import io.serviceregistry.proto.log.v1.Status;
+import java.util.Set;
 
 /**
  * A status override in the model.
@@ -8,4 +11,25 @@ import io.serviceregistry.proto.log.v1.Status;
  * @param expiresAtMillis the registry time at which the override expires, or 0 for never
  */
 record ModelStatusOverride(
-        ModelOverrideScope scope, Status status, String reason, String owner, long expiresAtMillis) {}
+        ModelOverrideScope scope,
+        Status status,
+        String reason,
+        String owner,
+        long expiresAtMillis,
+        Set<ServiceKey> exceptions) {
+    static final ModelStatusOverride NO_SHARE = new ModelStatusOverride(
+            new ModelOverrideScope(ModelOverrideScope.Kind.GROUP, "", "", ""),
+            Status.STATUS_DRAINING,
+            "its share of the calls is 0%",
+            "",
+            0,
+            Set.of());
+
+    boolean covers(InstanceSpec spec) {
+        return scope.covers(spec)
+                && exceptions.stream()
+                        .noneMatch(
+                                key -> key.getNamespace().equals(spec.getKey().getNamespace())
+                                        && key.getService().equals(spec.getKey().getService()));
+    }
+}

@@ -11,8 +11,9 @@ import java.util.Optional;
 /** Models the commands that set, clear and expire status overrides. */
 record OverrideModel(ModelState state, ModelChangeCollector changes, ReadModel reads, WeightModel weights) {
     private static final int MAX_WIDE = 1_000;
+    private static final int MAX_SIMILAR_GROUPS = 16;
 
-    Outcome set(ModelStatusOverride override) {
+    Outcome set(ModelStatusOverride override, boolean ifAvailable) {
         boolean isNew = !state.overrides.containsKey(override.scope());
         boolean wide = override.scope().isWide();
         boolean scoped = state.level >= QuotaModel.LEVEL;
@@ -23,6 +24,9 @@ record OverrideModel(ModelState state, ModelChangeCollector changes, ReadModel r
                 .filter(scope ->
                         !scoped || wide || scope.name().equals(override.scope().name()))
                 .count();
+        if (isNew && countSimilarGroups(override.scope()) >= MAX_SIMILAR_GROUPS) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_OVERRIDES, MAX_SIMILAR_GROUPS);
+        }
         if (isNew && wide && alike >= MAX_WIDE) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_OVERRIDES, MAX_WIDE);
         }
@@ -39,8 +43,22 @@ record OverrideModel(ModelState state, ModelChangeCollector changes, ReadModel r
         if (overQuota.isPresent()) {
             return overQuota.get();
         }
+        long emptied = ifAvailable ? weights.countEmptied(state.overrides, override.scope(), override) : 0;
+        if (emptied > 0) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_LAST_HEALTHY_INSTANCE, emptied);
+        }
         change(override.scope(), () -> state.overrides.put(override.scope(), override));
         return ModelOutcomes.DONE;
+    }
+
+    private long countSimilarGroups(ModelOverrideScope added) {
+        return state.overrides.keySet().stream()
+                .filter(scope -> scope.kind() == ModelOverrideScope.Kind.GROUP
+                        && scope.kind() == added.kind()
+                        && scope.namespace().equals(added.namespace())
+                        && scope.name().equals(added.name())
+                        && scope.group().getHost().equals(added.group().getHost()))
+                .count();
     }
 
     Outcome clear(ModelOverrideScope scope) {

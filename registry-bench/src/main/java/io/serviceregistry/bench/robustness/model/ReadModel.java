@@ -40,7 +40,7 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
                 .setModifiedAtMillis(instance.getModifiedAtMillis())
                 .setReason(ChangeReason.forNumber(instance.getReason()))
                 .setLapses(instance.getLapses());
-        if (instance.hasOverriddenWeight()) {
+        if (instance.getOverriddenWeight() != 0) {
             builder.setDeclaredWeight(instance.getSpec().getWeight())
                     .getSpecBuilder()
                     .setWeight(instance.getOverriddenWeight());
@@ -77,9 +77,11 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
 
     Optional<ModelStatusOverride> effectiveOverride(InstanceRecord instance) {
         return state.overrides.values().stream()
-                .filter(candidate -> candidate.scope().covers(instance.getSpec()))
+                .filter(candidate -> candidate.covers(instance.getSpec()))
                 .max(Comparator.comparing((ModelStatusOverride candidate) -> ofStatus(candidate.status()))
-                        .thenComparing(candidate -> candidate.scope().kind(), Comparator.reverseOrder()));
+                        .thenComparing(ModelStatusOverride::scope, Comparator.reverseOrder()))
+                .or(() -> Optional.of(ModelStatusOverride.NO_SHARE)
+                        .filter(drain -> WeightModel.isWithoutShare(instance)));
     }
 
     static EffectiveStatus statusIfAlive(InstanceRecord instance, Optional<ModelStatusOverride> candidate) {
@@ -179,6 +181,9 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
                 .setReason(candidate.reason())
                 .setOwner(candidate.owner())
                 .setExpiresAtMillis(candidate.expiresAtMillis());
+        if (candidate.equals(ModelStatusOverride.NO_SHARE)) {
+            return builder.setFromShare(true).build();
+        }
         ModelOverrideScope scope = candidate.scope();
         switch (scope.kind()) {
             case INSTANCE ->
@@ -192,6 +197,14 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
             case ZONE ->
                 builder.setZone(
                         ZoneKey.newBuilder().setNamespace(scope.namespace()).setZone(scope.name()));
+            case GROUP ->
+                builder.getGroupBuilder()
+                        .setNamespace(scope.namespace().replace("*", ""))
+                        .setAllNamespaces(scope.namespace().equals("*"))
+                        .setService(scope.name())
+                        .setZone(scope.group().getZone())
+                        .setHost(scope.group().getHost())
+                        .setSelector(scope.group().getSelector());
         }
         return builder.build();
     }

@@ -103,7 +103,16 @@ public final class RegistryModel {
         var spec = command.getRegister().getSpec();
         var update = command.getUpdate();
         int required = switch (command.getCommandCase()) {
-            case SET_WIDE_OVERRIDE, CLEAR_WIDE_OVERRIDE -> WIDE_OVERRIDES_LEVEL;
+            case SET_OVERRIDE -> command.getSetOverride().getIfAvailable() ? WeightModel.SHARES_LEVEL : 1;
+            case SET_WIDE_OVERRIDE -> {
+                var set = command.getSetWideOverride();
+                yield set.getScope().hasGroup() || set.getIfAvailable() || set.getExceptServicesCount() > 0
+                        ? WeightModel.SHARES_LEVEL
+                        : WIDE_OVERRIDES_LEVEL;
+            }
+            case CLEAR_WIDE_OVERRIDE ->
+                command.getClearWideOverride().getScope().hasGroup() ? WeightModel.SHARES_LEVEL : WIDE_OVERRIDES_LEVEL;
+            case SHIFT_TRAFFIC, CORRECT_SHARE -> WeightModel.SHARES_LEVEL;
             case EXTEND_HOLD -> SelfPreservationModel.EXTENSION_LEVEL;
             case SET_WEIGHT_OVERRIDE -> WeightModel.LEVEL;
             case SET_QUOTA, SET_DATA_LIMIT -> QuotaModel.LEVEL;

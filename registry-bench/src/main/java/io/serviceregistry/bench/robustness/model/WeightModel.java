@@ -2,64 +2,130 @@ package io.serviceregistry.bench.robustness.model;
 
 import io.serviceregistry.internal.SelectorSyntax;
 import io.serviceregistry.internal.WarmupSyntax;
+import io.serviceregistry.proto.log.v1.CorrectShare;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
 import io.serviceregistry.proto.log.v1.InstanceSpec;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.log.v1.SetWeightOverride;
+import io.serviceregistry.proto.log.v1.ShiftTraffic;
 import io.serviceregistry.proto.log.v1.WeightOverrideRecord;
 import io.serviceregistry.proto.log.v1.WeightScopeRecord;
 import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Models weight overrides and warm-ups. */
 record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel reads) {
     static final int LEVEL = 11;
+    static final int SHARES_LEVEL = 12;
+    private static final int ALL_CALLS = 10_000;
 
     private static final int MAX_OVERRIDES = 10_000;
     private static final int MAX_SELECTORS = 16;
 
     Outcome set(SetWeightOverride command) {
         WeightScopeRecord scope = command.getScope();
-        if (!state.weights.containsKey(scope)) {
-            if (command.getWeight() == 0) {
-                return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_OVERRIDE_NOT_FOUND);
-            }
-            long selectors = overridesOf(scope.getNamespace(), scope.getService())
-                    .filter(each -> !each.getScope().getSelector().isEmpty())
-                    .count();
-            if (!scope.getSelector().isEmpty() && selectors >= MAX_SELECTORS) {
-                return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_OVERRIDES, MAX_SELECTORS);
-            }
-            long count = state.level >= QuotaModel.LEVEL
-                    ? overridesOf(scope.getNamespace(), scope.getService()).count()
-                    : state.weights.size();
-            if (count >= MAX_OVERRIDES) {
-                return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_OVERRIDES, MAX_OVERRIDES);
-            }
-        }
-        if (command.getWeight() == 0) {
-            state.weights.remove(scope);
-        } else {
-            WeightOverrideRecord override = WeightOverrideRecord.newBuilder()
+        if (command.getWeight() != 0) {
+            return put(WeightOverrideRecord.newBuilder()
                     .setScope(scope)
                     .setWeight(command.getWeight())
                     .setReason(command.getReason())
                     .setOwner(command.getOwner())
                     .setExpiresAtMillis(state.expiryAfter(command.getExpiresAfterMillis()))
-                    .build();
-            Optional<Outcome> overQuota = checkQuota(override);
-            if (overQuota.isPresent()) {
-                return overQuota.get();
-            }
-            state.weights.put(scope, override);
+                    .build());
+        }
+        if (state.weights.remove(scope) == null) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_OVERRIDE_NOT_FOUND);
         }
         updateInstances();
         return ModelOutcomes.DONE;
+    }
+
+    Outcome shift(ShiftTraffic command) {
+        WeightOverrideRecord.Builder edited =
+                state.weights.getOrDefault(command.getScope(), WeightOverrideRecord.getDefaultInstance()).toBuilder()
+                        .setScope(command.getScope())
+                        .setWeight(command.getWeight())
+                        .setOwner(command.getOwner())
+                        .clearShare();
+        if (command.hasShare()) {
+            edited.setShare(command.getShare());
+        }
+        if (command.hasReason()) {
+            edited.setReason(command.getReason());
+        }
+        if (command.hasExpiresAfterMillis() || state.isDue(edited.getExpiresAtMillis())) {
+            edited.setExpiresAtMillis(state.expiryAfter(command.getExpiresAfterMillis()));
+        }
+        return command.getIfAvailable() && countEmptied(state.weights, command.getScope(), edited.build()) > 0
+                ? ModelOutcomes.rejected(ErrorReason.ERROR_REASON_LAST_HEALTHY_INSTANCE, 1)
+                : put(edited.build());
+    }
+
+    Outcome correct(CorrectShare command) {
+        WeightOverrideRecord stored = state.weights.get(command.getScope());
+        if (command.getProposerTerm() == state.term
+                && stored != null
+                && hasShare(stored, command.getShare().getBasisPoints())) {
+            state.weights.put(
+                    command.getScope(),
+                    stored.toBuilder()
+                            .setWeight(command.getWeight())
+                            .setShare(command.getShare())
+                            .build());
+            updateInstances();
+        }
+        return ModelOutcomes.DONE;
+    }
+
+    /** Returns the number of services that would lose their last healthy instance if a table of overrides had this row. */
+    <K, V> long countEmptied(Map<K, V> table, K key, V row) {
+        Set<List<String>> before = availableServices();
+        V previous = table.put(key, row);
+        Set<List<String>> after = availableServices();
+        table.compute(key, (same, assumed) -> previous);
+        return before.stream().filter(service -> !after.contains(service)).count();
+    }
+
+    private Set<List<String>> availableServices() {
+        return state.allInstances()
+                .filter(instance -> reads.withoutLease(
+                                weighted(instance.toBuilder()).build())
+                        .getHealthy())
+                .map(instance -> instance.getSpec().getKey())
+                .map(key -> List.of(key.getNamespace(), key.getService()))
+                .collect(Collectors.toSet());
+    }
+
+    private Outcome put(WeightOverrideRecord override) {
+        WeightScopeRecord scope = override.getScope();
+        Predicate<WeightOverrideRecord> isRule =
+                each -> each.hasShare() || !each.getScope().getSelector().isEmpty();
+        long rules = overridesOf(scope.getNamespace(), scope.getService())
+                .filter(isRule.and(each -> !each.getScope().equals(scope)))
+                .count();
+        if (isRule.test(override) && rules >= MAX_SELECTORS) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_OVERRIDES, MAX_SELECTORS);
+        }
+        long count = state.level >= QuotaModel.LEVEL
+                ? overridesOf(scope.getNamespace(), scope.getService()).count()
+                : state.weights.size();
+        if (!state.weights.containsKey(scope) && count >= MAX_OVERRIDES) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_OVERRIDES, MAX_OVERRIDES);
+        }
+        return checkQuota(override).orElseGet(() -> {
+            state.weights.put(scope, override);
+            updateInstances();
+            return ModelOutcomes.DONE;
+        });
     }
 
     private Optional<Outcome> checkQuota(WeightOverrideRecord override) {
@@ -80,7 +146,7 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
 
     /** Sets the weight and the warm-up of a changed instance. {@code ready} is its previous state, if that process was ready. */
     InstanceRecord.Builder derive(Optional<InstanceRecord> ready, InstanceRecord.Builder instance) {
-        instance.clearWarmupMillis().clearWarmupStartedAtMillis();
+        weighted(instance).clearWarmupMillis().clearWarmupStartedAtMillis();
         if (state.level >= LEVEL && isReady(instance.build())) {
             long declared = WarmupSyntax.millis(metadata(instance.getSpec()));
             if (ready.isPresent()) {
@@ -90,7 +156,7 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
                 instance.setWarmupMillis(declared).setWarmupStartedAtMillis(state.nowMillis);
             }
         }
-        return weighted(instance);
+        return instance;
     }
 
     boolean isReady(InstanceRecord instance) {
@@ -101,6 +167,9 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
         for (InstanceRecord instance : state.allInstances().toList()) {
             InstanceRecord.Builder weighted = weighted(instance.toBuilder());
             if (!weighted.build().equals(instance)) {
+                if (isWithoutShare(instance) != isWithoutShare(weighted.build())) {
+                    derive(Optional.of(instance).filter(this::isReady), weighted);
+                }
                 changes.modify(weighted, ChangeReason.CHANGE_REASON_OVERRIDDEN);
             }
         }
@@ -108,11 +177,43 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
 
     private InstanceRecord.Builder weighted(InstanceRecord.Builder instance) {
         InstanceSpec spec = instance.getSpec();
-        return overridesOf(spec.getKey().getNamespace(), spec.getKey().getService())
+        List<WeightOverrideRecord> all = overridesOf(
+                        spec.getKey().getNamespace(), spec.getKey().getService())
+                .toList();
+        List<WeightOverrideRecord> matching = all.stream()
                 .filter(override -> covers(override.getScope(), spec))
-                .min(Comparator.comparingInt(WeightModel::rank).thenComparingInt(WeightOverrideRecord::getWeight))
-                .map(override -> instance.setOverriddenWeight(override.getWeight()))
+                .toList();
+        boolean exclusive = all.stream()
+                .anyMatch(each -> hasShare(each, ALL_CALLS) && each.getShare().getRestFactor() == 0);
+        if (matching.stream().anyMatch(each -> hasShare(each, 0))
+                || (exclusive && matching.stream().noneMatch(WeightOverrideRecord::hasShare))) {
+            return instance.setOverriddenWeight(0);
+        }
+        Optional<WeightOverrideRecord> applied = matching.stream()
+                .filter(each -> !hasShare(each, ALL_CALLS))
+                .min(Comparator.comparingInt(WeightModel::rank)
+                        .thenComparingInt(
+                                each -> each.hasShare() ? each.getShare().getBasisPoints() : each.getWeight())
+                        .thenComparing(each -> each.getScope().getSelector()));
+        long factor = all.stream()
+                .mapToInt(each -> each.getShare().getRestFactor())
+                .max()
+                .orElse(1);
+        if (factor > 1 && applied.filter(WeightOverrideRecord::hasShare).isEmpty()) {
+            return instance.setOverriddenWeight((int) Math.min(
+                    1_000_000,
+                    factor * applied.map(WeightOverrideRecord::getWeight).orElse(spec.getWeight())));
+        }
+        return applied.map(override -> instance.setOverriddenWeight(override.getWeight()))
                 .orElseGet(instance::clearOverriddenWeight);
+    }
+
+    static boolean isWithoutShare(InstanceRecord instance) {
+        return instance.hasOverriddenWeight() && instance.getOverriddenWeight() == 0;
+    }
+
+    private static boolean hasShare(WeightOverrideRecord override, int basisPoints) {
+        return override.hasShare() && override.getShare().getBasisPoints() == basisPoints;
     }
 
     private Stream<WeightOverrideRecord> overridesOf(String namespace, String service) {
@@ -125,14 +226,18 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
         if (!override.getScope().getInstanceId().isEmpty()) {
             return 0;
         }
-        return override.getScope().getSelector().isEmpty() ? 2 : 1;
+        return override.hasShare() ? 1 : override.getScope().getSelector().isEmpty() ? 3 : 2;
     }
 
     private static boolean covers(WeightScopeRecord scope, InstanceSpec spec) {
         return scope.getInstanceId().isEmpty()
-                ? SelectorSyntax.parse(scope.getSelector()).stream()
-                        .allMatch(term -> term.matches(spec.getTagsList(), spec.getZone(), metadata(spec)))
+                ? matches(scope.getSelector(), spec)
                 : scope.getInstanceId().equals(spec.getKey().getInstanceId());
+    }
+
+    static boolean matches(String selector, InstanceSpec spec) {
+        return SelectorSyntax.parse(selector).stream()
+                .allMatch(term -> term.matches(spec.getTagsList(), spec.getZone(), metadata(spec)));
     }
 
     private static Map<String, String> metadata(InstanceSpec spec) {

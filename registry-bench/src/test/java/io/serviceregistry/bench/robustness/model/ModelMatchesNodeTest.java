@@ -6,7 +6,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.serviceregistry.node.codec.LogEntryCodec;
 import io.serviceregistry.node.codec.OutcomeCodec;
 import io.serviceregistry.node.codec.StateImageCodec;
+import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.StoredSelector;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.CommandPosition;
@@ -260,7 +263,18 @@ class ModelMatchesNodeTest {
             case ZONE ->
                 "zone " + override.getZone().getNamespace() + '/'
                         + override.getZone().getZone();
-            case SCOPE_NOT_SET -> "";
+            case GROUP -> {
+                var group = override.getGroup();
+                yield new InstanceGroup(
+                                group.getAllNamespaces() ? "*" : group.getNamespace(),
+                                group.getService(),
+                                group.getHost(),
+                                group.getZone(),
+                                new StoredSelector(group.getSelector()))
+                        .toString();
+            }
+            case SCOPE_NOT_SET ->
+                override.getFromShare() ? StatusOverride.NO_SHARE.scope().toString() : "";
         };
     }
 

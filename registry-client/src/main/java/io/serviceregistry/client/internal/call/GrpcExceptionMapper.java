@@ -42,6 +42,7 @@ import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.QuotaServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.TrafficServiceGrpc;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
@@ -112,6 +113,7 @@ public final class GrpcExceptionMapper {
             ErrorReason.WRONG_CLUSTER,
             ErrorReason.TOO_MANY_REMOTES,
             ErrorReason.NAMESPACE_IN_USE,
+            ErrorReason.LAST_HEALTHY_INSTANCE,
             ErrorReason.FEATURE_LEVEL_TOO_LOW);
 
     /** Errors which indicate that the node is unhealthy, regardless of the request. */
@@ -187,6 +189,7 @@ public final class GrpcExceptionMapper {
                     NAMESPACE_NOT_MIRRORED,
                     WRONG_CLUSTER,
                     REMOTE_CHECK_FAILED,
+                    LAST_HEALTHY_INSTANCE,
                     NAMESPACE_IN_USE -> new RegistryException(message, details, cause);
             case INDETERMINATE, REQUEST_TOO_OLD -> new IndeterminateException(message, details, cause);
             case TOO_MANY_REQUESTS_REMEMBERED,
@@ -295,6 +298,9 @@ public final class GrpcExceptionMapper {
         }
         if (text.contains(IncidentServiceGrpc.SERVICE_NAME)) {
             return Optional.of("cannot search the history, list losses, or list and extend self-preservation");
+        }
+        if (text.contains(TrafficServiceGrpc.SERVICE_NAME)) {
+            return Optional.of("does not support shares, previews, or drains by selector or host");
         }
         if (text.contains(QuotaServiceGrpc.SERVICE_NAME)) {
             return Optional.of("does not support quotas");

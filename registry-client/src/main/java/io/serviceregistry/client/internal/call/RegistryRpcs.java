@@ -52,6 +52,8 @@ import io.serviceregistry.proto.v1.DeregisterResponse;
 import io.serviceregistry.proto.v1.DiagnosticsServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
+import io.serviceregistry.proto.v1.DrainRequest;
+import io.serviceregistry.proto.v1.DrainResponse;
 import io.serviceregistry.proto.v1.ExtendHoldRequest;
 import io.serviceregistry.proto.v1.ExtendHoldResponse;
 import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
@@ -125,10 +127,15 @@ import io.serviceregistry.proto.v1.SetRemoteRequest;
 import io.serviceregistry.proto.v1.SetRemoteResponse;
 import io.serviceregistry.proto.v1.SetWeightOverrideRequest;
 import io.serviceregistry.proto.v1.SetWeightOverrideResponse;
+import io.serviceregistry.proto.v1.ShiftTrafficRequest;
+import io.serviceregistry.proto.v1.ShiftTrafficResponse;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.proto.v1.TrafficServiceGrpc;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
 import io.serviceregistry.proto.v1.TransferLeadershipResponse;
+import io.serviceregistry.proto.v1.UndrainRequest;
+import io.serviceregistry.proto.v1.UndrainResponse;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.UpdateResponse;
 import io.serviceregistry.proto.v1.WhoAmIRequest;
@@ -348,6 +355,27 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     public CompletableFuture<ListWeightOverridesResponse> listWeightOverrides(ListWeightOverridesRequest request) {
         return read(getListWeightOverridesMethod(), request, request.getRead(), ListWeightOverridesResponse::getHeader);
+    }
+
+    public CompletableFuture<DrainResponse> drain(DrainRequest.Builder request) {
+        var method = TrafficServiceGrpc.getDrainMethod();
+        return request.getDryRun()
+                ? linearizableRead(method, request.build(), DrainResponse::getHeader)
+                : writeWithId(method, id -> request.setRequestId(id).build(), DrainResponse::getHeader);
+    }
+
+    public CompletableFuture<ShiftTrafficResponse> shiftTraffic(ShiftTrafficRequest.Builder request) {
+        var method = TrafficServiceGrpc.getShiftTrafficMethod();
+        return request.getDryRun()
+                ? linearizableRead(method, request.build(), ShiftTrafficResponse::getHeader)
+                : writeWithId(method, id -> request.setRequestId(id).build(), ShiftTrafficResponse::getHeader);
+    }
+
+    public CompletableFuture<UndrainResponse> undrain(UndrainRequest.Builder request) {
+        return writeWithId(
+                TrafficServiceGrpc.getUndrainMethod(),
+                id -> request.setRequestId(id).build(),
+                UndrainResponse::getHeader);
     }
 
     public CompletableFuture<SetQuotaResponse> setQuota(SetQuotaRequest.Builder request) {

@@ -146,7 +146,7 @@ public final class ClientInstanceMapper {
             case ZONE ->
                 Optional.of(OverrideScope.zone(
                         wire.getZone().getNamespace(), wire.getZone().getZone()));
-            case SCOPE_NOT_SET -> Optional.empty();
+            case GROUP, SCOPE_NOT_SET -> Optional.empty();
         };
     }
 

@@ -50,15 +50,18 @@ public final class ClientWeightMapper {
 
     public static WeightOverridePage page(ListWeightOverridesResponse response) {
         List<WeightOverride> overrides = response.getOverridesList().stream()
-                .map(wire -> new WeightOverride(
-                        new WeightScope(
-                                wire.getNamespace(), wire.getService(), wire.getInstanceId(), wire.getSelector()),
-                        wire.getWeight(),
-                        wire.getReason(),
-                        wire.getOwner(),
-                        wire.getExpiresAtMillis()))
+                .map(ClientWeightMapper::override)
                 .toList();
         return new WeightOverridePage(
                 ClientResponseMapper.header(response.getHeader()), overrides, response.getNextPageToken());
+    }
+
+    static WeightOverride override(io.serviceregistry.proto.v1.WeightOverride wire) {
+        return new WeightOverride(
+                new WeightScope(wire.getNamespace(), wire.getService(), wire.getInstanceId(), wire.getSelector()),
+                wire.getWeight(),
+                wire.getReason(),
+                wire.getOwner(),
+                wire.getExpiresAtMillis());
     }
 }

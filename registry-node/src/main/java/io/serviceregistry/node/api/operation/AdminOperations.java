@@ -294,7 +294,7 @@ public final class AdminOperations {
         return submit(caller, request, command);
     }
 
-    /** Removes the status override of an instance, service or zone. */
+    /** Removes the status override of a scope. */
     public CompletableFuture<CommandPosition> clearOverride(
             ApiCaller caller, @Nullable RequestId request, OverrideScope scope) {
         return submit(caller, request, new ClearOverride(InstanceValidator.scope(scope)));
@@ -305,7 +305,7 @@ public final class AdminOperations {
             ApiCaller caller, @Nullable RequestId request, SetWeightOverride draft) {
         SetWeightOverride command = new SetWeightOverride(
                 WeightValidator.scope(draft.scope()),
-                InstanceValidator.weight("weight", draft.weight()),
+                WeightValidator.weight(draft.weight()),
                 FieldValidator.text("reason", draft.reason(), MAX_REASON_BYTES),
                 FieldValidator.text("owner", draft.owner(), MAX_OWNER_BYTES),
                 FieldValidator.number("expires_after_millis", draft.expiresAfterMillis(), 0, MAX_OVERRIDE_MILLIS));

@@ -16,6 +16,7 @@ import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
+import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.federation.RemoteCluster;
@@ -102,6 +103,7 @@ record AuditRecorder(
         }
         if (command instanceof SetOverride set) {
             return "override " + set.scope() + " as " + set.status()
+                    + (set.exceptions().isEmpty() ? "" : " except " + set.exceptions())
                     + (set.reason().isEmpty() ? "" : ": " + set.reason());
         }
         if (command instanceof ClearOverride clear) {
@@ -112,6 +114,13 @@ record AuditRecorder(
                     ? "clear the weight override of " + set.scope()
                     : "override the weight of " + set.scope() + " as " + set.weight()
                             + (set.reason().isEmpty() ? "" : ": " + set.reason());
+        }
+        if (command instanceof ShiftTraffic shift) {
+            return "override the weight of " + shift.scope() + " as "
+                    + (shift.share() == null
+                            ? shift.weight()
+                            : "a share of " + shift.share().percent() + '%')
+                    + (shift.reason() == null || shift.reason().isEmpty() ? "" : ": " + shift.reason());
         }
         if (command instanceof SetQuota quota) {
             return "set the quota of " + quota.namespace() + " to " + quota.maxInstances() + " instances and "

@@ -10,9 +10,11 @@ import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.auth.RateLimitExceededException;
+import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.StoredSelector;
 import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.ZoneKey;
@@ -122,7 +124,7 @@ public final class StatusOverrideLister {
         OverrideScope last = after;
         OverrideScope next = after == null ? (all.isEmpty() ? null : all.firstKey()) : all.higherKey(after);
         for (; next != null; next = all.higherKey(next)) {
-            if ((only.isEmpty() || next.namespace().equals(only))
+            if ((only.isEmpty() || next.coversNamespace(only))
                     && from.permissions().allows(next.requiredPermission())) {
                 if (page.size() == size) {
                     return new Page(from, page, last == null ? "" : tokens.after(text(last)));
@@ -155,16 +157,24 @@ public final class StatusOverrideLister {
                 key -> String.join(
                         SEPARATOR, key.service().namespace(), key.service().service(), key.instanceId(), ""),
                 key -> String.join(SEPARATOR, key.namespace(), key.service()),
-                key -> String.join(SEPARATOR, key.namespace(), key.zone(), ""));
+                key -> String.join(SEPARATOR, key.namespace(), key.zone(), ""),
+                group -> String.join(
+                        SEPARATOR,
+                        group.namespace(),
+                        group.service(),
+                        group.host(),
+                        group.zone(),
+                        group.selector().text()));
     }
 
     /** Parses the scope of a status override from a page token whose checksum has been verified. */
     private static OverrideScope scope(String text) {
-        String[] names = text.split(SEPARATOR, -1);
+        String[] names = text.split(SEPARATOR, 5); // a selector may contain the separator
         return switch (names.length) {
             case 4 -> OverrideScope.of(InstanceKey.of(names[0], names[1], names[2]));
             case 2 -> OverrideScope.of(new ServiceKey(names[0], names[1]));
             case 3 -> OverrideScope.of(new ZoneKey(names[0], names[1]));
+            case 5 -> new InstanceGroup(names[0], names[1], names[2], names[3], new StoredSelector(names[4]));
             default -> throw new InvalidPageTokenException("namespace");
         };
     }

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -30,7 +31,10 @@ public record UnavailableService(ServiceKey key, Cause cause) {
         UNHEALTHY,
         /** The registry removed the last instance, because of an expired lease or a critical check. */
         REMOVED,
-        /** Every instance is draining, out of service, or has a status override. */
+        /** An override that does not name the service or an instance has drained it, such as that of a zone. */
+        DRAINED,
+
+        /** Every instance is draining, out of service, or was drained by name. */
         MAINTENANCE
     }
 
@@ -41,7 +45,7 @@ public record UnavailableService(ServiceKey key, Cause cause) {
     public static List<UnavailableService> listIn(CatalogView view, long wallMillis) {
         List<UnavailableService> found = new ArrayList<>();
         for (Service service : view.image().services().values()) {
-            findCause(view.iterate(service))
+            findCause(view.iterate(service), view.image().overrides().containsKey(OverrideScope.of(service.key())))
                     .ifPresent(cause -> found.add(new UnavailableService(service.key(), cause)));
         }
         Map<ServiceKey, ChangeHistoryRecord> lastChanges = new HashMap<>();
@@ -63,7 +67,7 @@ public record UnavailableService(ServiceKey key, Cause cause) {
                 .toList();
     }
 
-    private static Optional<Cause> findCause(Iterator<InstanceView> instances) {
+    private static Optional<Cause> findCause(Iterator<InstanceView> instances, boolean drainedByName) {
         Cause cause = Cause.MAINTENANCE;
         while (instances.hasNext()) {
             InstanceView instance = instances.next();
@@ -75,6 +79,11 @@ public record UnavailableService(ServiceKey key, Cause cause) {
                     && status != EffectiveStatus.DRAINING
                     && status != EffectiveStatus.OUT_OF_SERVICE) {
                 cause = Cause.UNHEALTHY;
+            } else if (cause == Cause.MAINTENANCE
+                    && !drainedByName
+                    && instance.override() != null
+                    && instance.override().scope().isWide()) {
+                cause = Cause.DRAINED;
             }
         }
         return Optional.of(cause);

@@ -7,6 +7,7 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
+import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 public final class InstanceValidator {
     public static final int MAX_NAME_BYTES = 255;
     public static final int MAX_SHORT_NAME_BYTES = 64;
-    public static final int MAX_WEIGHT = 1_000_000;
+    public static final int MAX_WEIGHT = ServiceWeights.MAX_WEIGHT;
     public static final long DEFAULT_TTL_MILLIS = 15_000;
     public static final long MIN_TTL_MILLIS = 1_000;
     public static final long MAX_TTL_MILLIS = 86_400_000;
@@ -69,7 +70,8 @@ public final class InstanceValidator {
                 key -> OverrideScope.of(service("service.", key)),
                 key -> OverrideScope.of(new ZoneKey(
                         namespace("zone.namespace", key.namespace()),
-                        FieldValidator.name("zone.zone", key.zone(), MAX_SHORT_NAME_BYTES))));
+                        FieldValidator.name("zone.zone", key.zone(), MAX_SHORT_NAME_BYTES))),
+                group -> group); // created only by InstanceGroupValidator
     }
 
     public static RequestId request(String path, RequestId request) {

@@ -29,6 +29,30 @@ public final class EndpointAddresses {
         return addresses;
     }
 
+    /** Returns the hosts at which an instance accepts requests, including loopback addresses. */
+    static List<String> hostsOf(InstanceSpec spec) {
+        List<String> hosts = new ArrayList<>(spec.endpoints().size());
+        for (Endpoint endpoint : spec.endpoints()) {
+            if (!endpoint.name().startsWith(CHECK_PREFIX)) {
+                hosts.add(hostOf(endpoint.uri()));
+            }
+        }
+        return hosts;
+    }
+
+    /** Returns the host of a URI in lower case, without a final dot. An IPv6 address is expanded, and keeps its brackets. */
+    public static String hostOf(String uri) {
+        int start = uri.contains("://") ? uri.indexOf("://") + 3 : 0;
+        int end = start;
+        while (end < uri.length() && "/?#".indexOf(uri.charAt(end)) < 0) {
+            end++;
+        }
+        String authority = uri.substring(Math.max(start, uri.lastIndexOf('@', end) + 1), end)
+                .toLowerCase(Locale.ROOT);
+        int colon = authority.lastIndexOf(':');
+        return host(colon > authority.lastIndexOf(']') ? authority.substring(0, colon) : authority);
+    }
+
     private static boolean isLoopback(String address) {
         if (!address.startsWith("127.") && !address.startsWith("localhost")) {
             return address.startsWith("[0:0:0:0:0:0:0:1]");

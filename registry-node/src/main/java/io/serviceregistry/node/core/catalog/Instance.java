@@ -77,26 +77,36 @@ public record Instance(
         return declared == null ? spec : spec.withWeight(declared);
     }
 
-    /** Returns the weight of the override that applies, or null if there is none. */
+    /** Returns the weight of the override that applies, 0 if the instance has no share, or null if there is none. */
     public @Nullable Integer overriddenWeight() {
+        if (weighting.withoutShare()) {
+            return 0;
+        }
         return weighting.declaredWeight() == null ? null : spec.weight();
     }
 
-    /** Returns a copy with the given spec, in which {@code overriddenWeight} replaces the weight unless it is null. */
+    /** Returns a copy with the given spec, in which {@code overriddenWeight} replaces the weight unless it is null or 0. */
     public Instance weighted(InstanceSpec declared, @Nullable Integer overriddenWeight) {
+        boolean withoutShare = overriddenWeight != null && overriddenWeight == 0;
+        Integer weight = withoutShare ? null : overriddenWeight;
         return with(
-                overriddenWeight == null ? declared : declared.withWeight(overriddenWeight),
+                weight == null ? declared : declared.withWeight(weight),
                 new WeightState(
-                        overriddenWeight == null ? null : declared.weight(),
+                        weight == null ? null : declared.weight(),
                         weighting.warmupStartedAtMillis(),
-                        weighting.warmupMillis()));
+                        weighting.warmupMillis(),
+                        withoutShare));
     }
 
     /** Returns a copy with the given warm-up, or without one if {@code millis} is not positive. */
     public Instance withWarmup(long startedAtMillis, long millis) {
         return with(
                 spec,
-                new WeightState(weighting.declaredWeight(), millis > 0 ? startedAtMillis : 0, Math.max(0, millis)));
+                new WeightState(
+                        weighting.declaredWeight(),
+                        millis > 0 ? startedAtMillis : 0,
+                        Math.max(0, millis),
+                        weighting.withoutShare()));
     }
 
     public Instance withEndpointAge(long millis) {

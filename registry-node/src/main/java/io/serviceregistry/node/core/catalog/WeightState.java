@@ -8,10 +8,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param declaredWeight the registrant's weight while an override replaces it in the spec, or null if no override applies
  * @param warmupMillis the duration of the latest warm-up, or 0 if there is none
+ * @param withoutShare true if the shares of the service leave the instance no calls. It is then drained and keeps its weight, because no protocol
+ *     has the weight 0
  */
-public record WeightState(@Nullable Integer declaredWeight, long warmupStartedAtMillis, long warmupMillis)
+public record WeightState(
+        @Nullable Integer declaredWeight, long warmupStartedAtMillis, long warmupMillis, boolean withoutShare)
         implements Fingerprint.Part {
     public static final WeightState NONE = new WeightState(null, 0, 0);
+
+    public WeightState(@Nullable Integer declaredWeight, long warmupStartedAtMillis, long warmupMillis) {
+        this(declaredWeight, warmupStartedAtMillis, warmupMillis, false);
+    }
 
     /** Adds nothing for {@link #NONE}, so that the digests of lower feature levels stay the same. */
     @Override
@@ -21,6 +28,9 @@ public record WeightState(@Nullable Integer declaredWeight, long warmupStartedAt
         }
         if (warmupStartedAtMillis != 0 || warmupMillis != 0) {
             fingerprint.add(-2).add(warmupStartedAtMillis).add(warmupMillis);
+        }
+        if (withoutShare) {
+            fingerprint.add(-3);
         }
     }
 }

@@ -72,7 +72,9 @@ public enum RejectionReason {
      * A namespace has another home, or data in this cluster. The detail is its zero-based index among the command's home namespaces. For a
      * key write, the namespace may have another home since the backup from which this cluster was restored.
      */
-    NAMESPACE_IN_USE(56);
+    NAMESPACE_IN_USE(56),
+    /** A conditional override would take the last healthy instance of a service. The detail is the number of such services. */
+    LAST_HEALTHY_INSTANCE(57);
 
     private final int number;
 

@@ -93,6 +93,9 @@ public final class FeatureLevel {
     /** The feature level from which self-preservation does not retain an instance whose endpoint another service has newly registered. */
     public static final int REUSED_ENDPOINTS = 12;
 
+    /** The feature level that adds shares of the calls, status overrides on any group of instances, and their exceptions and condition. */
+    public static final int TRAFFIC_CONTROL = 12;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 12;
 

@@ -231,7 +231,8 @@ public final class BackupRestorer {
                         override.status(),
                         override.reason(),
                         override.owner(),
-                        shifted(override.expiresAtMillis()));
+                        shifted(override.expiresAtMillis()),
+                        override.exceptions());
     }
 
     private WeightOverride restored(WeightOverride override) {
@@ -242,7 +243,8 @@ public final class BackupRestorer {
                         override.weight(),
                         override.reason(),
                         override.owner(),
-                        shifted(override.expiresAtMillis()));
+                        shifted(override.expiresAtMillis()),
+                        override.share());
     }
 
     private Grant restored(Grant grant) {

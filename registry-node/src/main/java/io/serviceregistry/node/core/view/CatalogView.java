@@ -174,15 +174,22 @@ public record CatalogView(StateImage image) {
 
     /** Returns the number of registered instances in the scope of a status override. */
     public int countInstances(OverrideScope scope) {
-        return scope.map(
-                instance -> find(instance).isPresent() ? 1 : 0,
-                service -> findService(service)
-                        .map(found -> found.instances().size())
-                        .orElse(0),
-                zone -> (int) services(zone.namespace(), "", Integer.MAX_VALUE).stream()
-                        .flatMap(service -> service.instances().values().stream())
-                        .filter(instance -> instance.spec().zone().equals(zone.zone()))
-                        .count());
+        if (scope instanceof OverrideScope.InstanceScope one) {
+            return find(one.key()).isPresent() ? 1 : 0;
+        }
+        return (int) servicesOf(scope).stream()
+                .flatMap(service -> service.instances().values().stream())
+                .filter(instance -> scope.selects(instance.spec()))
+                .count();
+    }
+
+    /** Returns the services that may have an instance in the scope of a status override. */
+    public List<Service> servicesOf(OverrideScope scope) {
+        return scope.findService()
+                .map(key -> findService(key).stream())
+                .orElseGet(() -> image.services().values().stream()
+                        .filter(service -> scope.coversNamespace(service.key().namespace())))
+                .toList();
     }
 
     /** Returns the lease, whether live or expired, or empty if it does not exist. */

@@ -92,6 +92,6 @@ public final class ServiceView {
 
     private InstanceView view(Instance instance) {
         boolean retained = preserved && instance.expired() && expiries.containsKey(instance.leaseId());
-        return new InstanceView(instance, StatusOverride.effectiveFor(overrides, instance.spec()), retained);
+        return new InstanceView(instance, StatusOverride.effectiveFor(overrides, instance), retained);
     }
 }

@@ -187,7 +187,7 @@ final class RemoteMessageDecoder {
             case ZONE ->
                 OverrideScope.of(new ZoneKey(
                         message.getZone().getNamespace(), message.getZone().getZone()));
-            case SCOPE_NOT_SET -> OverrideScope.of(instance);
+            case GROUP, SCOPE_NOT_SET -> OverrideScope.of(instance);
         };
         DeclaredInstanceStatus status = switch (message.getStatus()) {
             case EFFECTIVE_STATUS_DRAINING -> DeclaredInstanceStatus.DRAINING;

@@ -290,6 +290,9 @@ public final class ApiErrors {
             case NAMESPACE_IN_USE ->
                 "key writes are suspended after a restore, because the namespace may have another home:"
                         + " see registryctl status";
+            case LAST_HEALTHY_INSTANCE ->
+                "the override would leave " + (rejected.detail() == 1 ? "a service" : rejected.detail() + " services")
+                        + " without a healthy instance: see a dry run";
             case SERVICE_NOT_HELD -> "the service is not in self-preservation";
             case TOO_MANY_OVERRIDES ->
                 "the limit of " + rejected.detail() + " overrides of this kind is reached: clear some";
@@ -360,6 +363,7 @@ public final class ApiErrors {
                     INVALID_FIELD,
                     UNKNOWN_CLUSTER,
                     WRONG_CLUSTER,
+                    LAST_HEALTHY_INSTANCE,
                     NAMESPACE_IN_USE,
                     TOKEN_EXISTS -> "";
         };
@@ -400,6 +404,7 @@ public final class ApiErrors {
                     ERROR_REASON_WRONG_CLUSTER,
                     ERROR_REASON_REMOTE_CHECK_FAILED,
                     ERROR_REASON_NAMESPACE_IN_USE,
+                    ERROR_REASON_LAST_HEALTHY_INSTANCE,
                     ERROR_REASON_SERVICE_NOT_HELD,
                     ERROR_REASON_PROBE_REFUSED,
                     ERROR_REASON_MEMBERSHIP_REFUSED,

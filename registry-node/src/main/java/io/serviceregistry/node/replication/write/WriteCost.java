@@ -1,10 +1,12 @@
 package io.serviceregistry.node.replication.write;
 
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
+import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.QualifiedName;
@@ -58,13 +60,17 @@ record WriteCost(Kind kind, long rows) {
             return priority == WritePriority.KEY_VALUE ? ofKeys(transaction, bytes, state.keys()) : FIXED;
         }
         if (command instanceof SetOverride set) {
-            return ofScope(set.scope(), state);
+            return set.ifAvailable() ? ofServices(set.scope(), state) : ofScope(set.scope(), state);
         }
         if (command instanceof ClearOverride clear) {
             return ofScope(clear.scope(), state);
         }
         if (command instanceof SetWeightOverride set) {
-            return ofScope(set.scope().enclosing(), state);
+            WeightOverride stored = state.weightOverrides().get(set.scope());
+            return ofScope(stored == null ? set.scope().enclosing() : stored.affected(), state);
+        }
+        if (command instanceof ShiftTraffic shift) {
+            return ofService(shift.scope().service(), state);
         }
         if (command instanceof ReleaseHold release) {
             return ofService(release.service(), state);
@@ -111,7 +117,13 @@ record WriteCost(Kind kind, long rows) {
     }
 
     private static WriteCost ofScope(OverrideScope scope, StateImage state) {
-        return scope.map(instance -> FIXED, service -> ofService(service, state), zone -> variable(state.instances()));
+        return scope.isWide() ? ofServices(scope, state) : FIXED;
+    }
+
+    private static WriteCost ofServices(OverrideScope scope, StateImage state) {
+        return scope.findService()
+                .map(service -> ofService(service, state))
+                .orElseGet(() -> variable(state.instances()));
     }
 
     private static WriteCost ofService(ServiceKey key, StateImage state) {

@@ -26,6 +26,7 @@ import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.RemoveCritical;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.cluster.CompareStates;
@@ -51,6 +52,7 @@ import io.serviceregistry.node.testkit.QuotaSamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
+import io.serviceregistry.node.testkit.TrafficSamples;
 import io.serviceregistry.node.testkit.WeightSamples;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
 import java.util.EnumSet;
@@ -111,7 +113,8 @@ class AllCommandsTest {
                     LockAndKeySamples.KEY_COMMANDS,
                     RemoteSamples.COMMANDS,
                     RecoverySamples.COMMANDS,
-                    QuotaSamples.COMMANDS)
+                    QuotaSamples.COMMANDS,
+                    TrafficSamples.COMMANDS)
             .flatMap(List::stream)
             .toList();
 
@@ -124,7 +127,11 @@ class AllCommandsTest {
         Map<Long, Command> seen = new TreeMap<>();
         for (Command command : COMMANDS) {
             assertUnique(seen, command);
-            SingleFieldVariants.of(command, name -> false).values().forEach(variant -> assertUnique(seen, variant));
+            // A retry may derive another weight from the same share.
+            Set<String> derived = command instanceof ShiftTraffic shift && shift.share() != null
+                    ? Set.of("ShiftTraffic.weight", "Share.restFactor")
+                    : Set.of();
+            SingleFieldVariants.of(command, derived::contains).values().forEach(variant -> assertUnique(seen, variant));
         }
         RENEWALS.forEach(renewal -> assertUnique(seen, renewal));
         assertThat(seen).hasSizeGreaterThan(80);

@@ -89,6 +89,8 @@ final class RandomLogCoverage {
                 RejectionReason.SESSION_FULL,
                 RejectionReason.TOO_MANY_LOCK_WAITERS,
                 RejectionReason.TOO_MANY_LOCKS,
+                // Needs the newest feature level. GroupOverrideTest covers it.
+                RejectionReason.LAST_HEALTHY_INSTANCE,
                 // FederationDomainTest reaches this limit.
                 RejectionReason.TOO_MANY_REMOTES));
         if (!alwaysWithRemotes) {

@@ -45,7 +45,7 @@ import io.serviceregistry.node.testkit.QuotaSamples;
 import io.serviceregistry.node.testkit.RecoverySamples;
 import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
-import io.serviceregistry.node.testkit.WeightSamples;
+import io.serviceregistry.node.testkit.TrafficSamples;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -146,8 +146,9 @@ class StateDigestTest {
                 1,
                 PersistentIdMap.from(table(1L, new Lease(1, key, 15_000, 20_000, 2))),
                 table(2L, new ReplacedLease(2, key)),
-                overrides(OverrideScope.of(key), OverrideScope.of(service), zone("zone-a")),
-                WeightSamples.OVERRIDES,
+                overrides(OverrideScope.of(key), OverrideScope.of(service), zone("zone-a"))
+                        .plus(TrafficSamples.GROUP_OVERRIDE.scope(), TrafficSamples.GROUP_OVERRIDE),
+                TrafficSamples.WEIGHTS,
                 table(1L, new RecentLeaseExpiry(1, service, 30_000, false, "zone-a")),
                 table(service, new SelfPreservationPeriod(service, 40_000, 3, new DetectedPartition("zone-a", 15_000))),
                 table("client", new DeduplicationSession("client", 1, 600_000)),

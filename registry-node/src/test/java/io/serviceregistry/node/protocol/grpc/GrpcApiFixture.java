@@ -36,6 +36,7 @@ import io.serviceregistry.node.api.operation.RemoteLinkChecker;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
+import io.serviceregistry.node.api.operation.TrafficOperations;
 import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
@@ -241,6 +242,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                         Runnable::run),
                 administration,
                 new StatusOverrideLister("local", reads, admission),
+                new TrafficOperations(reads, admission, submissions, Runnable::run),
                 new BackupOperations("1.2.3", reads, admission, new ManualClock()),
                 new NamespaceLister("local", reads, admission),
                 new RecentChangesReader("local", reads, admission, hub.history()),

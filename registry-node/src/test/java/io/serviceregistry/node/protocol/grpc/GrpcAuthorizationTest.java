@@ -82,6 +82,10 @@ class GrpcAuthorizationTest {
             ListHolds                 INCIDENTS READ           NAMED      SERVICE
             ExtendHold                OPERATE   OVERRULE       NAMED      SERVICE min_remaining_millis: 1000
             ReleaseHold               OPERATE   OVERRULE       NAMED      SERVICE
+            Drain                     OPERATE   READ           NAMED      group { SERVICE selector: 'old' }
+            Drain                     OPERATE   READ           BROAD      group { NS host: '10.9.9.9' } dry_run: true
+            Undrain                   OPERATE   OVERRULE       NAMED      group { SERVICE selector: 'old' }
+            ShiftTraffic              OPERATE   READ           NAMED      SERVICE selector: 'new' share_percent: 50
             SetQuota                  OPERATE   OVERRULE       BROAD      NS max_instances: 1000000
             ListUsage                 ANY_GRANT READ           LIST
             ListOverrides             OPERATE   READ           LIST

@@ -27,6 +27,7 @@ import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.QuotaServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.TrafficServiceGrpc;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,6 +58,7 @@ class GrpcRequestValidationTest {
             AccessServiceGrpc.getServiceDescriptor(),
             LockServiceGrpc.getServiceDescriptor(),
             QuotaServiceGrpc.getServiceDescriptor(),
+            TrafficServiceGrpc.getServiceDescriptor(),
             IncidentServiceGrpc.getServiceDescriptor(),
             KeyValueServiceGrpc.getServiceDescriptor(),
             // The other methods share their requests with DiscoveryService.
@@ -85,6 +87,9 @@ class GrpcRequestValidationTest {
             "ReleaseHoldRequest",
             "ExtendHoldRequest",
             "SetQuotaRequest",
+            "DrainRequest",
+            "UndrainRequest",
+            "ShiftTrafficRequest",
             "SetGrantRequest",
             "RevokeGrantRequest",
             "SetAccessModeRequest",
@@ -139,8 +144,12 @@ class GrpcRequestValidationTest {
                 rows.add(new Row(request, path, "!" + path, field.getRealContainingOneof() == null ? path : "scope"));
                 yield rows;
             }
-            case "ServiceKey" -> InvalidRequestCases.within(request, path, InvalidRequestCases.SERVICE_ROWS);
+            case "ServiceKey" ->
+                path.equals("except_services")
+                        ? List.of()
+                        : InvalidRequestCases.within(request, path, InvalidRequestCases.SERVICE_ROWS);
             case "Probe" -> InvalidRequestCases.within(request, path, InvalidRequestCases.PROBE_ROWS);
+            case "InstanceGroup" -> InvalidRequestCases.within(request, path, InvalidRequestCases.GROUP_ROWS);
             case "ZoneKey" -> InvalidRequestCases.within(request, path, InvalidRequestCases.ZONE_ROWS);
             case "ReadOptions" -> InvalidRequestCases.within(request, path, InvalidRequestCases.READ_ROWS);
             default -> List.of();

@@ -40,6 +40,10 @@ final class InvalidRequestCases {
     /** Request fields that accept any value. */
     static final Set<String> UNCONSTRAINED = Set.of(
             "ListMembersRequest.without_status",
+            "DrainRequest.dry_run",
+            "DrainRequest.if_available",
+            "ShiftTrafficRequest.dry_run",
+            "ShiftTrafficRequest.if_available",
             "WatchRequest.bookmark_sharing.group_id",
             "WatchRequest.bookmark_sharing.watch_id",
             "WatchRequest.resume.founding_id",
@@ -97,6 +101,11 @@ final class InvalidRequestCases {
                     "ExtendHoldRequest",
                     "request_id { client_id: 'c' sequence: 1 } service: 'payments' min_remaining_millis: 1000"),
             Map.entry("SetQuotaRequest", "request_id { client_id: 'c' sequence: 1 } max_instances: 5"),
+            Map.entry("DrainRequest", "request_id { client_id: 'c' sequence: 1 } group { zone: 'a' }"),
+            Map.entry("UndrainRequest", "request_id { client_id: 'c' sequence: 1 } group { zone: 'a' }"),
+            Map.entry(
+                    "ShiftTrafficRequest",
+                    "request_id { client_id: 'c' sequence: 1 } service: 'payments' selector: 'a' share_percent: 5"),
             Map.entry("ListUsageRequest", ""),
             Map.entry("WhoAmIRequest", ""),
             Map.entry("SetGrantRequest", "request_id { client_id: 'c' sequence: 1 } who: 'jwt:ana'"),
@@ -305,6 +314,26 @@ final class InvalidRequestCases {
             ExtendHoldRequest | service | service: 'a b' | service
             ExtendHoldRequest | min_remaining_millis | min_remaining_millis: 999 | min_remaining_millis
             ExtendHoldRequest | min_remaining_millis | min_remaining_millis: 86400001 | min_remaining_millis
+            DrainRequest | group | !group | group
+            DrainRequest | status | status: EFFECTIVE_STATUS_UP | status
+            DrainRequest | reason | reason: '@256@' | reason
+            DrainRequest | owner | owner: '@129@' | owner
+            DrainRequest | expires_after_millis | expires_after_millis: 2592000001 | expires_after_millis
+            DrainRequest | except_services | *101(except_services { service: 's#' })* | except_services
+            DrainRequest | except_services.namespace | except_services { namespace: 'b' service: 'a' } | except_services
+            DrainRequest | except_services.service | except_services { service: 'a b' } | except_services[0].service
+            UndrainRequest | group | !group | group
+            ShiftTrafficRequest | namespace | namespace: 'a b' | namespace
+            ShiftTrafficRequest | service | !service | service
+            ShiftTrafficRequest | instance_id | instance_id: 'a' | selector
+            ShiftTrafficRequest | selector | !selector | selector
+            ShiftTrafficRequest | weight | weight: 0 | weight
+            ShiftTrafficRequest | share_percent | !share_percent | share_percent
+            ShiftTrafficRequest | share_percent | share_percent: nan | share_percent
+            ShiftTrafficRequest | share_percent | share_percent: 0.001 | share_percent
+            ShiftTrafficRequest | reason | reason: '@256@' | reason
+            ShiftTrafficRequest | owner | owner: '@129@' | owner
+            ShiftTrafficRequest | expires_after_millis | expires_after_millis: 2592000001 | expires_after_millis
             SetQuotaRequest | namespace | namespace: 'a b' | namespace
             SetQuotaRequest | max_instances | max_instances: 1099511627777 | max_instances
             SetQuotaRequest | max_size_bytes | max_size_bytes: 1099511627777 | max_size_bytes
@@ -385,6 +414,19 @@ final class InvalidRequestCases {
             * | zone | zone: '' | zone
             * | zone | zone: 'a b' | zone
             * | zone | zone: '@65@' | zone
+            """.lines().map(InvalidRequestCases::row).toList();
+
+    /** Invalid values for every request that contains a group of instances. */
+    static final List<Row> GROUP_ROWS =
+            """
+            * | namespace | namespace: '*' | namespace
+            * | all_namespaces | all_namespaces: true service: 'a' | all_namespaces
+            * | service | service: 'a b' | service
+            * | instance_id | instance_id: 'a' | instance_id
+            * | zone | zone: 'a b' | zone
+            * | host | host: '10.0.0.7:80' | host
+            * | host | host: '10.0.0.0/24' | host
+            * | selector | selector: ' ' | selector
             """.lines().map(InvalidRequestCases::row).toList();
 
     /** Invalid values for every request that contains a probe. */

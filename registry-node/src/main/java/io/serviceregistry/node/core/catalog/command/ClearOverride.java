@@ -2,7 +2,6 @@ package io.serviceregistry.node.core.catalog.command;
 
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 
@@ -10,7 +9,7 @@ import io.serviceregistry.node.core.permission.RequiredPermission;
 public record ClearOverride(OverrideScope scope) implements Command {
     @Override
     public int requiredLevel() {
-        return scope.isWide() ? FeatureLevel.WIDE_OVERRIDES : FeatureLevel.FIRST;
+        return scope.requiredLevel();
     }
 
     @Override

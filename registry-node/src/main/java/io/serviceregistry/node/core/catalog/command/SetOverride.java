@@ -2,22 +2,43 @@ package io.serviceregistry.node.core.catalog.command;
 
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import java.util.List;
 
 /**
- * Sets or replaces the status override of an instance, service or zone, even if no instance is registered there.
+ * Sets or replaces the status override of a scope, even if no instance is registered there.
  *
  * @param expiresAfterMillis the time until the override expires, or 0 for no expiry
+ * @param exceptions the services that the override leaves alone; empty for an instance
+ * @param ifAvailable true to reject the command if it takes the last healthy instance of a service
  */
 public record SetOverride(
-        OverrideScope scope, DeclaredInstanceStatus status, String reason, String owner, long expiresAfterMillis)
+        OverrideScope scope,
+        DeclaredInstanceStatus status,
+        String reason,
+        String owner,
+        long expiresAfterMillis,
+        List<ServiceKey> exceptions,
+        boolean ifAvailable)
         implements Command {
+    public SetOverride(
+            OverrideScope scope, DeclaredInstanceStatus status, String reason, String owner, long expiresAfterMillis) {
+        this(scope, status, reason, owner, expiresAfterMillis, List.of(), false);
+    }
+
+    public StatusOverride toOverride(long nowMillis) {
+        return new StatusOverride(
+                scope, status, reason, owner, StatusOverride.expiryAfter(nowMillis, expiresAfterMillis), exceptions);
+    }
+
     @Override
     public int requiredLevel() {
-        return scope.isWide() ? FeatureLevel.WIDE_OVERRIDES : FeatureLevel.FIRST;
+        return ifAvailable || !exceptions.isEmpty() ? FeatureLevel.TRAFFIC_CONTROL : scope.requiredLevel();
     }
 
     @Override
@@ -34,5 +55,9 @@ public record SetOverride(
                 .add(reason)
                 .add(owner)
                 .add(expiresAfterMillis);
+        exceptions.forEach(fingerprint::add);
+        if (ifAvailable) {
+            fingerprint.add(-1);
+        }
     }
 }

@@ -136,8 +136,12 @@ final class ChangeDescriptionBuilder {
         if (override == null) {
             return "override ended";
         }
-        String on =
-                override.scope().map(instance -> "", service -> " for the service", zone -> " for zone " + zone.zone());
+        String on = override.scope()
+                .map(
+                        instance -> "",
+                        service -> " for the service",
+                        zone -> " for zone " + zone.zone(),
+                        group -> override.equals(StatusOverride.NO_SHARE) ? "" : " for " + group);
         return override.status() + on + (override.reason().isEmpty() ? "" : ": " + override.reason());
     }
 }

@@ -11,11 +11,12 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.quota.Growth;
 import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -97,7 +98,7 @@ final class InstanceCatalog {
     void touchWithin(List<OverrideScope> scopes, Function<Instance, @Nullable Instance> touch) {
         SortedSet<ServiceKey> whole = new TreeSet<>();
         for (OverrideScope scope : scopes) {
-            whole.addAll(scope.<Set<ServiceKey>>map(instance -> Set.of(), Set::of, zones::services));
+            whole.addAll(scope.isWide() ? servicesOf(scope) : List.of());
         }
         whole.forEach(service -> touchAll(service, touch));
         for (OverrideScope scope : scopes) {
@@ -110,6 +111,18 @@ final class InstanceCatalog {
                 }
             }
         }
+    }
+
+    /** Returns the services that may have an instance in the scope. */
+    Collection<ServiceKey> servicesOf(OverrideScope scope) {
+        if (scope instanceof OverrideScope.ZoneScope zone) {
+            return zones.services(zone.key());
+        }
+        return scope.findService()
+                .map(List::of)
+                .orElseGet(() -> services.keySet().stream()
+                        .filter(key -> scope.coversNamespace(key.namespace()))
+                        .toList());
     }
 
     /** Rebuilds a service in one pass. A touched instance keeps its liveness, and its spec apart from the weight, so no index changes. */
@@ -162,7 +175,11 @@ final class InstanceCatalog {
         boolean applies = scope.<Boolean>map(
                 key -> find(key) != null,
                 service -> find(service) != null,
-                zone -> !zones.services(zone).isEmpty());
+                zone -> !zones.services(zone).isEmpty(),
+                group -> servicesOf(group).stream()
+                        .flatMap(key -> Stream.ofNullable(find(key)))
+                        .anyMatch(service -> service.instances().values().stream()
+                                .anyMatch(instance -> group.selects(instance.spec()))));
         return quotas.check(scope.namespace(), 0, bytes, applies ? Growth.UPKEEP : Growth.NEW_DATA);
     }
 

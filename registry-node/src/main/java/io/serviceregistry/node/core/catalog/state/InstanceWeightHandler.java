@@ -4,15 +4,20 @@ import io.serviceregistry.internal.WarmupSyntax;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.WeightState;
+import io.serviceregistry.node.core.catalog.command.CorrectShare;
 import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
+import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.ApplyContext;
 import java.util.List;
 import java.util.Objects;
@@ -26,40 +31,47 @@ record InstanceWeightHandler(
         ApplyContext context, InstanceCatalog catalog, WeightOverrideTable overrides, ChangeCollector changes) {
     CommandOutcome setOverride(SetWeightOverride command) {
         WeightScope scope = command.scope();
-        if (command.weight() == SetWeightOverride.CLEAR) {
-            if (!overrides.map().containsKey(scope)) {
-                return CommandOutcome.rejected(RejectionReason.OVERRIDE_NOT_FOUND);
-            }
-            overrides.remove(scope);
-        } else {
-            int limit = overrides.exceededLimit(scope, context.featureLevel());
-            if (limit != 0) {
-                return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_OVERRIDES, limit);
-            }
-            long expiresAtMillis = command.expiresAfterMillis() == StatusOverride.NEVER
-                    ? StatusOverride.NEVER
-                    : context.timeMillis() + command.expiresAfterMillis();
-            WeightOverride override =
-                    new WeightOverride(scope, command.weight(), command.reason(), command.owner(), expiresAtMillis);
-            WeightOverride previous = overrides.map().get(scope);
-            CommandOutcome overQuota = catalog.checkQuota(
-                    scope.enclosing(), override.heapBytes() - (previous == null ? 0 : previous.heapBytes()));
-            if (overQuota != null) {
-                return overQuota;
-            }
-            overrides.put(override);
+        if (command.weight() != SetWeightOverride.CLEAR) {
+            long expiresAtMillis = StatusOverride.expiryAfter(context.timeMillis(), command.expiresAfterMillis());
+            return put(new WeightOverride(scope, command.weight(), command.reason(), command.owner(), expiresAtMillis));
         }
-        updateInstances(List.of(scope));
+        WeightOverride previous = overrides.map().get(scope);
+        if (previous == null) {
+            return CommandOutcome.rejected(RejectionReason.OVERRIDE_NOT_FOUND);
+        }
+        remove(List.of(previous));
         return CommandOutcome.DONE;
     }
 
+    CommandOutcome shift(ShiftTraffic command) {
+        WeightOverride override = command.appliedTo(overrides.map().get(command.scope()), context.timeMillis());
+        if (command.ifAvailable()) {
+            ServiceKey service = command.scope().service();
+            ServiceWeights after = overrides.of(service).with(override);
+            if (changes.wouldEmpty(
+                    service,
+                    instance -> changes.view(
+                            instance.weighted(instance.declaredSpec(), after.effectiveFor(instance.declaredSpec()))))) {
+                return new CommandOutcome.Rejected(RejectionReason.LAST_HEALTHY_INSTANCE, 1);
+            }
+        }
+        return put(override);
+    }
+
+    void correct(CorrectShare command) {
+        WeightOverride stored = overrides.map().get(command.scope());
+        if (command.proposerTerm() == context.term()
+                && stored != null
+                && stored.hasShare(command.share().basisPoints())) {
+            overrides.put(stored.corrected(command.weight(), command.share().restFactor()));
+            updateInstances(List.of(stored));
+        }
+    }
+
     void removeExpired() {
-        List<WeightScope> due = overrides.map().values().stream()
+        remove(overrides.map().values().stream()
                 .filter(override -> override.isExpiredAt(context.timeMillis()))
-                .map(WeightOverride::scope)
-                .toList();
-        due.forEach(overrides::remove);
-        updateInstances(due);
+                .toList());
     }
 
     /**
@@ -88,16 +100,40 @@ record InstanceWeightHandler(
                 : after.withWarmup(context.timeMillis(), millis);
     }
 
-    private void updateInstances(List<WeightScope> scopes) {
-        catalog.touchWithin(scopes.stream().map(WeightScope::enclosing).toList(), instance -> {
-            Integer weight = overrides.effectiveFor(instance.spec());
+    private CommandOutcome put(WeightOverride override) {
+        int limit = overrides.exceededLimit(override, context.featureLevel());
+        if (limit != 0) {
+            return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_OVERRIDES, limit);
+        }
+        WeightOverride previous = overrides.map().get(override.scope());
+        CommandOutcome overQuota = catalog.checkQuota(
+                override.scope().enclosing(), override.heapBytes() - (previous == null ? 0 : previous.heapBytes()));
+        if (overQuota != null) {
+            return overQuota;
+        }
+        overrides.put(override);
+        updateInstances(List.of(previous != null && previous.share() != null ? previous : override));
+        return CommandOutcome.DONE;
+    }
+
+    private void remove(List<WeightOverride> ended) {
+        ended.forEach(override -> overrides.remove(override.scope()));
+        updateInstances(ended);
+    }
+
+    private void updateInstances(List<WeightOverride> changed) {
+        catalog.touchWithin(changed.stream().map(WeightOverride::affected).toList(), instance -> {
+            InstanceSpec declared = instance.declaredSpec();
+            Integer weight = overrides.effectiveFor(declared);
             if (Objects.equals(weight, instance.overriddenWeight())) {
                 return null;
             }
-            Instance touched = instance.weighted(instance.declaredSpec(), weight)
-                    .touched(context.stamp(), ChangeReason.OVERRIDDEN);
-            changes.add(new InstanceChange(
-                    instance.key(), changes.view(instance), changes.view(touched), ChangeReason.OVERRIDDEN));
+            InstanceView before = changes.view(instance);
+            Instance touched = instance.weighted(declared, weight).touched(context.stamp(), ChangeReason.OVERRIDDEN);
+            if (touched.weighting().withoutShare() != instance.weighting().withoutShare()) {
+                touched = withWarmup(before, touched);
+            }
+            changes.add(new InstanceChange(instance.key(), before, changes.view(touched), ChangeReason.OVERRIDDEN));
             return touched;
         });
     }

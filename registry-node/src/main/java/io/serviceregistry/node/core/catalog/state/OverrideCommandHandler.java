@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.catalog.state;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
@@ -13,7 +14,7 @@ import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.kernel.ApplyContext;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -44,16 +45,16 @@ final class OverrideCommandHandler {
         if (rejection != null) {
             return rejection;
         }
-        long expiresAtMillis = command.expiresAfterMillis() == StatusOverride.NEVER
-                ? StatusOverride.NEVER
-                : context.timeMillis() + command.expiresAfterMillis();
-        StatusOverride override =
-                new StatusOverride(scope, command.status(), command.reason(), command.owner(), expiresAtMillis);
+        StatusOverride override = command.toOverride(context.timeMillis());
         StatusOverride previous = overrides.find(scope);
         CommandOutcome overQuota =
                 catalog.checkQuota(scope, override.heapBytes() - (previous == null ? 0 : previous.heapBytes()));
         if (overQuota != null) {
             return overQuota;
+        }
+        long emptied = command.ifAvailable() ? countEmptiedBy(override) : 0;
+        if (emptied > 0) {
+            return new CommandOutcome.Rejected(RejectionReason.LAST_HEALTHY_INSTANCE, emptied);
         }
         if (!override.equals(previous)) {
             changeOverrides(List.of(scope), () -> overrides.put(override));
@@ -61,7 +62,17 @@ final class OverrideCommandHandler {
         return CommandOutcome.DONE;
     }
 
+    private long countEmptiedBy(StatusOverride override) {
+        NavigableMap<OverrideScope, StatusOverride> after = overrides.map().plus(override.scope(), override);
+        return catalog.servicesOf(override.scope()).stream()
+                .filter(service -> changes.wouldEmpty(service, instance -> changes.view(instance, after)))
+                .count();
+    }
+
     private @Nullable CommandOutcome checkNew(OverrideScope scope) {
+        if (scope instanceof InstanceGroup group && overrides.countSimilar(group) >= OverrideTable.MAX_SIMILAR_GROUPS) {
+            return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_OVERRIDES, OverrideTable.MAX_SIMILAR_GROUPS);
+        }
         boolean scoped = context.featureLevel() >= FeatureLevel.QUOTAS;
         if (!(scope instanceof OverrideScope.InstanceScope one)) {
             return (scoped ? overrides.countWideIn(scope.namespace()) : overrides.wideCount()) < OverrideTable.MAX_WIDE
@@ -97,10 +108,10 @@ final class OverrideCommandHandler {
 
     /** Runs a change to the status overrides, and records a change only for the instances whose effective override differs afterwards. */
     private void changeOverrides(List<OverrideScope> scopes, Runnable change) {
-        Map<OverrideScope, StatusOverride> before = overrides.map();
+        NavigableMap<OverrideScope, StatusOverride> before = overrides.map();
         change.run();
         catalog.touchWithin(scopes, instance -> {
-            StatusOverride previous = StatusOverride.effectiveFor(before, instance.spec());
+            StatusOverride previous = StatusOverride.effectiveFor(before, instance);
             InstanceView now = changes.view(instance);
             if (Objects.equals(previous, now.override())) {
                 return null;

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.core.catalog.state;
 
+import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.ZoneKey;
@@ -13,13 +13,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** The status overrides on instances, services and zones. They persist when instances register and deregister. */
+/** The status overrides of all scopes. They persist when instances register and deregister. */
 final class OverrideTable {
     /**
-     * Maximum number of overrides on the services and zones of a namespace, or of the cluster below {@link FeatureLevel#QUOTAS}. Changing it
+     * Maximum number of overrides on the services, zones and groups of a namespace, or of the cluster below {@link FeatureLevel#QUOTAS}. Changing it
      * requires a new feature level.
      */
     static final int MAX_WIDE = 1_000;
+
+    /** Maximum number of groups that differ only in zone and selector. Bounds the work of a read, which tests an instance against each. */
+    static final int MAX_SIMILAR_GROUPS = 16;
 
     private static final int OVERRIDE = 10;
 
@@ -38,12 +41,6 @@ final class OverrideTable {
     @Nullable
     StatusOverride find(OverrideScope scope) {
         return overrides.find(scope);
-    }
-
-    /** Returns the status override in effect for an instance, or null if there is none. */
-    @Nullable
-    StatusOverride effectiveFor(InstanceSpec spec) {
-        return StatusOverride.effectiveFor(overrides.map(), spec);
     }
 
     void put(StatusOverride override) {
@@ -80,11 +77,18 @@ final class OverrideTable {
         return count(OverrideScope.of(new InstanceKey(service, "")), OverrideScope.of(new InstanceKey(next, "")));
     }
 
-    /** Returns the number of overrides on the services and zones of a namespace. */
+    /** Returns the number of overrides on the services, zones and groups of a namespace. */
     int countWideIn(String namespace) {
         String next = namespace + '\0';
         return count(OverrideScope.of(new ServiceKey(namespace, "")), OverrideScope.of(new ServiceKey(next, "")))
-                + count(OverrideScope.of(new ZoneKey(namespace, "")), OverrideScope.of(new ZoneKey(next, "")));
+                + count(OverrideScope.of(new ZoneKey(namespace, "")), OverrideScope.of(new ZoneKey(next, "")))
+                + count(InstanceGroup.first(namespace, "", ""), InstanceGroup.first(next, "", ""));
+    }
+
+    int countSimilar(InstanceGroup group) {
+        return count(
+                InstanceGroup.first(group.namespace(), group.service(), group.host()),
+                InstanceGroup.first(group.namespace(), group.service(), group.host() + '\0'));
     }
 
     private int count(OverrideScope from, OverrideScope to) {

@@ -253,7 +253,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
                 page -> ListOverridesResponse.newBuilder()
                         .setHeader(headers.of(page.from()))
                         .addAllOverrides(page.overrides().stream()
-                                .map(InstanceProtoMapper::override)
+                                .map(InstanceProtoMapper::listedOverride)
                                 .toList())
                         .setNextPageToken(page.nextPageToken())
                         .build());

@@ -4,6 +4,7 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StatusOverride;
@@ -112,7 +113,17 @@ public final class InstanceProtoMapper {
         return mapped.build();
     }
 
-    static Override override(StatusOverride override) {
+    /** Converts an override with its exceptions. An instance omits them, because they name other services. */
+    static Override listedOverride(StatusOverride override) {
+        Override.Builder mapped = override(override).toBuilder();
+        override.exceptions()
+                .forEach(key -> mapped.addExceptServicesBuilder()
+                        .setNamespace(key.namespace())
+                        .setService(key.service()));
+        return mapped.build();
+    }
+
+    private static Override override(StatusOverride override) {
         Override.Builder mapped = Override.newBuilder()
                 .setStatus(status(override.status().effective()))
                 .setReason(override.reason())
@@ -126,14 +137,32 @@ public final class InstanceProtoMapper {
                                 .setService(service.service())),
                         zone -> mapped.setZone(ZoneKey.newBuilder()
                                 .setNamespace(zone.namespace())
-                                .setZone(zone.zone())))
+                                .setZone(zone.zone())),
+                        group -> override.equals(StatusOverride.NO_SHARE)
+                                ? mapped.setFromShare(true)
+                                : mapped.setGroup(group(group)))
+                .build();
+    }
+
+    private static io.serviceregistry.proto.v1.InstanceGroup group(InstanceGroup group) {
+        boolean all = group.namespace().equals(InstanceGroup.ALL_NAMESPACES);
+        return io.serviceregistry.proto.v1.InstanceGroup.newBuilder()
+                .setNamespace(all ? "" : group.namespace())
+                .setAllNamespaces(all)
+                .setService(group.service())
+                .setZone(group.zone())
+                .setHost(group.host())
+                .setSelector(group.selector().text())
                 .build();
     }
 
     static io.serviceregistry.proto.v1.WeightOverride weightOverride(WeightOverride override) {
         WeightScope scope = override.scope();
-        return io.serviceregistry.proto.v1.WeightOverride.newBuilder()
-                .setNamespace(scope.service().namespace())
+        var mapped = io.serviceregistry.proto.v1.WeightOverride.newBuilder();
+        if (override.share() != null) {
+            mapped.setSharePercent(override.share().percent());
+        }
+        return mapped.setNamespace(scope.service().namespace())
                 .setService(scope.service().service())
                 .setInstanceId(scope.instanceId())
                 .setSelector(scope.selector())

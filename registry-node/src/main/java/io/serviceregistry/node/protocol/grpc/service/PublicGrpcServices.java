@@ -57,6 +57,7 @@ public final class PublicGrpcServices {
                 new DiagnosticsGrpcService(diagnostics, operations.consumers(), operations.administration(), headers),
                 new AccessGrpcService(operations.granting(), operations.history(), headers),
                 new QuotaGrpcService(operations.namespaces(), operations.administration(), headers),
+                new TrafficGrpcService(operations.traffic(), operations.administration(), headers),
                 new IncidentGrpcService(operations.history(), operations.administration(), headers),
                 new LockGrpcService(operations.locks(), headers),
                 new KeyValueGrpcService(operations.keys(), headers),

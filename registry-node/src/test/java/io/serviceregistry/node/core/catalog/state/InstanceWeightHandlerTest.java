@@ -31,7 +31,6 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
-import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.quota.QuotaImage;
 import io.serviceregistry.node.core.quota.state.QuotaDomain;
@@ -148,8 +147,9 @@ class InstanceWeightHandlerTest {
             set("", "version=" + i, 5);
         }
 
-        WeightScope ofOtherService = new WeightScope(new ServiceKey("default", "payments-2"), "", "");
-        assertThat(table.exceededLimit(scope("new", ""), FeatureLevel.QUOTAS)).isEqualTo(10_000);
+        var ofOtherService = new WeightOverride(new WeightScope(service("payments-2"), "", ""), 5, "", "", 0);
+        assertThat(table.exceededLimit(new WeightOverride(scope("new", ""), 5, "", "", 0), FeatureLevel.QUOTAS))
+                .isEqualTo(10_000);
         assertThat(table.exceededLimit(ofOtherService, FeatureLevel.QUOTAS)).isZero();
         assertThat(table.exceededLimit(ofOtherService, FeatureLevel.WEIGHTS)).isEqualTo(10_000);
         assertThat(set("", "new", 5)).isEqualTo(new CommandOutcome.Rejected(RejectionReason.TOO_MANY_OVERRIDES, 16));

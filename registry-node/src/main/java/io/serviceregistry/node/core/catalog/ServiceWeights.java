@@ -1,0 +1,131 @@
+package io.serviceregistry.node.core.catalog;
+
+import io.serviceregistry.node.core.common.ServiceKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/**
+ * Decides the effective weights of the instances of one service. Immutable.
+ *
+ * @param all the weight overrides of all services
+ * @param rules the service's overrides that have a selector or a share, sorted by scope. Every instance is tested against each
+ */
+public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rule> rules) {
+    public static final int MAX_WEIGHT = 1_000_000;
+
+    /** An override with its parsed selector. */
+    public record Rule(WeightOverride override, StoredSelector selector) {
+        public Rule(WeightOverride override) {
+            this(override, new StoredSelector(override.scope().selector()));
+        }
+
+        public static boolean isNeededFor(WeightOverride override) {
+            return override.scope().hasSelector() || override.share() != null;
+        }
+
+        public boolean matches(InstanceSpec spec) {
+            String id = override.scope().instanceId();
+            return id.isEmpty() ? selector.matches(spec) : id.equals(spec.key().instanceId());
+        }
+    }
+
+    /** Reads all overrides of the service. */
+    public static ServiceWeights of(TreePMap<WeightScope, WeightOverride> all, ServiceKey service) {
+        return new ServiceWeights(
+                all,
+                overridesOf(all, service).stream()
+                        .filter(Rule::isNeededFor)
+                        .map(Rule::new)
+                        .toList());
+    }
+
+    public static Collection<WeightOverride> overridesOf(
+            TreePMap<WeightScope, WeightOverride> all, ServiceKey service) {
+        ServiceKey next = new ServiceKey(service.namespace(), service.service() + '\0');
+        return all.subMap(new WeightScope(service, "", ""), new WeightScope(next, "", ""))
+                .values();
+    }
+
+    public ServiceWeights with(WeightOverride override) {
+        List<Rule> changed = new ArrayList<>(rulesExcept(override.scope()));
+        if (Rule.isNeededFor(override)) {
+            changed.add(new Rule(override));
+            changed.sort(Comparator.comparing(rule -> rule.override().scope()));
+        }
+        return new ServiceWeights(all.plus(override.scope(), override), List.copyOf(changed));
+    }
+
+    public List<Rule> rulesExcept(WeightScope scope) {
+        return rules.stream()
+                .filter(rule -> !rule.override().scope().equals(scope))
+                .toList();
+    }
+
+    /** Returns the weight that replaces the declared one, 0 if the shares leave the instance no calls, or null if it keeps its own. */
+    public @Nullable Integer effectiveFor(InstanceSpec declared) {
+        WeightOverride applied = appliedTo(declared);
+        if (applied != null && applied.share() != null) {
+            return applied.hasPartialShare() ? applied.weight() : 0;
+        }
+        long factor = restFactor();
+        if (factor == 1) {
+            return applied == null ? null : applied.weight();
+        }
+        return (int) Math.min(MAX_WEIGHT, factor * (applied == null ? declared.weight() : applied.weight()));
+    }
+
+    /**
+     * Returns the override that decides an instance's weight, or null if there is none. It is the first of: a share that drains the
+     * instance, its own override, the lowest matching share, the lowest matching weight, and the override of the service.
+     */
+    public @Nullable WeightOverride appliedTo(InstanceSpec spec) {
+        WeightOverride lowest = null;
+        WeightOverride exclusive = null;
+        boolean hasShare = false;
+        for (Rule rule : rules) {
+            WeightOverride override = rule.override();
+            WeightOverride.Share share = override.share();
+            if (share != null && share.basisPoints() == WeightOverride.Share.ALL) {
+                exclusive = share.restFactor() == 0 ? override : exclusive;
+                hasShare |= rule.matches(spec);
+            } else if (rule.matches(spec)) {
+                lowest = lowest == null || precedence(override) < precedence(lowest) ? override : lowest;
+                hasShare |= share != null;
+            }
+        }
+        if (lowest != null && lowest.hasShare(0)) {
+            return lowest;
+        }
+        if (exclusive != null && !hasShare) {
+            return exclusive;
+        }
+        WeightOverride own = withWeight(spec.key().service(), spec.key().instanceId());
+        return own != null
+                ? own
+                : lowest != null ? lowest : withWeight(spec.key().service(), "");
+    }
+
+    /** Returns the factor for the weights that no share decides. */
+    public int restFactor() {
+        int factor = 1;
+        for (Rule rule : rules) {
+            WeightOverride.Share share = rule.override().share();
+            factor = Math.max(factor, share == null ? 1 : share.restFactor());
+        }
+        return factor;
+    }
+
+    private @Nullable WeightOverride withWeight(ServiceKey service, String instanceId) {
+        WeightOverride found = all.get(new WeightScope(service, instanceId, ""));
+        return found == null || found.hasShare(WeightOverride.Share.ALL) ? null : found;
+    }
+
+    private static long precedence(WeightOverride override) {
+        WeightOverride.Share share = override.share();
+        return share == null ? (1L << 32) + override.weight() : share.basisPoints();
+    }
+}

@@ -1,0 +1,149 @@
+package io.serviceregistry.node.traffic;
+
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.ServiceWeights;
+import io.serviceregistry.node.core.catalog.WeightOverride;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The effect that a weight override would have, once the leader has corrected the other shares of its service.
+ *
+ * @param override the override with its derived weight
+ * @param registered the number of instances that it selects
+ * @param percent their share of the calls
+ * @param warnings why they do not get the requested share or weight
+ */
+public record ShiftPreview(
+        WeightOverride override, int registered, double percent, HealthyChange healthy, List<String> warnings) {
+    /** The error above which a share counts as missed, relative to the smaller of the share and the rest. */
+    private static final double MAX_ERROR = 0.1;
+
+    private static final int MAX_WARNINGS = 10;
+
+    /**
+     * An instance after the change.
+     *
+     * @param view ignores shares
+     * @param applied the override that decides its weight
+     */
+    private record Row(InstanceView view, @Nullable WeightOverride applied, int weight) {
+        long calls() {
+            return view.status().healthy() ? weight : 0;
+        }
+    }
+
+    /** Reads the whole service, so it must not run on an event loop. */
+    public static ShiftPreview of(CatalogView view, WeightOverride requested) {
+        ServiceKey service = requested.scope().service();
+        ServiceWeights weights = ShareSolver.solve(
+                ServiceWeights.of(view.image().weightOverrides(), service).with(requested),
+                ShareSolver.candidates(view, service));
+        WeightOverride override = Objects.requireNonNull(weights.all().get(requested.scope()));
+        ServiceWeights.Rule rule = new ServiceWeights.Rule(override);
+        List<Row> selected = new ArrayList<>();
+        List<Row> others = new ArrayList<>();
+        int before = 0;
+        int after = 0;
+        for (InstanceView instance : view.instancesOf(service)) {
+            InstanceSpec spec = instance.instance().declaredSpec();
+            Integer weight = weights.effectiveFor(spec);
+            Row row = new Row(
+                    ShareSolver.ignoringShares(instance),
+                    weights.appliedTo(spec),
+                    weight == null ? spec.weight() : weight);
+            (rule.matches(spec) ? selected : others).add(row);
+            before += instance.countsAsHealthy() ? 1 : 0;
+            after += row.view().countsAsHealthy() && row.weight() > 0 ? 1 : 0;
+        }
+        double percent = 100.0 * calls(selected) / Math.max(1, calls(selected) + calls(others));
+        return new ShiftPreview(
+                override,
+                selected.size(),
+                percent,
+                new HealthyChange(service, before, after),
+                warnings(weights, override, percent, selected, others)
+                        .distinct()
+                        .limit(MAX_WARNINGS)
+                        .toList());
+    }
+
+    private static Stream<String> warnings(
+            ServiceWeights weights, WeightOverride override, double percent, List<Row> selected, List<Row> others) {
+        Stream<String> preceding = applied(selected, override).map(other -> describe(other) + " takes precedence.");
+        WeightOverride.Share share = override.share();
+        if (share == null) {
+            return preceding;
+        }
+        double wanted = share.percent();
+        if (selected.isEmpty() || Math.abs(percent - wanted) <= MAX_ERROR * Math.min(wanted, 100 - wanted)) {
+            return Stream.of();
+        }
+        List<String> causes = Stream.of(
+                        override.hasPartialShare() || calls(selected) == 0 ? preceding : Stream.<String>of(),
+                        withoutCalls(selected, "No selected instance is healthy."),
+                        withoutCalls(others, "No other instance is healthy."),
+                        competing(weights, others))
+                .flatMap(Function.identity())
+                .toList();
+        return Stream.concat(
+                Stream.of("The selected instances get " + format(percent) + " of the calls instead of " + format(wanted)
+                        + '.'),
+                causes.isEmpty()
+                        ? Stream.of("The weight would leave the range 1.." + ServiceWeights.MAX_WEIGHT + '.')
+                        : causes.stream());
+    }
+
+    /** Names the other shares that select an instance outside the requested one. */
+    private static Stream<String> competing(ServiceWeights weights, List<Row> others) {
+        return weights.rules().stream()
+                .filter(rule -> rule.override().share() != null
+                        && others.stream()
+                                .anyMatch(row ->
+                                        rule.matches(row.view().instance().spec())))
+                .map(rule -> describe(rule.override()) + " applies to other instances.");
+    }
+
+    private static Stream<String> withoutCalls(List<Row> rows, String summary) {
+        if (calls(rows) > 0) {
+            return Stream.of();
+        }
+        return Stream.concat(
+                Stream.of(summary),
+                rows.stream()
+                        .flatMap(row -> Stream.ofNullable(row.view().override()))
+                        .map(drain -> "The override of " + drain.scope() + " sets the status " + drain.status() + '.'));
+    }
+
+    private static Stream<WeightOverride> applied(List<Row> rows, WeightOverride except) {
+        return rows.stream()
+                .flatMap(row -> Stream.ofNullable(row.applied()))
+                .filter(other -> !other.equals(except))
+                .distinct();
+    }
+
+    private static long calls(List<Row> rows) {
+        return rows.stream().mapToLong(Row::calls).sum();
+    }
+
+    private static String describe(WeightOverride override) {
+        WeightOverride.Share share = override.share();
+        return "The override of " + override.scope() + " ("
+                + (share == null ? "weight " + override.weight() : "share " + format(share.percent())) + ')';
+    }
+
+    private static String format(double percent) {
+        return BigDecimal.valueOf(Math.round(percent * 100), 2)
+                        .stripTrailingZeros()
+                        .toPlainString()
+                + '%';
+    }
+}

@@ -1,0 +1,98 @@
+package io.serviceregistry.node.testkit;
+
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
+import io.serviceregistry.node.core.catalog.InstanceGroup;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.StoredSelector;
+import io.serviceregistry.node.core.catalog.WeightOverride;
+import io.serviceregistry.node.core.catalog.WeightScope;
+import io.serviceregistry.node.core.catalog.command.ClearOverride;
+import io.serviceregistry.node.core.catalog.command.CorrectShare;
+import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.state.StateImage;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.pcollections.TreePMap;
+
+/** Commands and state of shares and of overrides on groups, with every field set. */
+public final class TrafficSamples {
+    private static final WeightScope CANARIES = new WeightScope(Fixtures.service("payments"), "", "version=3");
+    private static final WeightOverride.Share FIVE_PERCENT = new WeightOverride.Share(500, 10);
+    private static final SetOverride DRAIN = new SetOverride(
+            new InstanceGroup("default", "web", "10.0.0.7", "a", new StoredSelector("version=2")),
+            DeclaredInstanceStatus.DRAINING,
+            "disk",
+            "ana",
+            90_000_000,
+            List.of(Fixtures.service("ledger")),
+            true);
+
+    public static final List<Command> COMMANDS = List.of(
+            DRAIN,
+            new ClearOverride(DRAIN.scope()),
+            new SetOverride(
+                    OverrideScope.of(Fixtures.key("web/w1")), DeclaredInstanceStatus.DOWN, "", "", 0, List.of(), true),
+            new ShiftTraffic(CANARIES, 11, FIVE_PERCENT, "canary", "ana", 3_600_000L, true),
+            new ShiftTraffic(CANARIES, 12, null, null, "", null, false),
+            new CorrectShare(7, CANARIES, 15, FIVE_PERCENT));
+
+    public static final StatusOverride GROUP_OVERRIDE = DRAIN.toOverride(0);
+
+    public static final TreePMap<WeightScope, WeightOverride> WEIGHTS =
+            WeightSamples.OVERRIDES.plus(CANARIES, new WeightOverride(CANARIES, 11, "", "", 0, FIVE_PERCENT));
+
+    private TrafficSamples() {}
+
+    /** Returns a command for the instances of {@link RandomLog}. Overrides are short, so that they do not drain everything. */
+    static Command randomCommand(SplittableRandom random, long term, InstanceKey key, StateImage image) {
+        String selector = oneOf(random, "", "blue", "version=1", "version!=2");
+        WeightScope scope = new WeightScope(key.service(), selector.isEmpty() ? key.instanceId() : "", selector);
+        var share = new WeightOverride.Share(oneOf(random, 0, 500, 5_000, 10_000), oneOf(random, 0, 1, 10));
+        long lifetime = 1 + random.nextLong(4_000);
+        int width = random.nextInt(3);
+        InstanceGroup group = new InstanceGroup(
+                width == 0 ? "*" : "default",
+                width == 2 ? key.service().service() : "",
+                oneOf(random, "", "10.0.0.1", "10.0.0.2"),
+                oneOf(random, "", "zone-1"),
+                new StoredSelector(selector));
+        return switch (random.nextInt(6)) {
+            case 0, 1 ->
+                new ShiftTraffic(
+                        scope,
+                        1 + random.nextInt(9),
+                        random.nextInt(5) == 0 ? null : share,
+                        oneOf(random, "edit", null),
+                        "who",
+                        oneOf(random, lifetime, lifetime, null),
+                        random.nextBoolean());
+            case 2 ->
+                image.weightOverrides().values().stream()
+                        .filter(stored -> stored.hasShare(share.basisPoints()))
+                        .findFirst()
+                        .map(stored -> new CorrectShare(term, stored.scope(), 7, share))
+                        .orElse(new CorrectShare(term, scope, 7, share));
+            case 3 ->
+                new ClearOverride(
+                        image.overrides().isEmpty() ? group : image.overrides().lastKey());
+            default ->
+                new SetOverride(
+                        random.nextInt(4) == 0 ? Fixtures.zone("zone-0") : group,
+                        oneOf(random, DeclaredInstanceStatus.DRAINING, DeclaredInstanceStatus.DOWN),
+                        "why",
+                        "who",
+                        lifetime,
+                        random.nextInt(3) == 0 ? List.of(key.service()) : List.of(),
+                        random.nextBoolean());
+        };
+    }
+
+    @SafeVarargs
+    private static <T> T oneOf(SplittableRandom random, T... values) {
+        return values[random.nextInt(values.length)];
+    }
+}
