@@ -8,6 +8,7 @@ import io.serviceregistry.cli.time.SystemCliClock;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,10 @@ public final class Main {
                         Boolean.getBoolean("registryctl.error-tty"),
                         environment),
                 new SystemCliClock());
+        // A script that captures or pipes the output must not be stopped by a question.
+        if (Stream.of("input-tty", "tty", "error-tty").allMatch(name -> Boolean.getBoolean("registryctl." + name))) {
+            context.terminal().acceptAnswersFrom(System.in);
+        }
         return RegistryCtl.commandLine(context, args).execute(args);
     }
 

@@ -229,13 +229,13 @@ public final class ChangeWriter {
 
     private PlannedChange writeOverride(PlannedChange change, OverrideResource desired) {
         requireUnchanged(change, live.findOverride(change.id()).orElse(null));
-        client.setOverride(desired.toRequest());
+        desired.writeTo(client);
         return change;
     }
 
     private PlannedChange writeWeight(PlannedChange change, WeightResource desired) {
         requireUnchanged(change, live.findOverride(change.id()).orElse(null));
-        client.setWeightOverride(desired.toRequest());
+        desired.writeTo(client);
         return change;
     }
 

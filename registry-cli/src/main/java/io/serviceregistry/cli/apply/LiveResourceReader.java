@@ -1,21 +1,22 @@
 package io.serviceregistry.cli.apply;
 
 import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.DrainPage;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.GrantPage;
 import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.NamespacePage;
 import io.serviceregistry.client.NamespacesQuery;
-import io.serviceregistry.client.OverridePage;
 import io.serviceregistry.client.OverridesQuery;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServicesQuery;
+import io.serviceregistry.client.TrafficShiftPage;
 import io.serviceregistry.client.UsagePage;
 import io.serviceregistry.client.Verb;
-import io.serviceregistry.client.WeightOverridePage;
 import io.serviceregistry.client.kv.KeyStoreDescription;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -211,11 +212,15 @@ public final class LiveResourceReader {
 
     private List<ManagedResource> overrides(String namespace) {
         List<ManagedResource> overrides = new ArrayList<>();
-        OverridesQuery query = OverridesQuery.all().withNamespace(namespace).withPageSize(PAGE_SIZE);
+        OverridesQuery query = OverridesQuery.all()
+                .withNamespace(namespace.equals(InstanceSelection.ALL_NAMESPACES) ? "" : namespace)
+                .withPageSize(PAGE_SIZE);
         do {
-            OverridePage page = client.listOverrides(query);
+            DrainPage page = client.listDrains(query);
             // Time 0 makes two reads of an override equal. The cluster itself removes expired overrides.
-            page.overrides().forEach(override -> overrides.add(new OverrideResource(override, 0)));
+            page.overrides().stream()
+                    .filter(override -> override.selection().namespace().equals(namespace))
+                    .forEach(override -> overrides.add(new OverrideResource(override, 0)));
             query = query.withPageToken(page.nextPageToken());
         } while (!query.pageToken().isEmpty());
         return overrides;
@@ -225,8 +230,9 @@ public final class LiveResourceReader {
         List<ManagedResource> weights = new ArrayList<>();
         OverridesQuery query = OverridesQuery.all().withNamespace(namespace).withPageSize(PAGE_SIZE);
         do {
-            WeightOverridePage page = client.listWeightOverrides(query);
-            page.overrides().forEach(override -> weights.add(new WeightResource(override, 0)));
+            TrafficShiftPage page = client.listTrafficShifts(query);
+            page.overrides()
+                    .forEach(entry -> weights.add(new WeightResource(entry.override(), entry.sharePercent(), 0)));
             query = query.withPageToken(page.nextPageToken());
         } while (!query.pageToken().isEmpty());
         return weights;

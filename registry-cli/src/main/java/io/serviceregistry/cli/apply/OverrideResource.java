@@ -1,41 +1,43 @@
 package io.serviceregistry.cli.apply;
 
-import io.serviceregistry.client.OverrideRequest;
-import io.serviceregistry.client.OverrideScope;
+import io.serviceregistry.client.Drain;
+import io.serviceregistry.client.DrainPage;
+import io.serviceregistry.client.InstanceSelection;
+import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.StatusOverride;
 import io.serviceregistry.client.Verb;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A status override. Only backups supply overrides, so they have no owner.
  *
  * @param nowMillis the current time, on the clock of the override's expiry time
  */
-public record OverrideResource(StatusOverride override, long nowMillis) implements ManagedResource {
-
-    private static final String ZONE = "zone:";
+public record OverrideResource(DrainPage.Entry override, long nowMillis) implements ManagedResource {
 
     @Override
     public ResourceId id() {
-        OverrideScope scope = override.scope();
-        String name;
-        if (scope instanceof OverrideScope.OfInstance instance) {
-            name = instance.key().service() + '/' + instance.key().instanceId();
-        } else if (scope instanceof OverrideScope.OfService service) {
-            name = service.service();
-        } else {
-            name = ZONE + ((OverrideScope.OfZone) scope).zone();
-        }
+        InstanceSelection scope = override.selection();
+        String filters = Stream.of("zone:" + scope.zone(), "host:" + scope.host())
+                .filter(each -> !each.endsWith(":"))
+                .collect(Collectors.joining(" "));
+        String instances = (scope.instanceId()
+                        + filters
+                        + (scope.selector().isEmpty() ? "" : " * where " + scope.selector()))
+                .strip();
+        String name = scope.service() + (scope.service().isEmpty() || instances.isEmpty() ? "" : "/") + instances;
         return new ResourceId(ResourceKind.OVERRIDE, scope.namespace(), name);
     }
 
     @Override
     public Map<String, Object> fields() {
-        return Map.of(
+        Map<String, Object> fields = new HashMap<>(Map.of(
                 "status",
                 override.status(),
                 "reason",
@@ -43,13 +45,17 @@ public record OverrideResource(StatusOverride override, long nowMillis) implemen
                 "owner",
                 override.owner(),
                 "expires",
-                expires());
+                expires()));
+        if (!override.exceptServices().isEmpty()) {
+            fields.put("except", override.exceptServices());
+        }
+        return fields;
     }
 
     @Override
     public Rule requiredPermissions() {
-        String name = id().name();
-        return new Rule(Set.of(Verb.OPERATE), id().namespace(), name.startsWith(ZONE) ? "*" : name.split("/", 2)[0]);
+        String service = override.selection().service();
+        return new Rule(Set.of(Verb.OPERATE), id().namespace(), service.isEmpty() ? "*" : service);
     }
 
     @Override
@@ -57,13 +63,16 @@ public record OverrideResource(StatusOverride override, long nowMillis) implemen
         return expires() && override.expiresAtMillis() <= nowMillis ? Optional.of("it has expired") : Optional.empty();
     }
 
-    OverrideRequest toRequest() {
-        return new OverrideRequest(
-                override.scope(),
+    void writeTo(RegistryClient client) {
+        Drain drain = new Drain(
+                override.selection(),
                 override.status(),
                 override.reason(),
                 override.owner(),
-                expires() ? Duration.ofMillis(override.expiresAtMillis() - nowMillis) : null);
+                Duration.ofMillis(expires() ? override.expiresAtMillis() - nowMillis : 0),
+                override.exceptServices(),
+                false);
+        drain.findOverrideRequest().ifPresentOrElse(client::setOverride, () -> client.drain(drain));
     }
 
     private boolean expires() {

@@ -1,6 +1,8 @@
 package io.serviceregistry.cli.apply;
 
+import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.Rule;
+import io.serviceregistry.client.TrafficShift;
 import io.serviceregistry.client.Verb;
 import io.serviceregistry.client.WeightOverride;
 import io.serviceregistry.client.WeightOverrideRequest;
@@ -8,6 +10,7 @@ import io.serviceregistry.client.WeightScope;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
 
 /**
@@ -15,7 +18,8 @@ import java.util.Set;
  *
  * @param nowMillis the current time, on the clock of the override's expiry time
  */
-public record WeightResource(WeightOverride override, long nowMillis) implements ManagedResource {
+public record WeightResource(WeightOverride override, OptionalDouble sharePercent, long nowMillis)
+        implements ManagedResource {
     @Override
     public ResourceId id() {
         WeightScope scope = override.scope();
@@ -27,8 +31,8 @@ public record WeightResource(WeightOverride override, long nowMillis) implements
     @Override
     public Map<String, Object> fields() {
         return Map.of(
-                "weight",
-                override.weight(),
+                sharePercent.isPresent() ? "share" : "weight",
+                sharePercent.isPresent() ? (Object) sharePercent.getAsDouble() : override.weight(),
                 "reason",
                 override.reason(),
                 "owner",
@@ -50,13 +54,19 @@ public record WeightResource(WeightOverride override, long nowMillis) implements
         return expires() && override.expiresAtMillis() <= nowMillis ? Optional.of("it has expired") : Optional.empty();
     }
 
-    WeightOverrideRequest toRequest() {
-        return new WeightOverrideRequest(
-                override.scope(),
-                override.weight(),
-                override.reason(),
-                override.owner(),
-                expires() ? Duration.ofMillis(override.expiresAtMillis() - nowMillis) : null);
+    void writeTo(RegistryClient client) {
+        Duration lifetime = Duration.ofMillis(expires() ? override.expiresAtMillis() - nowMillis : 0);
+        if (sharePercent.isPresent()) {
+            client.shiftTraffic(new TrafficShift(
+                    override.scope(), 0, sharePercent, override.reason(), override.owner(), lifetime, false));
+        } else {
+            client.setWeightOverride(new WeightOverrideRequest(
+                    override.scope(),
+                    override.weight(),
+                    override.reason(),
+                    override.owner(),
+                    expires() ? lifetime : null));
+        }
     }
 
     private boolean expires() {

@@ -2,14 +2,18 @@ package io.serviceregistry.cli.output;
 
 import io.serviceregistry.internal.output.LogQueue;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Scanner;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints results to standard output, and progress and errors to standard error, so that a pipe receives only results. This is the only
@@ -28,6 +32,7 @@ public final class Terminal {
     private final ColorMode style;
     private final boolean interactive;
     private boolean progressShown;
+    private @Nullable InputStream answers;
 
     /**
      * Creates a terminal that prints to the given streams.
@@ -91,6 +96,24 @@ public final class Terminal {
     /** Returns whether standard output uses colors. */
     public ColorMode style() {
         return style;
+    }
+
+    /** Lets commands ask questions, because a person is present. */
+    public void acceptAnswersFrom(InputStream input) {
+        answers = input;
+    }
+
+    public boolean canAsk() {
+        return answers != null;
+    }
+
+    /** Asks on standard error, and returns true if the answer is yes. Requires {@link #canAsk}. */
+    public boolean confirm(String question) {
+        clearProgress();
+        err.print(question + " [y/N] ");
+        err.flush();
+        Scanner lines = new Scanner(Objects.requireNonNull(answers), StandardCharsets.UTF_8);
+        return lines.hasNextLine() && lines.nextLine().strip().matches("(?i)y|yes");
     }
 
     /** Prints a line of a result to standard output. */

@@ -218,13 +218,13 @@ class RegistryCtlTest {
                     "drain payments",
                     "drain payments p1 --zone a",
                     "drain --service payments p1",
-                    "undrain --service payments --zone a",
+                    "undrain --all-namespaces",
                     "override set --status DOWN",
                     "override clear payments")) {
                 assertThat(run(line.split(" "))).as(line).isEqualTo(2);
                 assertThat(terminal.err())
                         .as(line)
-                        .contains("specify exactly one of SERVICE ID, --service SERVICE and --zone ZONE");
+                        .contains("specify SERVICE ID, or at least one of --service, --zone, --host and --selector");
             }
         }
 

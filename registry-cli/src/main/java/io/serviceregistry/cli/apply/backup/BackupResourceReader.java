@@ -7,11 +7,12 @@ import io.serviceregistry.cli.apply.WeightResource;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.client.BackupSummary;
+import io.serviceregistry.client.DrainPage;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Grant;
+import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.Rule;
-import io.serviceregistry.client.StatusOverride;
 import io.serviceregistry.client.Verb;
 import io.serviceregistry.client.WeightOverride;
 import io.serviceregistry.client.WeightScope;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -94,8 +96,8 @@ public final class BackupResourceReader {
                         entries.accept(
                                 BackupEntry.of(new OverrideResource(override(record.getWideOverride()), nowMillis)));
                     case WEIGHT_OVERRIDE ->
-                        entries.accept(
-                                BackupEntry.of(new WeightResource(override(record.getWeightOverride()), nowMillis)));
+                        entries.accept(BackupEntry.of(new WeightResource(
+                                override(record.getWeightOverride()), share(record.getWeightOverride()), nowMillis)));
                     case GRANT -> entries.accept(grant(record.getGrant()));
                     default -> {}
                 }
@@ -146,28 +148,50 @@ public final class BackupResourceReader {
                         record.getSessionId()));
     }
 
-    private static StatusOverride override(OverrideRecord record) {
-        return new StatusOverride(
-                OverrideScope.instance(BackupInstanceMapper.key(record.getKey())),
+    private static DrainPage.Entry override(OverrideRecord record) {
+        return new DrainPage.Entry(
+                InstanceSelection.of(OverrideScope.instance(BackupInstanceMapper.key(record.getKey()))),
                 EffectiveStatus.valueOf(BackupInstanceMapper.name(record.getStatus())),
                 record.getReason(),
                 record.getOwner(),
-                record.getExpiresAtMillis());
+                record.getExpiresAtMillis(),
+                List.of());
     }
 
-    private static StatusOverride override(WideOverrideRecord record) {
-        WideScope scope = record.getScope();
-        return new StatusOverride(
-                scope.hasService()
-                        ? OverrideScope.service(
-                                scope.getService().getNamespace(),
-                                scope.getService().getService())
-                        : OverrideScope.zone(
-                                scope.getZone().getNamespace(), scope.getZone().getZone()),
+    private static DrainPage.Entry override(WideOverrideRecord record) {
+        return new DrainPage.Entry(
+                selection(record.getScope()),
                 EffectiveStatus.valueOf(BackupInstanceMapper.name(record.getStatus())),
                 record.getReason(),
                 record.getOwner(),
-                record.getExpiresAtMillis());
+                record.getExpiresAtMillis(),
+                record.getExceptServicesList().stream()
+                        .map(key -> key.getNamespace() + '/' + key.getService())
+                        .toList());
+    }
+
+    private static InstanceSelection selection(WideScope scope) {
+        if (scope.hasGroup()) {
+            var group = scope.getGroup();
+            return new InstanceSelection(
+                    group.getNamespace(),
+                    group.getService(),
+                    "",
+                    group.getZone(),
+                    group.getHost(),
+                    group.getSelector());
+        }
+        return scope.hasService()
+                ? InstanceSelection.in(scope.getService().getNamespace())
+                        .withService(scope.getService().getService())
+                : InstanceSelection.in(scope.getZone().getNamespace())
+                        .withZone(scope.getZone().getZone());
+    }
+
+    private static OptionalDouble share(WeightOverrideRecord record) {
+        return record.hasShare()
+                ? OptionalDouble.of(record.getShare().getBasisPoints() / 100.0)
+                : OptionalDouble.empty();
     }
 
     private static WeightOverride override(WeightOverrideRecord record) {

@@ -1,17 +1,16 @@
 package io.serviceregistry.cli.command.catalog;
 
 import io.serviceregistry.cli.command.common.CliCommand;
-import io.serviceregistry.cli.command.option.OverrideOptions;
 import io.serviceregistry.cli.command.option.OverrideScopeArguments;
 import io.serviceregistry.client.EffectiveStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** The {@code drain} command, a shortcut that sets a {@code DRAINING} status override on an instance, a service or a zone. */
+/** The {@code drain} command, a shortcut that sets a {@code DRAINING} status override. */
 @Command(
         name = "drain",
         description = {
-            "Drain an instance, a service or a zone.",
+            "Drain an instance, service, zone, host or selector.",
             "Drained instances receive no new requests, and finish those in progress. Same as"
                     + " 'override set --status DRAINING'. Use 'undrain' to revert."
         })
@@ -21,17 +20,17 @@ public final class DrainCliCommand extends CliCommand {
     private OverrideScopeArguments scope = new OverrideScopeArguments();
 
     @Mixin
-    private OverrideOptions options = new OverrideOptions();
+    private DrainRunner runner = new DrainRunner();
 
     @Override
     protected void execute() {
-        StatusOverrideCliCommand.set(session, options.request(scope.scope(), EffectiveStatus.DRAINING, session));
+        runner.run(session, scope.selection(), EffectiveStatus.DRAINING);
     }
 
     @Command(
             name = "undrain",
             description = {
-                "Stop draining an instance, a service or a zone.",
+                "Stop draining an instance, service, zone, host or selector.",
                 "Same as 'override clear': removes the status override, even if it is not DRAINING."
             })
     public static final class Undrain extends CliCommand {
@@ -41,7 +40,7 @@ public final class DrainCliCommand extends CliCommand {
 
         @Override
         protected void execute() {
-            StatusOverrideCliCommand.clear(session, scope.scope());
+            StatusOverrideCliCommand.clear(session, scope.selection());
         }
     }
 }

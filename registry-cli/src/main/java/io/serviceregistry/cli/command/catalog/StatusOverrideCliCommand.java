@@ -1,42 +1,37 @@
 package io.serviceregistry.cli.command.catalog;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.PagedListing;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
-import io.serviceregistry.cli.command.option.OverrideOptions;
 import io.serviceregistry.cli.command.option.OverrideScopeArguments;
+import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.StatusOverrideJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.StatusOverrideFormatter;
 import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.DrainPage;
 import io.serviceregistry.client.EffectiveStatus;
-import io.serviceregistry.client.OverrideAnswer;
-import io.serviceregistry.client.OverridePage;
-import io.serviceregistry.client.OverrideRequest;
-import io.serviceregistry.client.OverrideScope;
+import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.OverridesQuery;
-import io.serviceregistry.client.StatusOverride;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The {@code override} commands, with which an operator overrides the status of an instance, a service or a zone. */
+/** The {@code override} commands, with which an operator overrides the status of the selected instances. */
 @Command(
         name = "override",
         description = {
             "Manage status overrides, for maintenance or draining.",
-            "An override lowers the status of an instance, a service or a zone, regardless of the"
-                    + " status that the instances report."
+            "An override lowers the status of the selected instances, regardless of the" + " status that they report."
         })
 public final class StatusOverrideCliCommand extends CommandGroup {
 
     @Command(
             name = "set",
             description = {
-                "Override the status of an instance, a service or a zone.",
+                "Override the status of the selected instances.",
                 "The affected instances, including those registered later, are DRAINING, OUT_OF_SERVICE"
                         + " or DOWN until the override is cleared or expires. If several overrides apply, the"
                         + " lowest status wins. An override never raises a status and never hides an expired lease."
@@ -54,18 +49,18 @@ public final class StatusOverrideCliCommand extends CommandGroup {
         private EffectiveStatus status = EffectiveStatus.DRAINING;
 
         @Mixin
-        private OverrideOptions options = new OverrideOptions();
+        private DrainRunner runner = new DrainRunner();
 
         @Override
         protected void execute() {
-            set(session, options.request(scope.scope(), status, session));
+            runner.run(session, scope.selection(), status);
         }
     }
 
     @Command(
             name = "clear",
             description = {
-                "Clear the override of an instance, a service or a zone.",
+                "Clear the override of the selected instances.",
                 "Other overrides that apply to the same instances stay in effect. See 'override list'."
             })
     public static final class Clear extends CliCommand {
@@ -75,11 +70,11 @@ public final class StatusOverrideCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            clear(session, scope.scope());
+            clear(session, scope.selection());
         }
     }
 
-    @Command(name = "list", description = "List the overrides of instances, services and zones.")
+    @Command(name = "list", description = "List the status overrides.")
     public static final class ListAll extends CliCommand {
 
         @Option(
@@ -97,30 +92,22 @@ public final class StatusOverrideCliCommand extends CommandGroup {
                     .withNamespace(namespace)
                     .withPageSize(PagedListing.PAGE_SIZE)
                     .withRead(consistency.options());
-            PagedListing<StatusOverride> all = PagedListing.fetchAll(
-                    token -> session.client().listOverrides(query.withPageToken(token)),
-                    OverridePage::overrides,
-                    OverridePage::nextPageToken,
-                    OverridePage::header);
+            PagedListing<DrainPage.Entry> all = PagedListing.fetchAll(
+                    token -> session.client().listDrains(query.withPageToken(token)),
+                    DrainPage::overrides,
+                    DrainPage::nextPageToken,
+                    DrainPage::header);
             var json = StatusOverrideJson.of(all.header(), all.items());
             long now = all.header().registryTimeMillis();
             all.print(session, json, overrides -> StatusOverrideFormatter.table(overrides, now), "No overrides.");
         }
     }
 
-    static void set(CliInvocationContext session, OverrideRequest request) {
-        OverrideAnswer response = session.client().overrideStatus(request);
-        ObjectNode json = WriteResultJson.of(request.scope())
-                .put("status", request.status().name())
-                .put("revision", response.header().revision());
-        response.registered().ifPresent(registered -> json.put("registered", registered));
-        session.print(json, StatusOverrideFormatter.set(request, response));
-    }
-
-    static void clear(CliInvocationContext session, OverrideScope scope) {
-        AnswerHeader header = session.client().clearOverride(scope);
+    static void clear(CliInvocationContext session, InstanceSelection scope) {
+        AnswerHeader header = session.client().undrain(scope);
         session.print(
                 WriteResultJson.of(scope).put("revision", header.revision()),
-                "Cleared the override of " + scope + ": revision " + header.revision());
+                "Cleared the override of " + TerminalEscaper.escape(scope.toString()) + ": revision "
+                        + header.revision());
     }
 }

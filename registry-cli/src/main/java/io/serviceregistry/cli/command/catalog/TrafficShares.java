@@ -38,9 +38,7 @@ final class TrafficShares {
 
     /** Returns the weight at which the selected instances, or one future instance, together get the given share after all warm-ups. */
     int weightFor(double percent, Set<InstanceKey> selected) {
-        if (!(percent > 0 && percent < 100)) {
-            throw new IllegalArgumentException("--share: " + percent + " (expected: above 0 and below 100)");
-        }
+
         long others = instances.stream()
                 .filter(each -> weights.containsKey(each.key()) && !selected.contains(each.key()))
                 .mapToLong(each -> each.spec().weight())

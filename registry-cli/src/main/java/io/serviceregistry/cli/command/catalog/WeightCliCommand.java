@@ -14,20 +14,27 @@ import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.StatusOverrideFormatter;
 import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.OverridesQuery;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.ServiceImpact;
 import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.client.ShiftEffect;
+import io.serviceregistry.client.TrafficShift;
+import io.serviceregistry.client.TrafficShiftPage;
 import io.serviceregistry.client.WeightOverride;
-import io.serviceregistry.client.WeightOverridePage;
+import io.serviceregistry.client.WeightOverrideRequest;
 import io.serviceregistry.client.WeightScope;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -47,8 +54,8 @@ public final class WeightCliCommand extends CommandGroup {
     @Command(
             name = "set",
             description = {
-                "Override the weight of an instance, or of those that match a selector.",
-                "The override also applies to instances that register later. That of an instance takes precedence, then the lowest weight among the matching selectors, and then --all."
+                "Set the weight or share of an instance, or of those that match a selector.",
+                "The override also applies to instances that register later. An edit keeps the reason and the expiry that it does not name."
             })
     public static final class SetWeight extends CliCommand {
         @Mixin
@@ -62,11 +69,14 @@ public final class WeightCliCommand extends CommandGroup {
                 paramLabel = "PERCENT",
                 converter = Percent.class,
                 description =
-                        "Set the weight that now gives the selected instances this share of the calls in total, such as 5.")
+                        "Total share of the calls for the selected instances, 0 to 100. It is kept while the service scales.")
         private @Nullable Double share;
 
         @Mixin
         private OverrideOptions options = new OverrideOptions();
+
+        @Mixin
+        private OutageGuard guard = new OutageGuard();
 
         @Override
         protected void execute() {
@@ -74,10 +84,75 @@ public final class WeightCliCommand extends CommandGroup {
             if ((weight == null) == (share == null)) {
                 throw new IllegalArgumentException("specify exactly one of --weight and --share");
             }
-            int chosen = weight != null
-                    ? weight
-                    : shares(session, scope).weightFor(Objects.requireNonNull(share), selected(session, scope));
-            AnswerHeader header = session.client().setWeightOverride(options.request(scope, chosen, session));
+            TrafficShift shift = options.applyTo(
+                    weight != null
+                            ? TrafficShift.toWeight(scope, weight)
+                            : TrafficShift.toShare(scope, Objects.requireNonNull(share)),
+                    session);
+            try {
+                reviewAndWrite(shift);
+            } catch (FeatureLevelTooLowException e) {
+                if (guard.isRequested() || (share != null && (share == 0 || share >= 100))) {
+                    throw e;
+                }
+                writeFixedWeight(shift);
+            }
+        }
+
+        private void reviewAndWrite(TrafficShift shift) {
+            ShiftEffect preview = session.client().previewTrafficShift(shift);
+            List<ServiceImpact> affected = Stream.of(preview.service())
+                    .filter(each -> each.healthyAfter() * 2 < each.healthyBefore())
+                    .toList();
+            ObjectNode json =
+                    json(shift.scope()).set("affected_services", guard.review(session, affected, preview.warnings()));
+            ShiftEffect effect = guard.isDryRun()
+                    ? preview
+                    : session.client().shiftTraffic(shift.withIfAvailable(guard.isConditional(session, affected)));
+            WeightOverride override = effect.override();
+            json.put("weight", override.weight())
+                    .put("revision", effect.header().revision())
+                    .put("dry_run", guard.isDryRun())
+                    .put("share_percent", share)
+                    .put("resulting_share_percent", effect.resultingSharePercent());
+            effect.warnings().forEach(json.putArray("warnings")::add);
+            long expiresAtMillis = preview.override().expiresAtMillis();
+            String message = (share == null
+                            ? "Weight of " + shift.scope() + ": " + weight
+                            : "Share of " + shift.scope() + ": " + StatusOverrideFormatter.percent(share))
+                    + (expiresAtMillis == 0
+                            ? ""
+                            : " (ends "
+                                    + StatusOverrideFormatter.expiresIn(
+                                            expiresAtMillis, preview.header().registryTimeMillis())
+                                    + ')')
+                    + StatusOverrideFormatter.outcome(effect.header(), effect.registered(), guard.isDryRun());
+            if (guard.isDryRun()) {
+                session.print(
+                        json,
+                        List.of(
+                                TerminalEscaper.escape(message),
+                                "Resulting share of the calls: "
+                                        + StatusOverrideFormatter.percent(effect.resultingSharePercent())));
+            } else {
+                printResult(session, shift.scope(), json, message);
+            }
+        }
+
+        /** Replaces the override in a cluster that cannot store a share yet. */
+        private void writeFixedWeight(TrafficShift shift) {
+            WeightScope scope = shift.scope();
+            int chosen =
+                    share == null ? shift.weight() : shares(session, scope).weightFor(share, selected(session, scope));
+            AnswerHeader header = session.client()
+                    .setWeightOverride(new WeightOverrideRequest(
+                            scope,
+                            chosen,
+                            shift.reason() == null ? "" : shift.reason(),
+                            shift.owner(),
+                            Duration.ZERO.equals(shift.expiresAfter()) ? null : shift.expiresAfter()));
+            session.noticeUnlessJson(
+                    "Warning: Below feature level 12, the weight is fixed, and an edit replaces the reason and the expiry.");
             printResult(
                     session,
                     scope,
@@ -138,19 +213,25 @@ public final class WeightCliCommand extends CommandGroup {
                     .withNamespace(namespace)
                     .withPageSize(PagedListing.PAGE_SIZE)
                     .withRead(consistency.options());
-            PagedListing<WeightOverride> all = PagedListing.fetchAll(
-                    token -> session.client().listWeightOverrides(query.withPageToken(token)),
-                    WeightOverridePage::overrides,
-                    WeightOverridePage::nextPageToken,
-                    WeightOverridePage::header);
+            PagedListing<TrafficShiftPage.Entry> all = PagedListing.fetchAll(
+                    token -> session.client().listTrafficShifts(query.withPageToken(token)),
+                    TrafficShiftPage::overrides,
+                    TrafficShiftPage::nextPageToken,
+                    TrafficShiftPage::header);
             long now = all.header().registryTimeMillis();
             ObjectNode json = WriteResultJson.empty()
                     .put("revision", all.header().revision())
                     .put("registry_time_millis", now);
             ArrayNode list = json.putArray("overrides");
-            for (WeightOverride each : all.items()) {
+            for (TrafficShiftPage.Entry entry : all.items()) {
+                WeightOverride each = entry.override();
                 list.add(json(each.scope())
                         .put("weight", each.weight())
+                        .put(
+                                "share_percent",
+                                entry.sharePercent().isPresent()
+                                        ? entry.sharePercent().getAsDouble()
+                                        : null)
                         .put("reason", each.reason())
                         .put("owner", each.owner())
                         .put("expires_at_millis", each.expiresAtMillis() == 0 ? null : each.expiresAtMillis()));

@@ -1,19 +1,18 @@
 package io.serviceregistry.cli.command.option;
 
 import io.serviceregistry.cli.command.common.CliInvocationContext;
-import io.serviceregistry.client.EffectiveStatus;
-import io.serviceregistry.client.OverrideRequest;
-import io.serviceregistry.client.OverrideScope;
-import io.serviceregistry.client.WeightOverrideRequest;
-import io.serviceregistry.client.WeightScope;
+import io.serviceregistry.client.Drain;
+import io.serviceregistry.client.TrafficShift;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** Options that specify the reason, owner and lifetime of an override. */
 public final class OverrideOptions {
     @Option(names = "--reason", paramLabel = "TEXT", description = "Free-form reason for the override.")
-    private String reason = "";
+    private @Nullable String reason;
 
     @Option(
             names = "--owner",
@@ -24,14 +23,37 @@ public final class OverrideOptions {
     @Option(
             names = {"--for", "--expires"},
             paramLabel = "DURATION",
-            description = "Time until the override expires. Default: never.")
+            converter = Lifetime.class,
+            description =
+                    "Time until the override expires, or 'never'. Default: 4h for a host, unchanged for an existing weight, and otherwise never.")
     private @Nullable Duration expires;
 
-    public OverrideRequest request(OverrideScope scope, EffectiveStatus status, CliInvocationContext session) {
-        return new OverrideRequest(scope, status, reason, owner != null ? owner : session.userName(), expires);
+    /** Parses a positive duration, or "never" as zero. */
+    static final class Lifetime implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            if (text.strip().equalsIgnoreCase("never")) {
+                return Duration.ZERO;
+            }
+            Duration lifetime = new DurationConverter().convert(text);
+            if (lifetime.toMillis() <= 0) {
+                throw new TypeConversionException(text + " (expected: at least 1ms, or never)");
+            }
+            return lifetime;
+        }
     }
 
-    public WeightOverrideRequest request(WeightScope scope, int weight, CliInvocationContext session) {
-        return new WeightOverrideRequest(scope, weight, reason, owner != null ? owner : session.userName(), expires);
+    public Drain applyTo(Drain drain, CliInvocationContext session) {
+        return drain.withReason(reason == null ? "" : reason)
+                .withOwner(owner(session))
+                .withExpiresAfter(expires);
+    }
+
+    public TrafficShift applyTo(TrafficShift shift, CliInvocationContext session) {
+        return shift.withReason(reason).withOwner(owner(session)).withExpiresAfter(expires);
+    }
+
+    private String owner(CliInvocationContext session) {
+        return owner != null ? owner : session.userName();
     }
 }

@@ -1,9 +1,9 @@
 package io.serviceregistry.cli.command.option;
 
-import io.serviceregistry.client.InstanceKey;
-import io.serviceregistry.client.OverrideScope;
+import io.serviceregistry.client.InstanceSelection;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Command-line arguments that select the scope of a status override within a namespace: {@code SERVICE ID}, {@code --service SERVICE} or
- * {@code --zone ZONE}. Omitting the id never selects the whole service.
+ * Command-line arguments that select the scope of a status override. An omitted id or an empty value, such as an unset shell
+ * variable, never widens the scope.
  */
 public final class OverrideScopeArguments {
     @Spec(Spec.Target.MIXEE)
@@ -23,7 +23,7 @@ public final class OverrideScopeArguments {
             index = "0",
             arity = "0..1",
             paramLabel = "SERVICE",
-            description = "Service name, to select a single instance.")
+            description = "Service name, with ID, --selector, --host or --zone.")
     private @Nullable String instanceService;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "Id of the instance.")
@@ -32,28 +32,61 @@ public final class OverrideScopeArguments {
     @Option(names = "--service", paramLabel = "SERVICE", description = "Select all instances of this service.")
     private @Nullable String service;
 
-    @Option(
-            names = "--zone",
-            paramLabel = "ZONE",
-            description = "Select all instances in this zone, across all services of the namespace.")
+    @Option(names = "--zone", paramLabel = "ZONE", description = "Select the instances in this zone.")
     private @Nullable String zone;
+
+    @Option(
+            names = "--host",
+            paramLabel = "ADDRESS",
+            description = "Select the instances with this IP address or host name in an endpoint.")
+    private @Nullable String host;
+
+    @Option(
+            names = {"-l", "--selector"},
+            paramLabel = "SELECTOR",
+            description = "Select the instances that match this selector, such as 'version=2'.")
+    private @Nullable String selector;
+
+    @Option(
+            names = {"-A", "--all-namespaces"},
+            description = "Select instances in all namespaces.")
+    private boolean allNamespaces;
 
     @Mixin
     private NamespaceOption namespace = new NamespaceOption();
 
-    public OverrideScope scope() {
-        int given = (instanceService == null ? 0 : 1) + (service == null ? 0 : 1) + (zone == null ? 0 : 1);
-        if (given != 1 || (instanceService != null && id == null)) {
-            throw new ParameterException(
-                    Objects.requireNonNull(command).commandLine(),
-                    "specify exactly one of SERVICE ID, --service SERVICE and --zone ZONE");
+    public InstanceSelection selection() {
+        boolean narrowed = zone != null || host != null || selector != null;
+        boolean valid =
+                instanceService == null ? service != null || narrowed : service == null && (id == null) == narrowed;
+        if (!valid) {
+            throw invalid("specify SERVICE ID, or at least one of --service, --zone, --host and --selector");
         }
-        if (service != null) {
-            return OverrideScope.service(namespace.value(), service);
+        String name = given("the service", service != null ? service : instanceService);
+        if (allNamespaces && (!name.isEmpty() || commandLine().getParseResult().hasMatchedOption("--namespace"))) {
+            throw invalid("--all-namespaces cannot be combined with a namespace or a service");
         }
-        return zone != null
-                ? OverrideScope.zone(namespace.value(), zone)
-                : OverrideScope.instance(new InstanceKey(
-                        namespace.value(), Objects.requireNonNull(instanceService), Objects.requireNonNull(id)));
+        return new InstanceSelection(
+                allNamespaces ? InstanceSelection.ALL_NAMESPACES : namespace.value(),
+                name,
+                given("ID", id),
+                given("--zone", zone),
+                given("--host", host),
+                given("--selector", selector));
+    }
+
+    private String given(String label, @Nullable String value) {
+        if (value != null && value.isBlank()) {
+            throw invalid(label + " is empty");
+        }
+        return value == null ? "" : value;
+    }
+
+    private ParameterException invalid(String message) {
+        return new ParameterException(commandLine(), message);
+    }
+
+    private CommandLine commandLine() {
+        return Objects.requireNonNull(command).commandLine();
     }
 }

@@ -3,6 +3,8 @@ package io.serviceregistry.cli.output.json;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.DrainPage;
+import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.StatusOverride;
 import java.util.List;
@@ -13,14 +15,18 @@ public final class StatusOverrideJson {
     private StatusOverrideJson() {}
 
     /** Returns the output of {@code override list}. */
-    public static ObjectNode of(AnswerHeader header, List<StatusOverride> overrides) {
+    public static ObjectNode of(AnswerHeader header, List<DrainPage.Entry> overrides) {
         ObjectNode json = WriteResultJson.empty();
         json.put("revision", header.revision());
         json.put("log_index", header.logIndex());
         json.put("node", header.nodeId());
         json.put("registry_time_millis", header.registryTimeMillis());
         ArrayNode list = json.putArray("overrides");
-        overrides.forEach(override -> list.add(of(override)));
+        overrides.forEach(override -> {
+            ObjectNode entry = common(override);
+            override.exceptServices().forEach(entry.putArray("except_services")::add);
+            list.add(entry);
+        });
         return json;
     }
 
@@ -28,8 +34,18 @@ public final class StatusOverrideJson {
         if (override == null) {
             return null;
         }
+        return common(new DrainPage.Entry(
+                InstanceSelection.of(override.scope()),
+                override.status(),
+                override.reason(),
+                override.owner(),
+                override.expiresAtMillis(),
+                List.of()));
+    }
+
+    private static ObjectNode common(DrainPage.Entry override) {
         ObjectNode json = WriteResultJson.empty();
-        json.set("scope", scope(override.scope()));
+        json.set("scope", scope(override.selection()));
         json.put("status", override.status().name());
         json.put("reason", override.reason());
         json.put("owner", override.owner());
@@ -38,8 +54,17 @@ public final class StatusOverrideJson {
     }
 
     /** Returns the JSON object for the scope of an override: its kind, and the names that identify it. */
-    static ObjectNode scope(OverrideScope scope) {
+    static ObjectNode scope(InstanceSelection selection) {
         ObjectNode json = WriteResultJson.empty();
+        OverrideScope scope = selection.findScope().orElse(null);
+        if (scope == null) {
+            return json.put("kind", "GROUP")
+                    .put("namespace", selection.namespace())
+                    .put("service", selection.service())
+                    .put("zone", selection.zone())
+                    .put("host", selection.host())
+                    .put("selector", selection.selector());
+        }
         if (scope instanceof OverrideScope.OfService on) {
             return json.put("kind", "SERVICE").put("namespace", on.namespace()).put("service", on.service());
         }

@@ -3,8 +3,8 @@ package io.serviceregistry.cli.output.json;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.InstanceSpec;
-import io.serviceregistry.client.OverrideScope;
 import java.time.Duration;
 
 /** Builds the JSON output of commands that modify the registry. */
@@ -28,7 +28,7 @@ public final class WriteResultJson {
     }
 
     /** Returns an object that identifies the modified instance, service or zone. The caller adds the result fields. */
-    public static ObjectNode of(OverrideScope scope) {
+    public static ObjectNode of(InstanceSelection scope) {
         ObjectNode json = StatusOverrideJson.scope(scope);
         json.remove("kind"); // implied by the remaining keys
         return json;

@@ -1,25 +1,31 @@
 package io.serviceregistry.cli.output.text;
 
 import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.TextTable.Cell;
+import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.Drain;
+import io.serviceregistry.client.DrainPage;
 import io.serviceregistry.client.OverrideAnswer;
-import io.serviceregistry.client.OverrideRequest;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.StatusOverride;
+import io.serviceregistry.client.TrafficShiftPage;
 import io.serviceregistry.client.WeightOverride;
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Formats status and weight overrides as human-readable text. */
 public final class StatusOverrideFormatter {
     private StatusOverrideFormatter() {}
 
-    public static TextTable table(List<StatusOverride> overrides, long registryTimeMillis) {
+    public static TextTable table(List<DrainPage.Entry> overrides, long registryTimeMillis) {
         TextTable table = new TextTable("SCOPE", "STATUS", "OWNER", "ENDS", "REASON");
-        for (StatusOverride override : overrides) {
+        for (DrainPage.Entry override : overrides) {
             table.row(
-                    override.scope().toString(),
+                    override.selection() + except(override.exceptServices()),
                     new Cell(override.status().name(), InstanceFormatter.tone(override.status())),
                     InstanceFormatter.orDash(override.owner()),
                     expiresIn(override.expiresAtMillis(), registryTimeMillis),
@@ -28,12 +34,16 @@ public final class StatusOverrideFormatter {
         return table;
     }
 
-    public static TextTable weightTable(List<WeightOverride> overrides, long registryTimeMillis) {
-        TextTable table = new TextTable("SCOPE", "WEIGHT", "OWNER", "ENDS", "REASON");
-        for (WeightOverride override : overrides) {
+    public static TextTable weightTable(List<TrafficShiftPage.Entry> overrides, long registryTimeMillis) {
+        TextTable table = new TextTable("SCOPE", "WEIGHT", "SHARE", "OWNER", "ENDS", "REASON");
+        for (TrafficShiftPage.Entry entry : overrides) {
+            WeightOverride override = entry.override();
             table.row(
                     override.scope().toString(),
-                    override.weight(),
+                    override.weight() == 0 ? "-" : Integer.toString(override.weight()),
+                    entry.sharePercent().isPresent()
+                            ? percent(entry.sharePercent().getAsDouble())
+                            : "-",
                     InstanceFormatter.orDash(override.owner()),
                     expiresIn(override.expiresAtMillis(), registryTimeMillis),
                     InstanceFormatter.orDash(override.reason()));
@@ -42,13 +52,38 @@ public final class StatusOverrideFormatter {
     }
 
     /** Returns the message that confirms an override. It warns if the scope has no instances, which usually indicates a typo. */
-    public static String set(OverrideRequest request, OverrideAnswer response) {
-        String message = "Override of " + request.scope() + ": " + request.status()
-                + (request.expiresAfter() == null ? "" : " for " + HumanDuration.format(request.expiresAfter()))
-                + ", revision " + response.header().revision();
-        return response.registered().orElse(1) == 0
-                ? message + "\nNo instance matches yet: the override applies to instances that register later."
-                : message;
+    public static List<String> set(Drain drain, Duration lifetime, OverrideAnswer response, boolean dryRun) {
+        List<String> lines = new ArrayList<>();
+        lines.add(TerminalEscaper.escape("Override of " + drain.selection() + except(drain.exceptServices()) + ": "
+                + drain.status() + (lifetime.isZero() ? "" : " for " + HumanDuration.format(lifetime))
+                + outcome(response.header(), response.registered().orElse(0), dryRun)));
+        if (drain.expiresAfter() == null && !lifetime.isZero()) {
+            lines.add(
+                    "The override of a host ends by default, because another machine may get its address. --for sets the time.");
+        }
+        if (response.registered().orElse(1) == 0) {
+            lines.add("No instance matches yet: the override applies to instances that register later.");
+        }
+        return lines;
+    }
+
+    /** Returns the end of the message that confirms a write or a dry run. */
+    public static String outcome(AnswerHeader header, long registered, boolean dryRun) {
+        return dryRun
+                ? " would apply to " + registered + (registered == 1 ? " instance" : " instances") + " (dry run)"
+                : ", revision " + header.revision();
+    }
+
+    /** Formats a percentage with up to two decimals. */
+    public static String percent(double percent) {
+        return BigDecimal.valueOf(Math.round(percent * 100), 2)
+                        .stripTrailingZeros()
+                        .toPlainString()
+                + '%';
+    }
+
+    private static String except(List<String> services) {
+        return services.isEmpty() ? "" : " except " + String.join(", ", services);
     }
 
     /** Returns a one-line description of the override that applies to an instance. */
@@ -69,7 +104,7 @@ public final class StatusOverrideFormatter {
         return text.toString();
     }
 
-    static String expiresIn(long expiresAtMillis, long registryTimeMillis) {
+    public static String expiresIn(long expiresAtMillis, long registryTimeMillis) {
         if (expiresAtMillis == 0) {
             return "-";
         }

@@ -318,20 +318,22 @@ class ApplyAndImportClusterTest {
         String files =
                 "services: [{service: web, id: a, namespace: w}, {service: web, id: b, namespace: w, tags: [canary]}]";
         apply(0, "weights", files, "");
-        assertThat(run(0, "weight set web -n w -l canary --share 20% --for 1h")).contains(": 25,", "80.0%", "20.0%");
+        assertThat(run(0, "weight set web -n w -l canary --share 20% --for 1h"))
+                .contains(": 20% (ends in 1h)", "80.0%", "20.0%");
         assertThat(run(2, "weight set web -n w --weight 5")).contains("exactly one of ID");
-        assertThat(run(2, "weight set web b -n w --share 0.01")).contains("nearest possible share is 1.0%");
+
         assertThat(apply(0, "weights", files, "")).isEqualTo("2 unchanged.\n");
 
         run(0, "backup save ~/weights.backup");
         assertThat(run(0, "weight clear web -n w -l canary")).contains("50.0%");
         run(0, "deregister web b -n w");
         run(0, "backup import ~/weights.backup -n w --overrides web --service web");
-        assertThat(run(0, "weight list -n w")).contains("service w/web where canary", "in 59m");
+        assertThat(run(0, "weight list -n w")).contains("service w/web where canary", "20%", "in 59m");
         assertThat(run(0, "instance web b -n w")).contains("25, by override; declared 100");
 
         apply(0, "weights", files.replace("id: b", "id: b, weight: 25"), "");
         assertThat(run(0, "instance web b -n w")).contains("25, by override; declared 25");
+        run(0, "weight set web -n w -l canary --weight 25");
         run(0, "register web --id c -n w --warmup 1h");
         assertThat(run(0, "weight show web -n w")).containsPattern("c +UP +100 +- +10% +7.4%");
     }

@@ -19,6 +19,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 
 /** One real node with TLS, access control and keys, and the means to run commands against it. In a command, ~ stands for its folder. */
 final class SharedSecureNode implements AutoCloseable {
@@ -132,6 +134,11 @@ final class SharedSecureNode implements AutoCloseable {
     }
 
     RecordingTerminal execute(int exitCode, String line) {
+        return execute(exitCode, line, null);
+    }
+
+    /** Runs a command at a terminal, unless {@code typed} is null. */
+    RecordingTerminal execute(int exitCode, String line, @Nullable String typed) {
         RecordingTerminal printed = new RecordingTerminal();
         Map<String, String> environment = Map.of(
                 "REGISTRY_ADDRESSES",
@@ -145,6 +152,9 @@ final class SharedSecureNode implements AutoCloseable {
                 .toArray(String[]::new);
         ProcessContext context =
                 new ProcessContext(environment, null, "registryctl", folder, printed.terminal(), new SystemCliClock());
+        if (typed != null) {
+            context.terminal().acceptAnswersFrom(new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)));
+        }
         assertThat(RegistryCtl.commandLine(context, arguments).execute(arguments))
                 .as(() -> line + '\n' + printed.out() + printed.err())
                 .isEqualTo(exitCode);

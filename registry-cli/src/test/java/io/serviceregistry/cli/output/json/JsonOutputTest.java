@@ -17,6 +17,7 @@ import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.NamespaceSummary;
@@ -68,7 +69,7 @@ class JsonOutputTest {
         assertThat(StatusOverrideJson.of(zone)).hasToString("""
                 {"scope":{"kind":"ZONE","namespace":"default","zone":"a"},\
                 "status":"DOWN","reason":"power","owner":"bob","expires_at_millis":9}""");
-        assertThat(WriteResultJson.of(zone.scope())).hasToString("""
+        assertThat(WriteResultJson.of(InstanceSelection.of(zone.scope()))).hasToString("""
                 {"namespace":"default","zone":"a"}""");
     }
 

@@ -9,17 +9,20 @@ import io.serviceregistry.cli.cluster.MemberDescriptor;
 import io.serviceregistry.cli.cluster.MemberStatusReport;
 import io.serviceregistry.cli.output.ColorMode;
 import io.serviceregistry.cli.testkit.ResponseFixtures;
+import io.serviceregistry.client.Drain;
+import io.serviceregistry.client.DrainPage;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.EmptyReason;
+import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.NamespaceSummary;
 import io.serviceregistry.client.NodeRole;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.OverrideAnswer;
-import io.serviceregistry.client.OverrideRequest;
 import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.StateAgreement;
 import io.serviceregistry.client.StatusOverride;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -59,9 +62,11 @@ class TextOutputTest {
         StatusOverride zone =
                 new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DOWN, "power", "bob", 0);
         assertThat(StatusOverrideFormatter.line(zone)).isEqualTo("DOWN by zone default/a: power (bob)");
-        StatusOverride service = new StatusOverride(
-                OverrideScope.service("default", "payments"), EffectiveStatus.DRAINING, "", "", 180_000);
-        assertThat(StatusOverrideFormatter.table(List.of(service, zone), 120_000)
+        var all = InstanceSelection.in("default");
+        var service =
+                new DrainPage.Entry(all.withService("payments"), EffectiveStatus.DRAINING, "", "", 180_000, List.of());
+        var listedZone = new DrainPage.Entry(all.withZone("a"), EffectiveStatus.DOWN, "power", "bob", 0, List.of());
+        assertThat(StatusOverrideFormatter.table(List.of(service, listedZone), 120_000)
                         .lines(ColorMode.PLAIN))
                 .containsExactly(
                         "SCOPE                     STATUS    OWNER  ENDS   REASON",
@@ -71,15 +76,20 @@ class TextOutputTest {
 
     @Test
     void warnsIfAnOverrideMatchesNoInstance() {
-        OverrideRequest request =
-                new OverrideRequest(OverrideScope.service("default", "paymets"), EffectiveStatus.DOWN, "", "", null);
+        Drain request =
+                Drain.of(InstanceSelection.in("default").withService("paymets")).withStatus(EffectiveStatus.DOWN);
         assertThat(StatusOverrideFormatter.set(
-                        request, new OverrideAnswer(ResponseFixtures.header(), OptionalLong.of(0))))
-                .isEqualTo("Override of service default/paymets: DOWN, revision 9\n"
-                        + "No instance matches yet: the override applies to instances that register later.");
+                        request,
+                        Duration.ZERO,
+                        new OverrideAnswer(ResponseFixtures.header(), OptionalLong.of(0)),
+                        false))
+                .containsExactly(
+                        "Override of service default/paymets: DOWN, revision 9",
+                        "No instance matches yet: the override applies to instances that register later.");
         for (OptionalLong registered : List.of(OptionalLong.of(3), OptionalLong.empty())) {
-            assertThat(StatusOverrideFormatter.set(request, new OverrideAnswer(ResponseFixtures.header(), registered)))
-                    .isEqualTo("Override of service default/paymets: DOWN, revision 9");
+            assertThat(StatusOverrideFormatter.set(
+                            request, Duration.ZERO, new OverrideAnswer(ResponseFixtures.header(), registered), false))
+                    .containsExactly("Override of service default/paymets: DOWN, revision 9");
         }
     }
 

@@ -1,0 +1,119 @@
+package io.serviceregistry.cli.command.apply;
+
+import static io.serviceregistry.cli.agent.TestProcesses.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.client.Drain;
+import io.serviceregistry.client.InstanceSelection;
+import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.client.TrafficShift;
+import io.serviceregistry.client.WeightScope;
+import io.serviceregistry.node.testkit.Shared;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Drains instances and shifts traffic on a real node, and imports the overrides from a backup. */
+class DrainAndShareClusterTest {
+    private final SharedSecureNode node;
+
+    DrainAndShareClusterTest(@Shared SharedSecureNode node) {
+        this.node = node;
+    }
+
+    @Test
+    void aDrainThatEmptiesAServiceAsksAPersonAndWarnsAScript() {
+        register("d1", "web", "a", "x");
+        register("d1", "web", "b", "y");
+        register("d1", "ledger", "a", "x");
+        register("d2", "web", "a", "x");
+        assertThat(serving("d1", "ledger")).containsExactly("a");
+        String drain = "drain -n d1 --zone x";
+
+        assertThat(node.run(0, drain + " --dry-run"))
+                .containsPattern("d1/ledger +1 +0 +.*ana")
+                .contains("d2 (1)")
+                .doesNotContain("d1/web");
+        assertThat(node.run(1, drain + " --if-available")).contains("nothing was changed");
+        assertThat(node.execute(1, drain, "\n").err()).contains("Continue?");
+        node.execute(0, drain + " --except ledger", "");
+        assertThat(serving("d1", "ledger")).containsExactly("a");
+        assertThat(serving("d1", "web")).containsExactly("b");
+
+        node.execute(0, drain, " Yes\r\n");
+        assertThat(serving("d1", "ledger")).isEmpty();
+        node.run(0, "un" + drain);
+        assertThat(node.execute(0, drain).err()).contains("no healthy instance in d1/ledger");
+        assertThat(serving("d1", "ledger")).isEmpty();
+    }
+
+    @Test
+    void concurrentConditionalDrainsLeaveExactlyOneInstance() {
+        List<String> ids = List.of("a", "b", "c", "d", "e", "f");
+        ids.forEach(id -> register("d3", "web", id, ""));
+
+        List<CompletableFuture<Boolean>> drains = ids.stream()
+                .map(id -> node.client
+                        .async()
+                        .drain(Drain.of(InstanceSelection.in("d3").withHost(id + ".d3")))
+                        .handle((effect, failure) -> failure == null))
+                .toList();
+
+        assertThat(drains).map(CompletableFuture::join).containsOnlyOnce(false);
+        assertThat(serving("d3", "web")).hasSize(1);
+    }
+
+    @Test
+    void aHostIsDrainedInAllNamespacesForALimitedTime() {
+        assertThat(node.run(0, "drain -A --host A.d4 --except d4/db")).contains("for 4h", "another machine");
+        register("d4", "web", "a", "");
+        register("d4", "db", "a", "");
+        assertThat(serving("d4", "web")).isEmpty();
+        node.run(0, "backup save ~/host.backup");
+        node.run(0, "undrain -A --host a.d4");
+        assertThat(serving("d4", "web")).containsExactly("a");
+
+        node.run(0, "backup import ~/host.backup -n * --overrides host:a.d4");
+        assertThat(node.run(0, "override list -n d4")).contains("all namespaces on host a.d4 except d4/db", "in 3h");
+        assertThat(serving("d4", "db")).containsExactly("a");
+        node.run(0, "undrain -A --host a.d4");
+    }
+
+    @Test
+    void aShareFollowsTheScalingAndAnEditKeepsItsReasonAndExpiry() {
+        register("d5", "web", "old", "1");
+        register("d5", "web", "new", "2");
+        String set = "weight set web -n d5 -l zone=2 --share ";
+        node.run(0, set + "20 --for 2h --reason release");
+        register("d5", "web", "old2", "1");
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(node.run(0, "weight show web -n d5")).containsPattern("new .* 20.0%"));
+
+        node.run(0, set + "100");
+        assertThat(serving("d5", "web")).containsExactly("new");
+        node.run(0, set + "0 --if-available");
+        assertThat(serving("d5", "web")).containsExactly("old", "old2");
+        assertThat(node.run(0, "weight list -n d5")).contains(" 0%", "in 1h", "release");
+        assertThatThrownBy(() -> node.client.shiftTraffic(
+                        TrafficShift.toShare(WeightScope.service("d5", "web").withSelector("zone=1"), 0)))
+                .hasMessageContaining("without a healthy instance");
+
+        assertThat(node.run(0, set + "50 --for never")).contains("50.0%").doesNotContain("ends");
+    }
+
+    private void register(String namespace, String service, String id, String zone) {
+        node.run(
+                0,
+                "register %s -n %s --id %s --ttl 1h --endpoint http://%3$s.%2$s".formatted(service, namespace, id)
+                        + (zone.isEmpty() ? "" : " --zone " + zone));
+    }
+
+    private List<String> serving(String namespace, String service) {
+        return node.client
+                .allInstances(ServiceQuery.of(service).inNamespace(namespace))
+                .map(instance -> instance.key().instanceId())
+                .toList();
+    }
+}
