@@ -15,8 +15,10 @@ public final class ConsumerHeader {
     public static final String NONE = "none";
 
     /** The gRPC and HTTP header in which a client names the service that it belongs to. */
+    public static final String REPORTED_SERVICE_NAME = "registry-reported-service";
+
     public static final Metadata.Key<String> REPORTED_SERVICE =
-            Metadata.Key.of("registry-reported-service", Metadata.ASCII_STRING_MARSHALLER);
+            Metadata.Key.of(REPORTED_SERVICE_NAME, Metadata.ASCII_STRING_MARSHALLER);
 
     private static final Pattern SERVICE_NAME = Pattern.compile("[A-Za-z0-9._-]{1,255}");
 
