@@ -29,11 +29,20 @@ final class FieldValueParser {
             case BOOL -> bool(path, text);
             case UINT64 -> number(path, text, UINT64).longValue();
             case UINT32 -> number(path, text, UINT32).intValue();
+            case DOUBLE -> decimal(path, text);
             case ENUM -> enumValue(field.getEnumType(), path, text);
             default ->
                 throw new IllegalStateException(field.getFullName() + ": " + field.getType() + " (expected: "
                         + "a type that the public schema has)");
         };
+    }
+
+    /** Accepts only decimal notation. {@link Double#parseDouble} also accepts texts such as "NaN" and "5d". */
+    private static double decimal(String path, String text) {
+        if (!text.matches("-?[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]{1,2})?")) {
+            throw new FieldValidationException(path, text, "a number, such as 2.5");
+        }
+        return Double.parseDouble(text);
     }
 
     /** Rejects text with an unpaired surrogate, which JSON can express but UTF-8 encoding would corrupt. */

@@ -92,6 +92,7 @@ final class OpenApiSchemas {
         return switch (field.getJavaType()) {
             case BYTE_STRING -> type("string").put("contentEncoding", "base64");
             case BOOLEAN -> type("boolean");
+            case DOUBLE -> type("number").put("format", "double");
             case INT -> type("integer").put("minimum", 0).put("maximum", MAX_UINT32);
             case LONG -> type("string").put("format", "uint64").put("pattern", "^[0-9]+$");
             default -> type("string");

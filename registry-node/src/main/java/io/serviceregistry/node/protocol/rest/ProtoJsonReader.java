@@ -115,6 +115,7 @@ final class ProtoJsonReader {
             case BYTE_STRING -> "a string in Base64, or plain text in the field text";
             case BOOLEAN -> "true or false";
             case ENUM -> "one of " + FieldValueParser.shortNames(field.getEnumType());
+            case DOUBLE -> "a number";
             default -> "a whole number";
         };
     }

@@ -20,6 +20,7 @@ import io.serviceregistry.proto.v1.Kv;
 import io.serviceregistry.proto.v1.Locks;
 import io.serviceregistry.proto.v1.Quotas;
 import io.serviceregistry.proto.v1.Registration;
+import io.serviceregistry.proto.v1.Traffic;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -37,6 +38,7 @@ public final class RestRoutes implements HttpRoutes {
                     Access.getDescriptor(),
                     Incidents.getDescriptor(),
                     Quotas.getDescriptor(),
+                    Traffic.getDescriptor(),
                     Locks.getDescriptor(),
                     Kv.getDescriptor(),
                     Federation.getDescriptor())
