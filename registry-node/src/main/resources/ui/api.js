@@ -50,13 +50,6 @@ export function mirrorPath(cluster, namespace, service) {
   return `/v1/clusters/${segment(cluster)}/namespaces/${segment(namespace)}/services${service ? `/${segment(service)}/instances` : ''}`;
 }
 
-/** Returns the path of the status override of an instance, a service or a zone. */
-export function overridePath({instance, service, zone}) {
-  return instance ? `${instancePath(instance)}/override`
-      : service ? `${servicePath(service.namespace, service.service)}/override`
-      : `${namespacePath(zone.namespace)}/zones/${segment(zone.zone)}/override`;
-}
-
 /** Sends a request and returns the response. Throws ApiError unless the status is 2xx. */
 export async function send(origin, path, {method = 'GET', body, signal} = {}) {
   let response;

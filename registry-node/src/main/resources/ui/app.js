@@ -4,9 +4,8 @@ import {refresh, startPolling} from './polling.js';
 import {parseRoute} from './route.js';
 import {startSignIn} from './sign-in.js';
 import {changed, onChange, resetPage, state} from './state.js';
-import {isSigningIn} from './view/access.js';
 import {openDialogFromUrl, syncDialog} from './view/dialog.js';
-import {shell} from './view/shell.js';
+import {shell, showsPage} from './view/shell.js';
 import {watchRoute} from './watch.js';
 
 const app = document.getElementById('app');
@@ -14,7 +13,7 @@ let focusPending = false;
 
 onChange(() => {
   render(shell(), app);
-  syncDialog(!isSigningIn());
+  syncDialog(showsPage());
   if (focusPending) {
     focusPending = false;
     (document.querySelector('#main .query input') ?? document.querySelector('#main h1'))?.focus();

@@ -83,7 +83,8 @@ export class Catalog {
   }
 }
 
-function count(instances) {
+/** Returns the instance and check counts of any instances. */
+export function count(instances) {
   const counts = {total: 0, healthy: 0, statuses: {}, warning_checks: 0, critical_checks: 0, held: false, held_instances: 0, overridden: 0,
     revision: 0, modified_at_millis: 0, reason: ''};
   for (const instance of instances) {

@@ -46,6 +46,12 @@ export function number(value) {
   return Number(value).toLocaleString('en-US');
 }
 
+/** Formats a percentage with one decimal, or with two if it could otherwise be mistaken for none or all. */
+export function percent(value) {
+  const margin = Math.min(value, 100 - value);
+  return `${value.toFixed(margin > 0.001 && margin < 1 ? 2 : 1)}%`;
+}
+
 /** Returns a date whose UTC fields are those of the displayed time zone. */
 function shifted(date) {
   return new Date(date.getTime() - (state.localTime ? date.getTimezoneOffset() * 60_000 : 0));

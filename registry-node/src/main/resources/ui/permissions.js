@@ -28,6 +28,11 @@ export function mayDiscover() {
   return !isEnforced() || rulesWith('DISCOVER').length > 0;
 }
 
+/** Returns true if the user may operate at least one service in any namespace. */
+export function mayOperate() {
+  return !isEnforced() || rulesWith('OPERATE').length > 0;
+}
+
 /** Returns the service patterns on which the user has a verb in a namespace, or null if the verb is unrestricted. */
 export function allowedServices(verb, namespace = state.route.namespace) {
   if (!isEnforced()) {

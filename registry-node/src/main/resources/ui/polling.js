@@ -1,8 +1,9 @@
 // Polls the data that the watch does not deliver. A page polls only what it shows, and a hidden tab polls nothing.
 import {get, instancePath, mirrorPath, namespacePath, servicePath} from './api.js';
+import {MAX_SERVICES, loadConsumerNames} from './consumer-names.js';
 import {parseDateTime} from './format.js';
 import {loadHistory} from './history.js';
-import {isAdmin, mayDiscover, mayReadHistory, missingPermission} from './permissions.js';
+import {isAdmin, mayDiscover, mayOperate, mayReadHistory, missingPermission} from './permissions.js';
 import {recordAge, votersMissing} from './quorum.js';
 import {LOSSES_LEVEL, PAGE_ROWS, changed, featureLevel, homeOf, resource, state, syncClock} from './state.js';
 import {decodeValue} from './values.js';
@@ -32,7 +33,7 @@ export function startPolling() {
   repeat(() => state.authError === null && loadHistory(), () => TICK_MILLIS);
   poll('namespaces', 10_000, () => mayDiscover() && '/v1/namespaces?page_size=1000&read.consistency=local');
   poll('metrics', 10_000, route => showsCluster(route) && '/v1/ui/metrics');
-  poll('unhealthy', 3_000, ({page}) => page === 'overview' && catalogQuery('unhealthy', {}));
+  poll('unhealthy', 3_000, ({page}) => page === 'overview' && catalogQuery('unhealthy', {others: true}));
   poll('overview', 3_000, ({page}) => page === 'overview' && catalogQuery('overview', {}));
   poll('removals', 3_000, removalsPath);
   poll('losses', 3_000, lossesPath);
@@ -42,8 +43,8 @@ export function startPolling() {
   poll('hosts', 3_000, ({page}) => page === 'hosts' && catalogQuery('hosts', {q: state.filter.text.trim(), unhealthy: state.filter.unhealthy}));
   poll('search', 3_000, searchPath);
   poll('changeHistory', 3_000, changeHistoryPath);
-  poll('overrides', 2_000, ({page, namespace}) => page === 'overrides' && !missingPermission('OPERATE')
-      && `/v1/overrides?${new URLSearchParams({namespace, page_size: 1000, 'read.consistency': 'local'})}`);
+  poll('affected', 15_000, unavailableServices, keys => loadConsumerNames(JSON.parse(keys)));
+  poll('overrides', 3_000, overridesPath, path => loadAllPages(path, page => page.overrides.filter(each => state.route.page === 'overrides' || !each.instance)));
   poll('weights', 2_000, weightOverridesPath, path => loadAllPages(path, page => page.overrides));
   poll('locks', 2_000, ({page}) => page === 'locks' && !missingPermission('LOCK') && lockListPath(page));
   poll('sessions', 2_000, ({page}) => page === 'sessions' && !missingPermission('LOCK') && lockListPath(page));
@@ -124,9 +125,20 @@ function consumerHostsPath() {
   return addresses.length > 0 && catalogQuery('hosts', {names: addresses.sort().join(' ')});
 }
 
+/** Returns the keys of the first unavailable services as JSON, which takes the place of a request path. */
+function unavailableServices() {
+  const services = resource('overview').value?.unavailable.services.slice(0, MAX_SERVICES) ?? [];
+  return services.length > 0 && JSON.stringify(services, ['namespace', 'service']);
+}
+
+function overridesPath({page, namespace}) {
+  const scope = page === 'overrides' ? !missingPermission('OPERATE') && {namespace} : ['overview', 'hosts', 'host'].includes(page) && mayOperate() && {};
+  return scope && `/v1/overrides?${new URLSearchParams({...scope, page_size: 1000, 'read.consistency': 'local'})}`;
+}
+
 /** Returns the request path for the weight overrides of the current namespace, or false if the page shows none. */
 export function weightOverridesPath({page, namespace, service}) {
-  return (page === 'overrides' || page === 'service') && !homeOf(namespace) && !missingPermission('OPERATE', service)
+  return (page === 'overrides' || service !== undefined) && !homeOf(namespace) && !missingPermission('OPERATE', service)
       && `/v1/weight-overrides?${new URLSearchParams({namespace, page_size: 1000, 'read.consistency': 'local'})}`;
 }
 

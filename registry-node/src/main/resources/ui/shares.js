@@ -10,12 +10,12 @@ export function warmupPercent({warmup}) {
   return 10 * Math.min(10, 1 + Math.floor(9 * progress));
 }
 
-/** Returns the formatted shares by instance id. Instances that get no calls are omitted. */
+/** Returns the shares in percent by instance id. Instances that get no calls are omitted. */
 export function sharesOf(instances) {
   const healthy = instances.filter(each => each.healthy);
   const live = healthy.filter(each => !each.held);
   const weights = (live.length * MAX_LOAD_FACTOR >= healthy.length ? live : healthy)
       .map(each => [each.spec.key.instance_id, each.spec.weight * warmupPercent(each)]);
   const total = weights.reduce((sum, [, weight]) => sum + weight, 0);
-  return new Map(weights.map(([id, weight]) => [id, `${(100 * weight / total).toFixed(1)}%`]));
+  return new Map(weights.map(([id, weight]) => [id, 100 * weight / total]));
 }

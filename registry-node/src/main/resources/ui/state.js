@@ -4,9 +4,11 @@
 export const PAGE_ROWS = 200;
 /** The feature level from which the history records zones, addresses and losses. */
 export const LOSSES_LEVEL = 11;
+/** The feature level that adds shares, and drains of hosts, selectors and all namespaces. */
+const TRAFFIC_LEVEL = 12;
 
 const EMPTY_FILTER = {text: '', unhealthy: false, expanded: [], status: '', service: '', instance: '', reason: '', within: '', zone: '', from: '', until: '',
-  historyPages: []};
+  groupBy: null, historyPages: []};
 
 export const state = {
   route: {page: 'overview', namespace: 'default', params: {}},
@@ -91,6 +93,11 @@ export function featureLevel() {
   return levels.length === 0 ? undefined : Math.max(...levels);
 }
 
+/** Returns the reason why the cluster has no shares and only simple drains, or '' if it has all of them. */
+export function trafficUnsupported() {
+  return featureLevel() < TRAFFIC_LEVEL ? `This needs feature level ${TRAFFIC_LEVEL}, but the cluster is at level ${featureLevel()}` : '';
+}
+
 /** Returns the current time by the wall clock of the connected node. */
 export function wallNow() {
   return Date.now() + state.wallOffsetMillis;
@@ -109,14 +116,14 @@ export function homeOf(namespace) {
 /** Clears the state that belongs to the previous page, and applies the filter in the URL of the current one. */
 export function resetPage() {
   const {service = '', instance = '', zone = '', q: text = ''} = state.route.params;
-  Object.assign(state, {filter: {...EMPTY_FILTER, service, instance, zone, text}, rows: PAGE_ROWS, dialog: null, signIn: null, newToken: null, history: null});
+  Object.assign(state, {filter: {...EMPTY_FILTER, service, instance, zone, text}, rows: PAGE_ROWS, dialog: null, signIn: null, newToken: null, history: null, toast: ''});
   state.resources = {namespaces: state.resources.namespaces, remotes: state.resources.remotes};
 }
 
 /** Clears all data that was loaded with the previous token. The members are kept, because failover needs their addresses. */
 export function resetCaller() {
   Object.assign(state, {caller: undefined, authError: null, signIn: null, catalog: null, history: null, resources: {}, newToken: null});
-  Object.assign(state, {membersError: '', historyError: '', toast: '', leases: {service: '', byId: new Map(), error: ''}});
+  Object.assign(state, {membersError: '', historyError: '', toast: '', owner: '', leases: {service: '', byId: new Map(), error: ''}});
   state.connection = {...state.connection, phase: 'connecting', error: ''};
 }
 

@@ -88,6 +88,12 @@ export function deniedNotice(verb, service) {
   return missing === '' ? null : el.p({class: 'notice info denied'}, `Access denied: ${missing}.`);
 }
 
+/** Says why the controls of a service are disabled, because a touch screen shows no tooltips. */
+export function readOnlyNote(service) {
+  const missing = missingPermission('OPERATE', service);
+  return missing && el.p({class: 'dim count'}, `Read-only: ${missing}.`);
+}
+
 /** Explains the permissions that the history and the consumers of the current service require. */
 export function historyDeniedNote(subject, service = state.route.service) {
   const {namespace} = state.route;

@@ -24,7 +24,7 @@ const STATUS_STYLES = {
   SYNCING: ['info', '◔', 'The mirror has never been synchronized, so it cannot be read.'],
 };
 
-const STATUSES = ['UP', 'WARN', 'STARTING', 'DRAINING', 'OUT_OF_SERVICE', 'DOWN', 'LAPSED'].map(each => `EFFECTIVE_STATUS_${each}`);
+const STATUSES = ['UP', 'WARN', 'STARTING', 'DRAINING', 'OUT_OF_SERVICE', 'DOWN', 'LAPSED', 'HELD'].map(each => `EFFECTIVE_STATUS_${each}`);
 
 /** Number of rows that a table shows until the user expands it, if it shares the page with others. */
 const COLLAPSED_ROWS = 8;
@@ -37,6 +37,21 @@ export function chip(value, count) {
 }
 
 export const statusChip = (value, count) => chip(status(value), count);
+
+/** Returns the status of an instance. Unlike the API, all pages distinguish HELD from LAPSED. */
+export function shownStatus({status: value, held}) {
+  return held && value === 'EFFECTIVE_STATUS_LAPSED' ? 'EFFECTIVE_STATUS_HELD' : value;
+}
+
+/** Returns the number of instances by `shownStatus`. */
+export function shownStatuses({statuses, held_instances: held = 0}) {
+  return {...statuses, EFFECTIVE_STATUS_LAPSED: (statuses.EFFECTIVE_STATUS_LAPSED ?? 0) - held, EFFECTIVE_STATUS_HELD: held};
+}
+
+/** Returns a button. If there is a reason why it is `denied`, it is disabled and has that tooltip. */
+export function actionButton(text, {label, denied}, onClick) {
+  return el.button({type: 'button', 'aria-label': label, disabled: Boolean(denied), title: denied || undefined, onClick}, text);
+}
 
 export function badge(text, tone = 'quiet', title) {
   return el.span({class: `badge ${tone}`, title}, text);
@@ -55,7 +70,7 @@ export function checkBadges({critical_checks: critical, warning_checks: warning}
 }
 
 /** Returns a horizontal bar that shows `value` as a fraction of `max`. */
-function meter(label, value, max, tone) {
+export function meter(label, value, max, tone) {
   return el.span({class: `bar ${tone}-text`, role: 'meter', 'aria-label': label, 'aria-valuemin': 0, 'aria-valuemax': max, 'aria-valuenow': Math.round(value)},
       el.span({style: {width: `${max === 0 ? 0 : Math.min(100, 100 * value / max)}%`}}));
 }
@@ -65,15 +80,15 @@ function meter(label, value, max, tone) {
  * statuses include the lost instances that were removed.
  */
 export function healthCells(counts) {
-  const {total, healthy, held_instances: held = 0, removed = 0} = counts;
-  const statuses = {...counts.statuses, EFFECTIVE_STATUS_LAPSED: (counts.statuses.EFFECTIVE_STATUS_LAPSED ?? 0) - held};
+  const {total, healthy, removed = 0} = counts;
+  const statuses = shownStatuses(counts);
   const tone = healthy === 0 ? 'bad' : statuses.EFFECTIVE_STATUS_UP === total + removed ? 'good' : 'warn';
   return [
     el.td({class: `number right ${healthy < Math.max(1, total + removed) ? `${tone}-text` : ''}`}, `${number(healthy)} / ${number(total)}`),
     el.td({class: 'minor'}, meter('healthy instances', healthy, total + removed, tone)),
     el.td(null,
         el.span({class: 'chips'}, STATUSES.filter(each => statuses[each]).map(each => statusChip(each, statuses[each])),
-            held > 0 && chip('HELD', held), removed > 0 && chip('REMOVED', removed)),
+            removed > 0 && chip('REMOVED', removed)),
         total === 0 && badge('no instances left', 'critical'),
         checkBadges({...counts, warning_checks: statuses.EFFECTIVE_STATUS_WARN ? 0 : counts.warning_checks})), // WARN already shows warnings
   ];
@@ -92,9 +107,9 @@ export function statusFilter(statuses) {
 }
 
 /** Formats a registry time relative to now. */
-export function ago(millis) {
+export function ago(millis, title = `Registry time ${millis} ms`) {
   const elapsed = registryNow() - Number(millis);
-  return el.span({title: `Registry time ${millis} ms`}, elapsed < 1_000 ? 'just now' : `${duration(elapsed)} ago`);
+  return el.span({title}, elapsed < 1_000 ? 'just now' : `${duration(elapsed)} ago`);
 }
 
 /** Formats a wall-clock time with its age. */
@@ -144,9 +159,13 @@ export function instanceLink({namespace, service, instance_id: id}) {
   return el.a({href: to('services', namespace, service, id), class: 'mono'}, id);
 }
 
-/** Returns a link to a service. It names the namespace unless that is the default one. */
-export function serviceLink({namespace, service}) {
-  return el.a({href: to('services', namespace, service)}, namespace === 'default' ? service : `${namespace}/${service}`);
+/** Returns the name of a service, with its namespace unless that is the default one. */
+export function serviceName({namespace, service}) {
+  return namespace === 'default' ? service : `${namespace}/${service}`;
+}
+
+export function serviceLink(key) {
+  return el.a({href: to('services', key.namespace, key.service)}, serviceName(key));
 }
 
 export function section(title, note, ...children) {
@@ -325,7 +344,7 @@ function headerCell(label, column, i) {
  */
 export function table(columns, rows, {label, pairs = false}) {
   const titles = columns.map(column => column.text ?? column);
-  rows.forEach(row => row.props.children.flat().filter(Boolean).forEach((cell, i) => {
+  rows.forEach(row => [row.props.children].flat(2).filter(Boolean).forEach((cell, i) => {
     cell.props['data-label'] = titles[i];
   }));
   return el.div({class: 'scroll'}, el.table({'aria-label': label, class: pairs ? 'pairs' : undefined},

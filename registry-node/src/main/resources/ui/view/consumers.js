@@ -2,14 +2,16 @@
 import {el} from '../dom.js';
 import {duration, enumName, number} from '../format.js';
 import {mayReadHistory} from '../permissions.js';
-import {toWith} from '../route.js';
+import {to, toWith} from '../route.js';
 import {resource} from '../state.js';
 import {historyDeniedNote} from './access.js';
 import {badge, collapsible, dash, section, withResource} from './components.js';
 import {servicesOnHost} from './hosts.js';
 import {moreResults} from './search.js';
 
-const COLUMNS = [{text: 'Caller', class: 'clip'}, 'Address', {text: 'Services at this address', class: 'clip'}, 'Protocol', 'Last use', 'Nodes'];
+const COLUMNS = ['Service', 'Caller', 'Address', 'Protocol', 'Last use', 'Nodes'];
+/** Maximum number of consumers that a summary names. */
+const MAX_NAMED = 5;
 const PROTOCOLS = {grpc: 'gRPC', rest: 'REST', sse: 'SSE', simple: 'simple HTTP', consul: 'Consul', eureka: 'Eureka', dns: 'DNS', xds: 'xDS', prometheus: 'Prometheus'};
 const NODE_PROBLEMS = {
   UNREACHABLE: 'did not respond',
@@ -21,6 +23,17 @@ export function consumersSection(service) {
   const {value} = resource('consumers');
   return section('Consumers', value ? `current watchers, and readers of the last ${duration(Number(value.retention_millis))}` : '',
       mayReadHistory(service) ? withResource('consumers', 'consumers', lists) : historyDeniedNote('consumers', service));
+}
+
+/** Summarizes the consumers of a service. `loaded` is the result of `loadConsumerNames`, or null while that runs. */
+export function consumerNames(loaded, {namespace, service}) {
+  const {names, incomplete} = loaded?.get(`${namespace}/${service}`) ?? {};
+  const link = text => el.a({href: to('services', namespace, service), target: '_blank'}, text);
+  if (names === undefined) {
+    return loaded === null ? 'loading…' : link('see the service');
+  }
+  return el.span(null, names.slice(0, MAX_NAMED).join(', ') || 'none known', names.length > MAX_NAMED && [' and ', link(`${names.length - MAX_NAMED} more`)],
+      incomplete && ' (the list is incomplete)');
 }
 
 function lists({consumers, nodes, retention_millis: retention, next_page_token: more}) {
@@ -46,12 +59,13 @@ function statusOf(node) {
   return enumName(node.status, 'CONSUMER_NODE_STATUS_');
 }
 
-function row({caller, address, protocol, cluster, open_watches: watches, idle_millis: idle, node_ids: nodes}) {
+function row({reported_service: reported, caller, address, protocol, cluster, open_watches: watches, idle_millis: idle, node_ids: nodes}) {
   const host = resource('consumerHosts').value?.hosts.find(each => each.host === address);
-  return el.tr({key: `${caller} ${address} ${protocol} ${cluster}`},
-      el.th({scope: 'row', class: 'clip', title: caller}, caller),
+  return el.tr({key: `${caller} ${address} ${protocol} ${cluster} ${reported}`},
+      el.th({scope: 'row', class: 'name'}, reported ? [reported, badge('self-reported', 'quiet', 'The client sent this name. The registry has not verified it.')]
+          : host ? [servicesOnHost(host), badge('same address', 'quiet', 'The client sent no name. These services have an endpoint at its address.')] : dash()),
+      el.td({class: 'name'}, caller),
       el.td(null, address ? el.a({href: toWith({host: address}, 'hosts'), class: 'mono'}, address) : dash()),
-      el.td({class: 'clip'}, host ? servicesOnHost(host) : dash()),
       el.td(null, PROTOCOLS[protocol] ?? protocol, cluster ? badge(`mirror of ${cluster}`) : null),
       el.td({class: 'number'}, watches > 0 ? badge(watches > 1 ? `watching (${number(watches)})` : 'watching', 'accent') : `${duration(Number(idle))} ago`),
       el.td({class: 'dim'}, nodes.join(', ')));

@@ -5,9 +5,10 @@ import {el} from '../dom.js';
 import {refresh} from '../polling.js';
 import {currentWith} from '../route.js';
 import {changed, originOf, state} from '../state.js';
+import {effectView, isEffectAccepted, needsConfirmation, updateEffect} from './effect.js';
 import {HOLD_FORMS} from './hold-forms.js';
 import {LOCK_FORMS} from './lock-forms.js';
-import {OVERRIDE_FORMS, toValues} from './override-forms.js';
+import {OVERRIDE_FORMS} from './override-forms.js';
 import {TOKEN_FORMS} from './token-forms.js';
 import {WEIGHT_FORMS} from './weight-forms.js';
 
@@ -15,8 +16,13 @@ import {WEIGHT_FORMS} from './weight-forms.js';
  * The forms by name. A form has the texts `title`, `text` and `action`, and the functions `subject`, `fields` (optional), `submit` and
  * `success`, which receive its values. All values are strings, so that they fit into a URL. A form that does not change the catalog also
  * has the function `revision`, which returns the revision to report from the response, or null.
+ *
+ * A form that moves traffic has a `dryRun`: its `request` converts the values, or returns null while they are incomplete, and its `send`
+ * returns the effect (see effect.js). `submit` is then also told whether the user has confirmed an outage, and `remedy` may offer a way around it.
  */
 const FORMS = {...OVERRIDE_FORMS, ...HOLD_FORMS, ...WEIGHT_FORMS, ...TOKEN_FORMS, ...LOCK_FORMS};
+
+const TOAST_MILLIS = 8_000;
 
 let lastId = 0;
 let shownId = 0;
@@ -27,20 +33,10 @@ export function openDialog(name, values) {
   changed();
 }
 
-/** Opens the override form for a scope, or with fields to select the scope if it is null. `existing` is the override to edit, if any. */
-export function openOverride(scope, existing) {
-  const initial = existing ? {status: existing.status, current: existing.status, reason: existing.reason, owner: existing.owner} : {};
-  openDialog('override', scope ? {...toValues(scope), ...initial} : {namespace: state.route.namespace, on: 'service', free: 'yes'});
-}
-
-export function openClearOverride(scope) {
-  openDialog('clear', toValues(scope));
-}
-
 /** Opens the dialog that the URL names, if any, and removes it from the URL so that a reload does not open it again. */
 export function openDialogFromUrl({dialog: name, ...values}) {
   if (Object.hasOwn(FORMS, name ?? '')) {
-    history.replaceState(null, '', currentWith({}));
+    history.replaceState(null, '', currentWith(state.route.host ? {host: state.route.host} : {}));
     openDialog(name, values);
   }
 }
@@ -63,17 +59,19 @@ function readForm(form) {
 }
 
 /** Returns the dialog element. It stays in the document while it is closed, so that the browser restores the focus. */
-export function dialogView() {
-  return el.dialog({id: 'dialog', 'aria-labelledby': 'dialog-title', onClose}, state.dialog === null ? null : formView(state.dialog));
+export function dialogView(mayShow) {
+  return el.dialog({id: 'dialog', 'aria-labelledby': 'dialog-title', onClose}, mayShow && state.dialog !== null ? formView(state.dialog) : null);
 }
 
 function formView(dialog) {
   const {form, values, error, busy} = dialog;
+  updateEffect(dialog);
   const subject = form.subject(values);
   return el.form({
     key: dialog.id,
     onInput: event => {
       Object.assign(values, readForm(event.currentTarget));
+      dialog.error = null;
       changed();
     },
     onSubmit: event => {
@@ -87,10 +85,12 @@ function formView(dialog) {
   el.p({class: 'dim'}, form.text),
   error ? null : unavailableNotice(dialog),
   form.fields?.(values),
+  effectView(dialog),
   error ? el.p({class: 'notice bad', role: 'alert'}, error.text, error.unreachable ? ['.', linkToOtherNode(dialog)] : null) : null,
   el.p({class: 'buttons'},
       el.button({type: 'button', onClick: close}, 'Cancel'),
-      el.button({type: 'submit', class: 'primary', disabled: busy}, busy ? 'Saving…' : form.action)));
+      el.button({type: 'submit', class: dialog.preview.confirmed ? 'primary danger' : 'primary', disabled: busy || needsConfirmation(dialog)},
+          busy ? 'Saving…' : form.action)));
 }
 
 /** Returns a notice if the node that served this page is known to be unreachable or not ready, and otherwise null. */
@@ -127,19 +127,34 @@ async function submit(dialog) {
   Object.assign(dialog, {error: null, busy: true});
   changed();
   try {
-    const response = await dialog.form.submit(values);
+    updateEffect(dialog);
+    if (!await isEffectAccepted(dialog) || state.dialog !== dialog) {
+      throw new ApiError('Nothing was changed. Review the current effect first.');
+    }
+    const response = await dialog.form.submit(values, dialog.preview.confirmed);
     state.writtenRevision = Number(response.header.revision);
     const revision = dialog.form.revision ? dialog.form.revision(response) : response.header.revision;
-    state.toast = `${dialog.form.success(values, response)}${revision === null ? '' : ` (revision ${revision})`}.`;
+    showBriefly(`${dialog.form.success(values, response)}${revision === null ? '' : ` (revision ${revision})`}.`);
     if (state.dialog === dialog) {
       state.dialog = null;
     }
     refresh();
   } catch (error) {
     Object.assign(dialog, {error: error instanceof ApiError ? error : new ApiError(String(error)), busy: false});
+    if (error.reason === 'LAST_HEALTHY_INSTANCE') {
+      dialog.preview = null;
+    }
     if (state.dialog !== dialog) {
       state.toast = `The change failed: ${dialog.error.text}`;
     }
   }
   changed();
+}
+
+function showBriefly(text) {
+  state.toast = text;
+  setTimeout(() => {
+    state.toast = state.toast === text ? '' : state.toast;
+    changed();
+  }, TOAST_MILLIS);
 }

@@ -3,7 +3,8 @@
 import {servicePath, write} from '../api.js';
 import {el} from '../dom.js';
 import {number, plural} from '../format.js';
-import {selectField} from './components.js';
+import {resource} from '../state.js';
+import {selectField, serviceName} from './components.js';
 
 const DURATIONS = [['1800000', '30 minutes'], ['3600000', '1 hour'], ['14400000', '4 hours'], ['86400000', '24 hours']];
 
@@ -23,7 +24,7 @@ export const HOLD_FORMS = {
     text: 'Lookups immediately stop returning the held instances. If their removal delay has passed, they are removed within seconds. '
         + 'Continue only if they have really stopped, and are not just cut off from the registry.',
     subject,
-    fields: skipped,
+    fields: values => [emptied(values), skipped(values)],
     action: 'End self-preservation',
     submit: values => writeEach(values, 'DELETE'),
     success: (values, {done}) => `Ended self-preservation of ${describe(done)}`,
@@ -37,6 +38,13 @@ function namesOf({services = ''}) {
 function subject(values) {
   const names = namesOf(values);
   return `${names.length > 1 ? `${plural(names.length, 'service')}: ` : ''}${names.join(', ')}`;
+}
+
+function emptied(values) {
+  const names = new Set(namesOf(values));
+  const holds = (resource('holds').value ?? []).filter(each => each.live_instances === 0 && names.has(`${each.namespace}/${each.service}`));
+  return holds.length > 0 && el.p({class: 'notice bad'},
+      el.b(null, `${plural(holds.length, 'service')} will have no instance left: `), holds.map(serviceName).join(', '));
 }
 
 function skipped({denied, mixed}) {

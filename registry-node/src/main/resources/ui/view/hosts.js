@@ -5,6 +5,8 @@ import {to, toWith} from '../route.js';
 import {resource, state} from '../state.js';
 import {acrossNamespaces} from './access.js';
 import {empty, filterField, healthCells, serviceLink, table, unhealthyCheckbox, withResource} from './components.js';
+import {wideDrainButton} from './drains.js';
+import {drainsSection} from './overrides.js';
 import {moreResults, searchResults} from './search.js';
 
 export function hostsPage() {
@@ -21,7 +23,7 @@ function list({hosts, more}) {
     return empty(state.filter.text || state.filter.unhealthy ? 'No hosts match the filter.' : 'No instance has an endpoint.');
   }
   return [
-    table([{text: 'Host', class: 'clip'}, {text: 'Healthy', class: 'right'}, '', 'Status', {text: 'Services', class: 'clip wide'}], hosts.map(row), {label: 'Hosts'}),
+    table(['Host', {text: 'Healthy', class: 'right'}, '', 'Status', {text: 'Services', class: 'clip wide'}, ''], hosts.map(row), {label: 'Hosts'}),
     moreResults(more, 'hosts'),
   ];
 }
@@ -29,9 +31,10 @@ function list({hosts, more}) {
 function row(counts) {
   const {host} = counts;
   return el.tr({key: host},
-      el.th({scope: 'row', class: 'clip', title: host}, el.a({href: toWith({host}, 'hosts', state.route.namespace), class: 'mono'}, host)),
+      el.th({scope: 'row', class: 'name'}, el.a({href: toWith({host}, 'hosts', state.route.namespace), class: 'mono'}, host)),
       healthCells(counts),
-      el.td({class: 'clip wide'}, servicesOnHost(counts)));
+      el.td({class: 'clip wide'}, servicesOnHost(counts)),
+      el.td({class: 'right actions'}, wideDrainButton({host})));
 }
 
 export function servicesOnHost({services, service_count: count}) {
@@ -43,6 +46,7 @@ export function hostPage() {
   const {host, namespace} = state.route;
   return el.section(null,
       el.nav({class: 'crumbs', 'aria-label': 'Breadcrumb'}, el.a({href: to('hosts', namespace)}, 'Hosts')),
-      el.header({class: 'page'}, el.h1({tabindex: -1, class: 'mono'}, host)),
-      acrossNamespaces(() => searchResults(empty('No instance has an endpoint on this host.'))));
+      el.header({class: 'page'}, el.h1({tabindex: -1, class: 'mono'}, host), el.span({class: 'end'}, wideDrainButton({host}))),
+      acrossNamespaces(() => searchResults(empty('No instance has an endpoint on this host.'))),
+      drainsSection(group => group.host === host));
 }

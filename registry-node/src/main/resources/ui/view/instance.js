@@ -1,12 +1,12 @@
 // The page of one instance: its status, lease, endpoints, health checks and metadata.
 import {el} from '../dom.js';
-import {duration, enumName, number, status} from '../format.js';
+import {duration, enumName, number} from '../format.js';
 import {to, toWith} from '../route.js';
-import {registryNow, state} from '../state.js';
-import {deniedNotice} from './access.js';
+import {state} from '../state.js';
+import {deniedNotice, readOnlyNote} from './access.js';
 import {historySection, removalSentence} from './change-history.js';
-import {ago, badge, chip, empty, endpointText, lastChange, leaseRemaining, selfPreservationBadge, statusChip, table} from './components.js';
-import {overrideButtons} from './service.js';
+import {ago, badge, chip, empty, endpointText, lastChange, leaseRemaining, selfPreservationBadge, shownStatus, statusChip, table} from './components.js';
+import {instanceButtons, overrideNotice} from './drains.js';
 import {weightButton} from './weights.js';
 
 export function instancePage() {
@@ -15,10 +15,11 @@ export function instancePage() {
   return el.section(null,
       el.nav({class: 'crumbs', 'aria-label': 'Breadcrumb'}, el.a({href: to('services', namespace)}, 'Services'), ' / ',
           el.span({class: 'dim'}, namespace), ' / ', el.a({href: to('services', namespace, service)}, service)),
-      el.header({class: 'page'}, el.h1({tabindex: -1, class: 'mono'}, instanceId), instance ? statusChip(instance.status) : null,
+      el.header({class: 'page'}, el.h1({tabindex: -1, class: 'mono'}, instanceId), instance ? statusChip(shownStatus(instance)) : null,
           instance?.held ? selfPreservationBadge() : null,
           instance ? el.span({class: 'actions end'},
-              el.a({class: 'button', href: toWith({service, instance: instanceId}, 'events', namespace)}, 'View events'), overrideButtons(instance)) : null),
+              el.a({class: 'button', href: toWith({service, instance: instanceId}, 'events', namespace)}, 'View events'), instanceButtons(instance)) : null),
+      readOnlyNote(service),
       instance ? details(instance) : deniedNotice('DISCOVER', service) ?? empty(state.catalog === null
           ? 'Loading the instance…'
           : `This instance is not registered.${removalSentence('It')}`),
@@ -28,7 +29,7 @@ export function instancePage() {
 function details(instance) {
   const {spec} = instance;
   return [
-    instance.override ? override(instance.override) : null,
+    instance.override ? overrideNotice(instance.override) : null,
     el.div({class: 'cards'},
         card('Status', facts([
           ['Reported status', enumName(spec.status, 'REPORTED_STATUS_')],
@@ -75,13 +76,6 @@ function metadata(entries) {
   return entries.length === 0 ? none() : table(['Key', 'Value'], entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, value]) => el.tr({key},
       el.th({scope: 'row', class: 'mono'}, key),
       el.td({class: 'mono wrap'}, value))), {label: 'Metadata', pairs: true});
-}
-
-function override({status: to, service, zone, reason, owner, expires_at_millis: expires}) {
-  const remaining = Number(expires) - registryNow();
-  const all = service ? ` for all of service ${service.service}` : zone ? ` for all of zone ${zone.zone}` : '';
-  return el.div({class: 'notice accent'}, el.p(null, el.b(null, `Status overridden to ${status(to)}${all}`), owner ? ` by ${owner}` : '', reason ? `: ${reason}` : '',
-      el.span({class: 'dim'}, expires === '0' ? ' (no expiry)' : ` (expires in ${duration(remaining)})`)));
 }
 
 function card(title, content) {

@@ -4,7 +4,7 @@ import {duration} from '../format.js';
 import {to} from '../route.js';
 import {hasLoaded, state} from '../state.js';
 import {deniedNotice, partialNote} from './access.js';
-import {badge, chip, dash, empty, endpointText, healthCells, pageLinks, selfPreservationBadge, statusChip, table, withResource} from './components.js';
+import {badge, chip, dash, empty, endpointText, healthCells, pageLinks, selfPreservationBadge, shownStatus, statusChip, table, withResource} from './components.js';
 import {consumersSection} from './consumers.js';
 import {toMirror} from './federation.js';
 
@@ -55,7 +55,7 @@ function instanceRow({spec, status, held, healthy}) {
   return el.tr({key: spec.key.instance_id},
       el.th({scope: 'row', class: 'clip', title: [spec.key.instance_id, ...spec.tags].join(', ')},
           el.span({class: 'mono'}, spec.key.instance_id), el.span({class: 'tags'}, spec.tags.map(tag => badge(tag)))),
-      el.td(null, statusChip(status), held && healthy ? selfPreservationBadge() : null),
+      el.td(null, statusChip(shownStatus({status, held})), held && healthy ? selfPreservationBadge() : null),
       el.td({class: 'clip', title: spec.endpoints.map(each => each.uri).join(', ')},
           spec.endpoints.length === 0 ? dash() : spec.endpoints.map(({uri}, i) => [i > 0 ? ', ' : '', endpointText(uri)])),
       el.td(null, spec.zone || dash()),

@@ -1,123 +1,155 @@
 // The dialog forms that set and clear status overrides. dialog.js describes the structure of a form.
-import {overridePath, write} from '../api.js';
+import {ApiError, write} from '../api.js';
 import {el} from '../dom.js';
-import {plural, status} from '../format.js';
+import {duration, plural} from '../format.js';
+import {cannotOperate, fullNameOf, nameOf, overrideOf, toGroup, toMessage} from '../groups.js';
 import {allowedServices, missingPermission} from '../permissions.js';
-import {state} from '../state.js';
-import {isWatched} from '../watch.js';
-import {field, selectField} from './components.js';
+import {changed, resource, state, trafficUnsupported} from '../state.js';
+import {actionButton, field, selectField, serviceName} from './components.js';
+import {noteFields, wholeNote} from './note-fields.js';
 
+const DRAINING = 'EFFECTIVE_STATUS_DRAINING';
 const STATUSES = [
-  ['EFFECTIVE_STATUS_DRAINING', 'Draining: receives no new requests'],
+  [DRAINING, 'Draining: receives no new requests'],
   ['EFFECTIVE_STATUS_OUT_OF_SERVICE', 'Out of service: receives no requests'],
   ['EFFECTIVE_STATUS_DOWN', 'Down: treated as failed'],
 ];
-const EXPIRIES = [['0', 'Never'], ['900000', 'In 15 minutes'], ['3600000', 'In 1 hour'], ['28800000', 'In 8 hours'], ['86400000', 'In 24 hours']];
+/** The scopes that the user can select, with their fields. */
+const SCOPES = new Map(Object.entries({
+  service: {title: 'Service', required: ['service']},
+  zone: {title: 'Zone', required: ['zone']},
+  host: {title: 'Host', required: ['host'], needsLevel: true},
+  selector: {title: 'Selector', required: ['selector'], optional: ['service'], needsLevel: true},
+  instance: {title: 'Instance', required: ['service', 'instance_id']},
+}));
+const LABELS = {service: 'Service', instance_id: 'Instance', zone: 'Zone', host: 'Host', selector: 'Selector'};
+const PLACEHOLDERS = {host: 'Host name or IP address', selector: 'version=2'};
+const MAX_EXCEPTIONS = 100;
+const MAX_SUGGESTIONS = 200;
 
 export const OVERRIDE_FORMS = {
   override: {
-    title: 'Override status',
-    text: 'Clients see this status unless the actual status is worse. The override also applies to instances that register later.',
-    subject: values => (values.free ? null : subject(values)),
-    fields: overrideFields,
-    action: 'Set override',
-    submit: values => write('PUT', overridePath(toScope(values)), {
-      status: values.status ?? 'EFFECTIVE_STATUS_DRAINING',
-      ...noteOf(values),
-    }),
-    success: (values, {registered}) => `Set the override of ${nameOf(values)}${registered === '0' ? ', which has no registered instances' : ''}`,
+    title: 'Drain',
+    text: 'Clients stop sending new calls to these instances, and to matching ones that register later.',
+    subject: values => (values.on ? null : fullNameOf(values)),
+    fields: drainFields,
+    dryRun: {request: drainRequest, send: async request => toEffect(request, await drain({...request, dry_run: true}))},
+    remedy: leaveOutButton,
+    action: 'Drain',
+    submit: submitDrain,
+    success: (values, {registered, expires_after_millis: lifetime}) => `Drained ${nameOf(selectedGroup(values))}`
+        + `${lifetime > 0 ? ` for ${duration(Number(lifetime))}` : ''}${registered === 0 ? ', which has no registered instances' : ''}`,
   },
   clear: {
-    title: 'Clear override',
-    text: 'The status is again determined by the lease, the health checks and the reported status.',
-    subject,
-    action: 'Clear override',
-    submit: values => write('DELETE', overridePath(toScope(values))),
-    success: values => `Cleared the override of ${nameOf(values)}`,
+    title: 'Undrain',
+    text: 'Clears the status override. Healthy instances get calls again, unless another override applies.',
+    subject: fullNameOf,
+    action: 'Undrain',
+    submit: values => write('POST', '/v1/overrides:undrain', {group: toMessage(toGroup(values))}),
+    success: values => `Undrained ${nameOf(values)}`,
   },
 };
 
-/** Converts a scope ({instance}, {service} or {zone}) to form values. */
-export function toValues({instance, service, zone}) {
-  return instance
-      ? {on: 'instance', namespace: instance.namespace, service: instance.service, instance: instance.instance_id}
-      : service ? {on: 'service', ...service} : {on: 'zone', ...zone};
+/** Returns the namespaces in which the user may operate any service, after '*' if a drain of all namespaces is possible. */
+export function operableNamespaces() {
+  const known = new Set([state.route.namespace, ...resource('namespaces').value?.namespaces.map(each => each.namespace) ?? []]);
+  return [...(cannotOperate({namespace: '*'}) || trafficUnsupported() ? [] : ['*']), ...[...known].filter(each => !missingPermission('OPERATE', undefined, each))];
 }
 
-function toScope({on, namespace, service = '', instance = '', zone = ''}) {
-  return on === 'instance'
-      ? {instance: {namespace, service: service.trim(), instance_id: instance.trim()}}
-      : on === 'zone' ? {zone: {namespace, zone: zone.trim()}} : {service: {namespace, service: service.trim()}};
+/** Formats services as the form value `except`. */
+export function exceptValue(keys) {
+  return keys.map(({namespace, service}) => `${namespace}/${service}`).join(' ');
 }
 
-function nameOf({on, service, instance, zone}) {
-  return on === 'instance' ? instance : on === 'zone' ? `zone ${zone}` : `service ${service}`;
+function drain(request) {
+  return write('POST', '/v1/overrides:drain', request);
 }
 
-function subject({on, namespace, service, instance, zone}) {
-  return on === 'instance' ? `${namespace}/${service}/${instance}` : on === 'zone' ? `zone ${namespace}/${zone}` : `${namespace}/${service}`;
-}
-
-/** Returns the number of instances in the scope of an override, or null if the watched catalog does not contain all of them. */
-export function instancesIn({instance, service, zone}) {
-  const key = instance ?? service ?? zone;
-  if (!isWatched(key.namespace, key.service) || (zone ? allowedServices('DISCOVER') : missingPermission('DISCOVER', key.service))) {
-    return null;
+function submitDrain(values, confirmed) {
+  const request = drainRequest(values);
+  if (request === null) {
+    throw new ApiError('Enter what to drain.');
   }
-  const {catalog} = state;
-  if (zone) {
-    return catalog.sorted.reduce((count, each) => count + [...each.instances.values()].filter(({spec}) => spec.zone === zone.zone).length, 0);
-  }
-  return service ? catalog.services.get(service.service)?.counts.total ?? 0 : catalog.get(instance.service, instance.instance_id) ? 1 : 0;
+  return drain({...request, ...wholeNote(values), status: values.status ?? DRAINING, if_available: !confirmed && !trafficUnsupported()});
 }
 
-function overrideFields(values) {
+/** The value `on` names one of the SCOPES if the user selects the group. The values of the other scopes are then ignored. */
+function selectedGroup(values) {
+  const scope = SCOPES.get(values.on);
+  return toGroup(values, scope && fieldsOf(scope));
+}
+
+function fieldsOf({required, optional = []}) {
+  return [...required, ...optional];
+}
+
+function drainRequest(values) {
+  const group = selectedGroup(values);
+  return SCOPES.get(values.on)?.required.some(name => !group[name]) ? null : {group: toMessage(group), except_services: exceptions(values)};
+}
+
+function exceptions(values) {
+  const group = selectedGroup(values);
+  return (values.except ?? '').split(' ').map(each => each.split('/')).map(([namespace, service]) => ({namespace, service}))
+      .filter(key => key.service && !group.service && ['*', key.namespace].includes(group.namespace));
+}
+
+function setExceptions(values, keys) {
+  values.except = exceptValue(keys);
+  changed();
+}
+
+function toEffect({group}, {registered, services, emptied_services: emptied, uncovered_namespaces: uncovered}) {
+  const mayHideNamespaces = !group.service && !group.all_namespaces && allowedServices('DISCOVER', '*') && allowedServices('OPERATE', '*');
+  return {
+    summary: registered === 0 ? 'No instances are currently registered in this scope.'
+        : `Applies to ${plural(registered, 'registered instance')}.${emptied === 0 ? ' No service loses its last healthy instance.' : ''}`,
+    services,
+    emptied,
+    warnings: [
+      uncovered.length > 0 && `Not covered, and still serving: ${uncovered.map(each => `${plural(each.instances, 'instance')} in namespace ${each.namespace}`).join(', ')}.`,
+      mayHideNamespaces && `This covers only namespace ${group.namespace}. Namespaces that you may not see can have matching instances too.`,
+    ].filter(Boolean),
+  };
+}
+
+function leaveOutButton(values, emptied) {
+  const all = [...exceptions(values), ...emptied];
+  const denied = trafficUnsupported() || (all.length > MAX_EXCEPTIONS ? `A drain can leave out at most ${MAX_EXCEPTIONS} services` : '');
+  return !selectedGroup(values).service && actionButton(`Leave ${emptied.length === 1 ? 'it' : 'them'} out of the drain`, {denied}, () => setExceptions(values, all));
+}
+
+function drainFields(values) {
+  const {host} = selectedGroup(values);
+  const excepted = exceptions(values);
   return [
-    values.free ? scopeFields(values) : null,
-    instanceCount(values),
+    SCOPES.has(values.on) && scopeFields(values),
     selectField('Status', 'status', STATUSES, values.status),
-    noteFields(values),
-    values.current ? el.p({class: 'dim'}, `The current override is ${status(values.current)}.`) : null,
+    noteFields(values, host ? 'in 4 hours' : 'never'),
+    values.on && overrideOf(selectedGroup(values), resource('overrides').value ?? [])
+        && el.p({class: 'notice warn'}, 'This replaces an existing drain. To keep its reason, exceptions and expiry, edit that one instead.'),
+    host && el.p({class: 'dim'}, 'A host is found by its address. Let the drain expire, or it also applies to a later machine with this address.'),
+    excepted.length > 0 && el.div({class: 'notice info'}, 'Left out, and still serving:', el.span({class: 'chips'}, excepted.map(key =>
+      actionButton(`${serviceName(key)} ✕`, {label: `Include ${serviceName(key)}`}, () => setExceptions(values, excepted.filter(each => each !== key)))))),
   ];
 }
 
-/** Returns the fields that status and weight overrides have in common. */
-export function noteFields(values) {
-  return [
-    field('Reason', el.input({name: 'reason', maxlength: 255, defaultValue: values.reason ?? '', autocomplete: 'off'})),
-    field('Owner', el.input({name: 'owner', maxlength: 128, defaultValue: values.owner || state.owner, autocomplete: 'off'})),
-    selectField('Expires', 'expires', EXPIRIES, values.expires),
-  ];
-}
-
-/** Converts the values of `noteFields` to request fields, and remembers the owner for the next form. */
-export function noteOf(values) {
-  state.owner = values.owner ?? '';
-  return {reason: values.reason ?? '', owner: state.owner, expires_after_millis: values.expires ?? '0'};
-}
-
-/** Returns the fields that select the scope of an override. The scope does not need to have any instances. */
-function scopeFields({on, service = '', instance = '', zone = ''}) {
-  const services = state.catalog?.sorted.map(each => each.name) ?? [];
-  const zones = new Set(state.catalog?.sorted.flatMap(each => [...each.instances.values()].map(({spec}) => spec.zone)) ?? []);
-  const name = {maxlength: 255, required: true, spellcheck: false, autocomplete: 'off'};
+/** Returns the fields that select a group. It does not need to have any instances. */
+function scopeFields(values) {
+  const scope = SCOPES.get(values.on);
+  const services = state.catalog?.sorted ?? [];
+  const zones = new Set(services.flatMap(each => [...each.instances.values()].map(({spec}) => spec.zone)));
+  const scopes = [...SCOPES].filter(([, {needsLevel}]) => !(needsLevel && trafficUnsupported())).map(([name, {title}]) => [name, title]);
+  const namespaces = [...new Set([...operableNamespaces(), values.namespace])].map(each => [each, each === '*' ? 'All namespaces' : each]);
   return el.div({class: 'field-row'},
-      selectField('Scope', 'on', [['service', 'Service'], ['zone', 'Zone'], ['instance', 'Instance']], on),
-      on === 'zone'
-          ? field('Zone', el.input({...name, key: 'zone', name: 'zone', maxlength: 64, defaultValue: zone, list: 'zones'}))
-          : field('Service', el.input({...name, key: 'service', name: 'service', defaultValue: service, list: 'services'})),
-      on === 'instance' ? field('Instance', el.input({...name, key: 'instance', name: 'instance', defaultValue: instance})) : null,
-      el.datalist({id: 'services'}, services.slice(0, 200).map(value => el.option({value}))),
-      el.datalist({id: 'zones'}, [...zones].filter(Boolean).sort().slice(0, 200).map(value => el.option({value}))));
+      selectField('Scope', 'on', scopes, values.on),
+      fieldsOf(scope).map(name => field(LABELS[name], el.input({key: name, name, required: scope.required.includes(name), defaultValue: values[name] ?? '',
+        placeholder: scope.required.includes(name) ? PLACEHOLDERS[name] : 'All', list: `${name}-names`, spellcheck: false, autocomplete: 'off'}))),
+      selectField('Namespace', 'namespace', namespaces, values.namespace),
+      suggestions('service-names', services.map(each => each.name)),
+      suggestions('zone-names', [...zones].filter(Boolean).sort()));
 }
 
-function instanceCount(values) {
-  const isComplete = (values[values.on] ?? '').trim() !== '' && (values.on !== 'instance' || (values.service ?? '').trim() !== '');
-  const count = isComplete ? instancesIn(toScope(values)) : null;
-  if (count === null) {
-    return values.free || values.on !== 'instance' ? el.p({class: 'dim'}, '\u00a0') : null; // reserves the line, so the form does not shift
-  }
-  return count === 0
-      ? el.p({class: 'warn-text', role: 'status'}, 'No instances are currently registered in this scope.')
-      : values.on === 'instance' ? null : el.p({class: 'dim', role: 'status'}, `Applies to ${plural(count, 'registered instance')}.`);
+function suggestions(id, names) {
+  return el.datalist({id}, names.slice(0, MAX_SUGGESTIONS).map(value => el.option({value})));
 }

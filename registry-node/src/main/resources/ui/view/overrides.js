@@ -1,19 +1,24 @@
 // The lists of the status and weight overrides in a namespace.
 import {el} from '../dom.js';
-import {duration, number} from '../format.js';
+import {number} from '../format.js';
+import {fullNameOf, groupOf, kindOf, nameOf} from '../groups.js';
+import {missingPermission} from '../permissions.js';
 import {to} from '../route.js';
-import {registryNow} from '../state.js';
+import {resource, state} from '../state.js';
+import {isWatched} from '../watch.js';
 import {deniedNotice, partialNote} from './access.js';
-import {dash, empty, instanceLink, moreButton, namespaceField, sorted, statusChip, table, visibleRows, withResource} from './components.js';
-import {openClearOverride, openOverride} from './dialog.js';
-import {instancesIn} from './override-forms.js';
+import {actionButton, badge, collapsible, dash, empty, instanceLink, moreButton, namespaceField, section, serviceLink, sorted, statusChip, table, visibleRows,
+  withResource} from './components.js';
+import {openDialog} from './dialog.js';
+import {drainButton, isWide, undrainButton} from './drains.js';
+import {expiryText} from './note-fields.js';
 import {weightOverridesSection} from './weights.js';
 
+const COUNT_COLUMN = {text: 'Instances', class: 'right', by: instancesIn};
 const COLUMNS = [
-  {text: 'Scope', by: scopeType},
-  {text: 'Name', class: 'clip', by: ({instance, service, zone}) => instance?.service ?? service?.service ?? zone.zone},
+  {text: 'Applies to', by: override => fullNameOf(groupOf(override))},
   {text: 'Status', by: override => override.status},
-  {text: 'Instances', class: 'right', by: instancesIn},
+  COUNT_COLUMN,
   {text: 'Reason', class: 'clip', by: override => override.reason},
   {text: 'Owner', by: override => override.owner},
   {text: 'Expires', by: override => Number(override.expires_at_millis) || undefined},
@@ -21,39 +26,59 @@ const COLUMNS = [
 ];
 
 export function overridesPage() {
+  const open = () => openDialog('override', {namespace: state.route.namespace, on: 'service'});
   return el.section(null,
-      el.header({class: 'page'}, el.h1({tabindex: -1}, 'Overrides'),
-          el.button({type: 'button', class: 'end', onClick: () => openOverride(null)}, 'Add override…')),
+      el.header({class: 'page'}, el.h1({tabindex: -1}, 'Overrides'), el.span({class: 'end'}, actionButton('Drain…', {denied: missingPermission('OPERATE')}, open))),
       el.div({class: 'tools'}, namespaceField()),
       deniedNotice('OPERATE') ?? [withResource('overrides', 'overrides', list), weightOverridesSection(), partialNote('OPERATE')]);
 }
 
-function list({overrides}) {
+/** Returns the overrides of more than one instance that pass the filter, for a page that covers all namespaces. */
+export function drainsSection(filter = () => true) {
+  const all = (resource('overrides').value ?? []).filter(each => isWide(each) && filter(groupOf(each)));
+  return all.length > 0 && section('Drains', '',
+      collapsible('Drains', COLUMNS.filter(each => each !== COUNT_COLUMN).map(each => each.text ?? each), all.slice(0, state.rows), row, moreButton(all.length, 'drains')));
+}
+
+function list(overrides) {
   return overrides.length === 0
-      ? empty('No status overrides in this namespace. Use an override to drain an instance, a service or a zone, or to take it out of service for maintenance.')
+      ? empty('No status overrides in this namespace. Drain an instance, a service, a zone, a host, or the instances that match a selector.')
       : [table(COLUMNS, visibleRows(sorted('Overrides', COLUMNS, overrides), row), {label: 'Overrides'}), moreButton(overrides.length, 'overrides')];
 }
 
-function scopeType({instance, service}) {
-  return instance ? 'instance' : service ? 'service' : 'zone';
+/** Returns the number of instances that an override applies to, or undefined if only a node can count them. */
+function instancesIn(override) {
+  const {namespace, service, instance_id: id, zone} = groupOf(override);
+  if (override.group || !isWatched(namespace, service) || missingPermission('DISCOVER', service ?? '*')) {
+    return undefined;
+  }
+  const {catalog} = state;
+  if (zone) {
+    return catalog.sorted.filter(({name}) => !override.except_services?.some(each => each.service === name))
+        .reduce((count, each) => count + each.sorted.filter(({spec}) => spec.zone === zone).length, 0);
+  }
+  return id ? Number(catalog.get(service, id) !== undefined) : catalog.services.get(service)?.counts.total ?? 0;
 }
 
 function row(override) {
-  const {instance, service, zone, status, reason, owner, expires_at_millis: expires} = override;
+  const {status, reason, owner, except_services: excepted = []} = override;
+  const group = groupOf(override);
+  const isOneNamespace = state.route.page === 'overrides';
   const count = instancesIn(override);
-  const type = scopeType(override);
-  const name = instance?.instance_id ?? service?.service ?? zone.zone;
-  return el.tr({key: `${type} ${instance?.service ?? ''} ${name}`},
-      el.td(null, type),
-      el.th({scope: 'row', class: 'clip', title: name},
-          instance ? [instance.service, el.span({class: 'dim'}, ' / '), instanceLink(instance)]
-              : service ? el.a({href: to('services', service.namespace, service.service)}, service.service) : zone.zone),
+  return el.tr({key: fullNameOf(group)},
+      el.th({scope: 'row', class: 'name'}, groupLink(group), group.namespace === '*' ? badge('all namespaces') : !isOneNamespace && badge(group.namespace),
+          excepted.length > 0 && el.div({class: 'dim'}, 'except ', excepted.map((key, i) => [i > 0 ? ', ' : '', serviceLink(key)]))),
       el.td(null, statusChip(status)),
-      el.td({class: `number right ${count === 0 ? 'warn-text' : ''}`}, count === null ? dash() : count === 0 ? 'none' : number(count)),
+      isOneNamespace && el.td({class: `number right ${count === 0 ? 'warn-text' : ''}`}, count === undefined ? dash() : count === 0 ? 'none' : number(count)),
       el.td({class: 'clip', title: reason}, reason || dash()),
-      el.td({title: owner}, owner.length > 24 ? `${owner.slice(0, 23)}…` : owner || dash()),
-      el.td({class: 'number'}, expires === '0' ? el.span({class: 'dim'}, 'never') : `in ${duration(Number(expires) - registryNow())}`),
-      el.td({class: 'right actions'},
-          el.button({type: 'button', 'aria-label': `Clear the override of ${type} ${name}`, onClick: () => openClearOverride(override)}, 'Clear…'),
-          el.button({type: 'button', 'aria-label': `Edit the override of ${type} ${name}`, onClick: () => openOverride(override, override)}, 'Edit…')));
+      el.td({class: 'short', title: owner}, owner || dash()),
+      el.td({class: 'number'}, expiryText(override.expires_at_millis)),
+      el.td({class: 'right actions'}, undrainButton(group), drainButton(group, override)));
+}
+
+function groupLink(group) {
+  if (kindOf(group) === 'instance') {
+    return [group.service, el.span({class: 'dim'}, ' / '), instanceLink(group)];
+  }
+  return group.service && group.namespace !== '*' ? el.a({href: to('services', group.namespace, group.service)}, nameOf(group)) : el.span(null, nameOf(group));
 }

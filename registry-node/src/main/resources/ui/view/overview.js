@@ -1,26 +1,28 @@
 // The first page. It answers "is anything wrong?" for all namespaces, and also counts the instances that were removed.
 import {el} from '../dom.js';
 import {dateTime, number, plural, time} from '../format.js';
-import {isEnforced, mayDiscover} from '../permissions.js';
-import {isStale, outage} from '../quorum.js';
+import {isEnforced, mayDiscover, mayOperate} from '../permissions.js';
+import {dataAge, isStale, outage} from '../quorum.js';
 import {to, toWith} from '../route.js';
 import {hasLoaded, resource, state} from '../state.js';
 import {acrossNamespaces} from './access.js';
 import {overviewCharts} from './charts.js';
 import {nodeProblems} from './cluster.js';
 import {collapsible, dash, empty, healthCells, lastChange, pointInTime, registrationHint, section, serviceLink, withResource} from './components.js';
+import {consumerNames} from './consumers.js';
+import {wideDrainButton} from './drains.js';
 import {holdsSection} from './holds.js';
 import {lossesNotRecorded} from './losses.js';
+import {drainsSection} from './overrides.js';
 import {moreResults} from './search.js';
 
 /** Maximum number of services, zones and mass expiries that the summary names. */
 const MAX_NAMED = 3;
 const HEALTH_COLUMNS = [{text: 'Healthy', class: 'right'}, '', 'Status'];
-const SERVICE_COLUMN = {text: 'Service', class: 'clip'};
 
 export function overviewPage() {
   // Renders all sections at once, so that the layout does not shift while they load.
-  const isLoaded = !mayDiscover() || hasLoaded('overview', 'unhealthy', 'holds');
+  const isLoaded = !mayDiscover() || (hasLoaded('overview', 'unhealthy', 'holds') && (!mayOperate() || hasLoaded('overrides')));
   return el.section(null,
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Overview'), el.p({class: 'dim'}, 'All namespaces', state.members && ` of cluster ${state.members.header.cluster_id}`)),
       isLoaded ? acrossNamespaces(() => withResource('overview', 'the overview', content)) : empty('Loading the overview…'));
@@ -32,18 +34,19 @@ function content(overview) {
     empty(el.p(null, `No services are ${isEnforced() ? 'visible to you' : 'registered'}.`), registrationHint()),
   ] : [
     summary(overview),
-    serviceList('Unavailable services', 'a lookup finds no healthy instance', overview.unavailable, ['Lost in', 'Last change', ''], each => [
+    serviceList('Unavailable services', 'a lookup finds no healthy instance', overview.unavailable, ['Lost in', 'Last change', 'Consumers'], each => [
       lostZones(each),
       el.td(null, lastChange(each)),
-      el.td({class: 'right'}, el.a({href: to('services', each.namespace, each.service)}, 'Consumers and history')),
+      el.td({class: 'name'}, consumerNames(resource('affected').value, each)),
     ]),
-    zones(overview.zones),
-    overviewCharts(overview),
     holdsSection(),
+    drainsSection(),
+    zones(overview.zones),
     serviceList('Services that lost instances', 'in the last hour, largest share first', overview.with_losses, ['Lost in', 'Latest loss'], each =>
       [lostZones(each), el.td(null, pointInTime(each.lost_at_unix_millis))]),
     withResource('unhealthy', 'unhealthy services', list =>
-      serviceList('Unhealthy services', 'including warnings and maintenance', list, ['Last change'], each => [el.td(null, lastChange(each))])),
+      serviceList('Other unhealthy services', 'including warnings and maintenance', list, ['Last change'], each => [el.td(null, lastChange(each))])),
+    overviewCharts(overview),
   ];
 }
 
@@ -56,7 +59,7 @@ function summary(overview) {
       el.h2(null, headline, el.span({class: 'heading-note dim'},
           `${number(overview.healthy)} of ${plural(overview.total, 'registered instance')} healthy in ${plural(overview.examined, 'service')}, `,
           overview.removed > 0 && `${number(overview.removed)} more lost and removed, `,
-          `as of ${time(new Date(overview.now_unix_millis))}`)),
+          isStale() || outage() ? dataAge().short : `as of ${time(new Date(overview.now_unix_millis))}`)),
       el.ul({class: 'plain'}, found.map(([style, ...text]) =>
         el.li(null, el.span({class: `mark ${style}-text`, 'aria-hidden': 'true'}, {bad: '✕', warn: '▲', quiet: '○'}[style]), el.span(null, text)))));
 }
@@ -65,11 +68,14 @@ function summary(overview) {
 function findings(overview) {
   const {unavailable, with_losses: withLosses, mass_expiries: massExpiries, lost, held_instances: held, statuses, history_starts_at_unix_millis: start} = overview;
   const failedZones = overview.zones.zones.filter(each => each.zone !== '' && each.healthy === 0 && each.lost > 0);
-  const {EFFECTIVE_STATUS_DOWN: down, EFFECTIVE_STATUS_WARN: warn, EFFECTIVE_STATUS_LAPSED: expired} = statuses;
+  const {EFFECTIVE_STATUS_DOWN: down, EFFECTIVE_STATUS_WARN: warn, EFFECTIVE_STATUS_LAPSED: expired, EFFECTIVE_STATUS_DRAINING: draining} = statuses;
+  const drained = unavailable.services.filter(each => each.cause === 'DRAINED');
+  const failed = unavailable.services.filter(each => each.cause !== 'DRAINED');
   const onlyHeld = (resource('holds').value ?? []).filter(each => each.live_instances === 0);
   const instances = (count, text, status) => [el.a({href: toWith({q: `status:${status}`}, 'search')}, plural(count, 'instance')), count === 1 ? ' is ' : ' are ', text];
   return [
-    unavailable.total > 0 && ['bad', named('without a healthy instance', unavailable.services, unavailable.total)],
+    unavailable.total > drained.length && ['bad', named('without a healthy instance', failed, unavailable.total - drained.length)],
+    drained.length > 0 && ['bad', named('left without a healthy instance by a drain', drained, drained.length)],
     onlyHeld.length > 0 && ['warn', named('with only held instances', onlyHeld, onlyHeld.length), ' (every lease has expired)'],
     ...failedZones.slice(0, MAX_NAMED).map(({zone}) => ['warn', el.b(null, `Zone ${zone} has no healthy instance left`)]),
     ...massExpiries.slice(0, MAX_NAMED).map(each => [lost > 0 ? 'warn' : 'quiet', el.b(null, each.summary), ', starting at ', pointInTime(each.first_at_unix_millis)]),
@@ -81,6 +87,7 @@ function findings(overview) {
     down > 0 && ['warn', instances(down, 'down', 'down')],
     warn > 0 && ['warn', instances(warn, 'reporting a warning', 'warn')],
     ...nodeProblems().map(text => ['warn', el.a({href: to('cluster')}, 'Registry'), `: ${text}`]),
+    draining > 0 && ['quiet', instances(draining, 'draining', 'draining')],
     lossesNotRecorded() && ['quiet', lossesNotRecorded()],
     start > 0 && ['quiet', `The history is full, and has no losses from before ${dateTime(new Date(start))}`],
   ].filter(Boolean);
@@ -97,9 +104,9 @@ function named(condition, services, total) {
 /** Returns a section with the health of each service and further cells, or null if the list is empty. */
 function serviceList(title, note, {services, total}, columns, cells) {
   const row = each => el.tr({key: `${each.namespace}/${each.service}`},
-      el.th({scope: 'row', class: 'clip', title: each.service}, serviceLink(each)), healthCells(each), cells(each));
+      el.th({scope: 'row', class: 'name'}, serviceLink(each)), healthCells(each), cells(each));
   return total === 0 ? null : section(title, `${number(total)} · ${note}`,
-      collapsible(title, [SERVICE_COLUMN, ...HEALTH_COLUMNS, ...columns], services, row, moreResults(services.length < total, 'services')));
+      collapsible(title, ['Service', ...HEALTH_COLUMNS, ...columns], services, row, moreResults(services.length < total, 'services')));
 }
 
 function lostZones({lost_zones: names, lost_zone_count: count}) {
@@ -118,5 +125,5 @@ function zoneRow(counts) {
       el.th({scope: 'row', class: 'clip', title: zone}, total > 0 ? el.a({href: toWith({q: `zone:"${zone}"`}, 'search')}, name) : name),
       healthCells(counts),
       el.td(null, lost > 0 ? pointInTime(counts.lost_at_unix_millis) : dash()),
-      el.td({class: 'right'}, lost > 0 ? el.a({href: toWith({zone}, 'losses')}, 'Lost instances') : null));
+      el.td({class: 'right actions'}, lost > 0 ? el.a({href: toWith({zone}, 'losses')}, 'Lost instances') : null, zone && wideDrainButton({zone})));
 }

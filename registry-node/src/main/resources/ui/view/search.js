@@ -5,8 +5,8 @@ import {MAX_RESULTS, searchPath} from '../polling.js';
 import {currentWith, to} from '../route.js';
 import {resource, state} from '../state.js';
 import {acrossNamespaces} from './access.js';
-import {badge, checkBadges, collapsible, dash, empty, endpointText, instanceLink, lastChange, serviceLink, setFilter, showMore, statusChip, table,
-  withResource} from './components.js';
+import {badge, checkBadges, collapsible, dash, empty, endpointText, instanceLink, lastChange, serviceLink, setFilter, showMore, shownStatus, statusChip,
+  table, withResource} from './components.js';
 
 const EXAMPLES = [
   ['payments canary', 'every word must occur in some field'],
@@ -76,7 +76,7 @@ function row(instance) {
       el.th({scope: 'row', class: 'clip', title: id}, instanceLink(instance)),
       el.td(null, el.a({href: to('services', namespace, service)}, service)),
       el.td(null, namespace),
-      el.td(null, statusChip(instance.status), checkBadges(instance)),
+      el.td(null, statusChip(shownStatus(instance)), checkBadges(instance)),
       el.td({class: 'clip', title: address}, address === '' ? dash() : endpointText(address)),
       el.td(null, instance.zone || dash()),
       el.td({class: 'clip', title: [...matches, ...tags].join(', ')},

@@ -1,44 +1,42 @@
-// The page of one service, with its instances, losses, consumers and history.
+// The page of one service, with its rollout, instances, losses, consumers and history.
 import {checksIn} from '../catalog.js';
 import {el} from '../dom.js';
-import {plural} from '../format.js';
+import {percent, plural, reason} from '../format.js';
+import {cannotOperate, overrideOf} from '../groups.js';
 import {missingPermission} from '../permissions.js';
 import {MAX_LEASES, consumersPath, lossesPath} from '../polling.js';
 import {to, toWith} from '../route.js';
 import {sharesOf} from '../shares.js';
-import {hasLoaded, resource, state} from '../state.js';
-import {deniedNotice} from './access.js';
+import {hasLoaded, resource, state, trafficUnsupported} from '../state.js';
+import {deniedNotice, readOnlyNote} from './access.js';
 import {historySection, removalSentence} from './change-history.js';
-import {badge, checkBadges, dash, empty, endpointText, filterField, instanceLink, lastChange, leaseRemaining, matches, moreButton, pointInTime,
-  selfPreservationBadge, sorted, statusChip, statusFilter, table, visibleRows} from './components.js';
+import {actionButton, ago, badge, checkBadges, dash, empty, endpointText, filterField, instanceLink, leaseRemaining, matches, moreButton, pointInTime,
+  shownStatus, shownStatuses, sorted, statusChip, statusFilter, table, visibleRows} from './components.js';
 import {consumersSection} from './consumers.js';
-import {openClearOverride, openDialog, openOverride} from './dialog.js';
+import {openDialog} from './dialog.js';
+import {drainButton, instanceButtons, overrideBadge, overrideNotice, wideOverrides} from './drains.js';
 import {holdNotice} from './holds.js';
 import {lossesSection} from './losses.js';
+import {grouping, metadataValue, rolloutSection} from './rollout.js';
 import {weightButton, weightOverridesSection} from './weights.js';
 
-const COLUMNS = [
-  {text: 'Instance', class: 'clip', by: ({spec}) => spec.key.instance_id},
-  {text: 'Status', by: instance => instance.status},
-  {text: 'Address', class: 'clip', by: ({spec}) => spec.endpoints[0]?.uri},
-  {text: 'Zone', by: ({spec}) => spec.zone || undefined},
-  {text: 'Weight', class: 'right', by: ({spec}) => spec.weight},
-  {text: 'Share', class: 'right'},
-  {text: 'Lease', by: ({spec}) => state.leases.byId.get(spec.key.instance_id)?.remainingMillis ?? undefined},
-  {text: 'Last change', by: instance => Number(instance.modified_at_millis), descending: true},
-  '',
-];
+/** Further overrides are listed only on the Overrides page. */
+const MAX_NOTICES = 3;
 
 export function servicePage() {
   const {namespace, service: name} = state.route;
   const service = state.catalog?.services.get(name);
+  const key = {namespace, service: name};
+  const denied = cannotOperate(key);
   return el.section(null,
       el.nav({class: 'crumbs', 'aria-label': 'Breadcrumb'}, el.a({href: to('services', namespace)}, 'Services'), ' / ', el.span({class: 'dim'}, namespace)),
-      el.header({class: 'page'}, el.h1({tabindex: -1}, name), service ? statusFilter(service.counts.statuses) : null,
+      el.header({class: 'page'}, el.h1({tabindex: -1}, name), service ? statusFilter(shownStatuses(service.counts)) : null,
           el.span({class: 'actions end'},
               el.a({class: 'button', href: toWith({service: name}, 'events', namespace)}, 'View events'),
-              el.button({type: 'button', onClick: () => openDialog('weight', {namespace, service: name, free: 'yes'})}, 'Set weights…'),
-              el.button({type: 'button', onClick: () => openOverride({service: {namespace, service: name}})}, 'Override service…'))),
+              actionButton('Set share…', {denied: denied || trafficUnsupported()}, () => openDialog('share', {...key, free: 'yes'})),
+              actionButton('Set weights…', {denied}, () => openDialog('weight', {...key, free: 'yes'})),
+              drainButton(key, overrideOf(key, wideOverrides(service?.sorted ?? [])), 'Drain service…'))),
+      readOnlyNote(name),
       service ? instances(service) : deniedNotice('DISCOVER', name) ?? noInstances(),
       weightOverridesSection(),
       isLoaded() && [lossesSection(), consumersSection(name), historySection()]);
@@ -66,12 +64,16 @@ function noInstances() {
 function instances(service) {
   const shown = service.sorted.filter(isShown);
   const shares = sharesOf(service.sorted);
+  const groups = grouping(service.sorted);
+  const columns = columnsOf(service, shares, groups.key);
   return [
     service.counts.held ? holdNotice() : null,
-    el.div({class: 'tools'}, filterField('text', 'Filter', 'ID, address, zone, tag or metadata')),
+    wideOverrides(service.sorted).slice(0, MAX_NOTICES).map(overrideNotice),
+    rolloutSection(service.sorted, shares, groups),
+    el.div({class: 'heading'}, el.h2(null, 'Instances'), filterField('text', 'Filter', 'ID, address, zone, tag or metadata')),
     shown.length === 0
         ? empty('No instances match the filter.')
-        : table(COLUMNS, visibleRows(sorted('Instances', COLUMNS, shown), instance => row(instance, shares)), {label: 'Instances'}),
+        : table(columns, visibleRows(sorted('Instances', columns, shown), instance => row(instance, columns)), {label: 'Instances'}),
     moreButton(shown.length, 'instances'),
     service.counts.total > MAX_LEASES ? el.p({class: 'dim'},
         `Lease times are shown for the first ${plural(MAX_LEASES, 'instance')}. Open another instance to see its lease.`) : null,
@@ -79,42 +81,42 @@ function instances(service) {
   ];
 }
 
-function isShown({spec, status}) {
+function isShown(instance) {
+  const {spec} = instance;
   const {filter} = state;
-  return (filter.status === '' || status === filter.status) && (filter.text === '' || matches(filter.text, spec.key.instance_id, spec.zone,
+  return (filter.status === '' || shownStatus(instance) === filter.status) && (filter.text === '' || matches(filter.text, spec.key.instance_id, spec.zone,
       ...spec.endpoints.map(each => each.uri), ...spec.tags, ...Object.entries(spec.metadata).map(entry => entry.join('='))));
 }
 
-function row(instance, shares) {
-  const {spec} = instance;
-  const [endpoint, ...others] = spec.endpoints;
-  return el.tr({key: spec.key.instance_id},
-      el.th({scope: 'row', class: 'clip', title: [spec.key.instance_id, ...spec.tags].join(', ')},
-          instanceLink(spec.key), el.span({class: 'tags'}, spec.tags.slice(0, 6).map(tag => badge(tag)))),
-      el.td(null, statusChip(instance.status), instance.override ? overrideBadge(instance.override) : null,
-          instance.held && instance.healthy ? selfPreservationBadge() : null, failingChecks(instance)),
-      el.td({class: 'clip', title: spec.endpoints.map(each => each.uri).join(', ')},
-          endpoint ? endpointText(endpoint.uri) : dash(),
-          others.length > 0 ? el.span({class: 'dim', 'aria-label': `and ${others.length} more`}, ` +${others.length}`) : null),
-      el.td(null, spec.zone || dash()),
-      el.td({class: 'number right minor'}, weightButton(instance)),
-      el.td({class: 'number right minor'}, shares.get(spec.key.instance_id) ?? dash()),
-      el.td(null, leaseRemaining(instance)),
-      el.td(null, lastChange(instance)),
-      el.td({class: 'right actions'}, overrideButtons(instance)));
-}
-
-function overrideBadge({service, zone, reason}) {
-  return badge(service ? 'service override' : zone ? 'zone override' : 'override', 'accent', reason);
-}
-
-/** Returns the buttons that set and clear the override of an instance. A service or zone override cannot be cleared for one instance. */
-export function overrideButtons(instance) {
-  const {key} = instance.spec;
-  const own = instance.override && !instance.override.service && !instance.override.zone ? instance.override : null;
+/** Returns the columns, each with the content of its `cell`. Narrow windows omit the `optional` ones, which the page of an instance has too. */
+function columnsOf(service, shares, key) {
+  const shareOf = ({spec}) => shares.get(spec.key.instance_id) ?? 0;
   return [
-    own ? el.button({type: 'button', 'aria-label': `Clear the override of ${key.instance_id}`, onClick: () => openClearOverride({instance: key})}, 'Clear…') : null,
-    el.button({type: 'button', 'aria-label': `Override ${key.instance_id}`, onClick: () => openOverride({instance: key}, own)}, 'Override…'),
+    {text: 'Instance', class: 'name', by: ({spec}) => spec.key.instance_id, cell: ({spec}) => instanceLink(spec.key)},
+    {text: 'Status', class: 'flow', by: shownStatus,
+      cell: each => [statusChip(shownStatus(each)), each.override && overrideBadge(each.override), failingChecks(each)]},
+    {text: 'Address', class: 'name address', by: ({spec}) => spec.endpoints[0]?.uri, cell: addresses},
+    {text: 'Zone', by: ({spec}) => spec.zone || undefined, cell: ({spec}) => spec.zone || dash()},
+    key && {text: key, class: 'brief', by: each => metadataValue(each, key),
+      cell: each => el.span({title: metadataValue(each, key)}, metadataValue(each, key) ?? dash())},
+    {text: 'Weight', class: 'number right flow', by: ({spec}) => spec.weight, cell: weightButton},
+    {text: 'Share', class: 'number right', by: shareOf, cell: each => (shareOf(each) > 0 ? percent(shareOf(each)) : dash())},
+    service.tags.length > 0 && {text: 'Tags', class: 'brief optional', cell: ({spec}) => el.span({title: spec.tags.join(', ')}, spec.tags.slice(0, 6).map(tag => badge(tag)))},
+    {text: 'Lease', class: 'optional', by: ({spec}) => state.leases.byId.get(spec.key.instance_id)?.remainingMillis ?? undefined, cell: leaseRemaining},
+    {text: 'Changed', class: 'optional', by: each => Number(each.modified_at_millis), descending: true, cell: each => ago(each.modified_at_millis, reason(each.reason))},
+    {text: '', class: 'right actions flow', cell: instanceButtons},
+  ].filter(Boolean);
+}
+
+function row(instance, columns) {
+  return el.tr({key: instance.spec.key.instance_id}, columns.map(({class: style, cell}, i) =>
+    (i === 0 ? el.th({scope: 'row', class: style}, cell(instance)) : el.td({class: style}, cell(instance)))));
+}
+
+function addresses({spec: {endpoints: [first, ...others]}}) {
+  return [
+    first ? endpointText(first.uri) : dash(),
+    others.length > 0 && el.span({class: 'dim', title: others.map(each => each.uri).join(', '), 'aria-label': `and ${others.length} more`}, ` +${others.length}`),
   ];
 }
 

@@ -5,8 +5,8 @@ import {allowedServices, missingPermission} from '../permissions.js';
 import {to, toWith} from '../route.js';
 import {hasLoaded, resource, state} from '../state.js';
 import {deniedNotice, partialNote} from './access.js';
-import {badge, chip, empty, filterField, healthCells, lastChange, matches, moreButton, namespaceField, registrationHint, selfPreservationBadge, sorted,
-  statusFilter, table, unhealthyCheckbox, visibleRows} from './components.js';
+import {badge, chip, empty, filterField, healthCells, lastChange, matches, moreButton, namespaceField, registrationHint, selfPreservationBadge, shownStatuses,
+  sorted, statusFilter, table, unhealthyCheckbox, visibleRows} from './components.js';
 
 const MAX_TAGS = 6;
 
@@ -54,8 +54,8 @@ function notUp({total, removed, statuses}) {
 
 function sumStatuses(services) {
   const sums = {};
-  for (const {counts: {statuses}} of services) {
-    Object.entries(statuses).forEach(([status, count]) => {
+  for (const {counts} of services) {
+    Object.entries(shownStatuses(counts)).forEach(([status, count]) => {
       sums[status] = (sums[status] ?? 0) + count;
     });
   }
@@ -66,7 +66,7 @@ function isShown(service) {
   const {text, unhealthy, status} = state.filter;
   return (matches(text, service.name) || service.tags.some(tag => matches(text, tag)))
       && (!unhealthy || notUp(service.counts) > 0)
-      && (status === '' || service.counts.statuses[status] > 0);
+      && (status === '' || shownStatuses(service.counts)[status] > 0);
 }
 
 function list(namespace, all, shown) {

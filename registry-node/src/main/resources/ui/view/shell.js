@@ -75,7 +75,12 @@ export function shell() {
       ] : el.p({key: 'loading', class: 'loading'}, 'Loading…')),
       el.p({class: `toast ${state.toast ? '' : 'none'}`, role: 'status'}, state.toast,
           state.toast ? el.button({type: 'button', class: 'plain-button', 'aria-label': 'Dismiss', onClick: dismissToast}, '✕') : null),
-      dialogView());
+      dialogView(showsPage()));
+}
+
+/** Returns false while the sign-in form or a loading message replaces the page. */
+export function showsPage() {
+  return !isSigningIn() && isStatusKnown();
 }
 
 /** Returns true once the user and the cluster status are known. A page waits for this, because a late warning would shift it down. */

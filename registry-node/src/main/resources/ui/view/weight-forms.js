@@ -1,34 +1,46 @@
-// The dialog forms that set and clear weight overrides. dialog.js describes the structure of a form.
+// The dialog forms that set and clear weights and shares. dialog.js describes the structure of a form.
 import {servicePath, write} from '../api.js';
 import {el} from '../dom.js';
+import {percent, plural} from '../format.js';
+import {toGroup} from '../groups.js';
 import {sharesOf} from '../shares.js';
-import {state} from '../state.js';
+import {resource, state, trafficUnsupported} from '../state.js';
 import {isWatched} from '../watch.js';
 import {field} from './components.js';
-import {noteFields, noteOf} from './override-forms.js';
+import {changedNote, noteFields, wholeNote} from './note-fields.js';
 
 export const WEIGHT_FORMS = {
   weight: {
+    ...shiftForm(({weight}) => weight && {weight: Number(weight)}),
     title: 'Override weight',
     text: 'Clients use this weight instead of the declared one. The override also applies to instances that register later.',
-    subject,
-    fields: values => [
-      values.free ? field('Selector', el.input({name: 'selector', maxlength: 255, defaultValue: values.selector ?? '',
-        placeholder: 'version=2, or empty for all instances', spellcheck: false, autocomplete: 'off'})) : null,
-      field('Weight', el.input({name: 'weight', type: 'number', min: 1, max: 1_000_000, required: true, defaultValue: values.weight ?? ''})),
-      values.instance_id ? sharePreview(values) : null,
-      noteFields(values),
-    ],
+    fields: values => fields(values, 'Weight', {name: 'weight', min: 1, max: 1_000_000}, {placeholder: 'version=2, or empty for all'}),
     action: 'Set weight',
-    submit: values => write('PUT', path(values), {...scopeOf(values), weight: Number(values.weight), ...noteOf(values)}),
     success: values => `Set the weight of ${weightScopeName(values)}`,
   },
+  share: {
+    ...shiftForm(({share, selector, instance_id: id}) => share && (selector || id) && {share_percent: Number(share)}),
+    title: 'Set share',
+    text: 'These instances together get this share of the calls, also when the service scales. At 100%, the instances without a share are drained.',
+    fields: values => fields(values, 'Share of the calls (%)', {name: 'share', min: 0, max: 100, step: 0.01}, {placeholder: 'version=2', required: true}),
+    action: 'Set share',
+    success: shareResult,
+  },
+  rollBack: {
+    ...shiftForm(() => ({share_percent: 0})),
+    title: 'Roll back',
+    text: 'Sets the share of these instances to 0%. They get no new calls, even if they return under a new id, until you change or clear the share.',
+    fields: values => noteFields(values),
+    action: 'Roll back',
+    success: shareResult,
+  },
   clearWeight: {
-    title: 'Clear weight override',
-    text: 'The instances return to their declared weight, unless another weight override applies.',
+    title: 'Clear weight or share',
+    text: 'The instances get calls according to their declared weight, unless another override applies.',
     subject,
-    action: 'Clear weight',
-    submit: values => write('DELETE', `${path(values)}?${new URLSearchParams(scopeOf(values))}`),
+    fields: ({share}) => share === '0' && el.p({class: 'notice warn'}, 'This ends the rollback: these instances get calls again.'),
+    action: 'Clear',
+    submit: values => write('DELETE', `${path(values)}/weight-override?${new URLSearchParams(scopeOf(values))}`),
     success: values => `Cleared the weight override of ${weightScopeName(values)}`,
   },
 };
@@ -37,20 +49,73 @@ export function weightScopeName({service, instance_id: id, selector}) {
   return id ? `${service}/${id}` : selector ? `${service} where ${selector}` : service;
 }
 
+/** Returns the loaded weight override of exactly this group, if there is one. */
+export function weightOverrideOf(group) {
+  return resource('weights').value?.find(each => subject(each) === subject(toGroup(group)));
+}
+
+/** Returns the common parts of the forms. `targetOf` returns the weight or share as request fields, or nothing while a value is missing. */
+function shiftForm(targetOf) {
+  const request = values => ({...toGroup(values), ...targetOf(values)});
+  return {
+    subject,
+    dryRun: {
+      request: values => (targetOf(values) ? request(values) : null),
+      send: async each => (isBeforeUpgrade(each) ? estimate(each) : toEffect(await shift({...each, dry_run: true}))),
+    },
+    submit: (values, confirmed) => (isBeforeUpgrade(request(values))
+        ? write('PUT', `${path(values)}/weight-override`, {...scopeOf(values), ...targetOf(values), ...wholeNote(values, weightOverrideOf(values))})
+        : shift({...request(values), ...changedNote(values), if_available: !confirmed})),
+  };
+}
+
+/** Returns true if a weight must be set with SetWeightOverride, which has no dry run. */
+function isBeforeUpgrade({weight}) {
+  return weight !== undefined && trafficUnsupported() !== '';
+}
+
+function shift({namespace, service, ...body}) {
+  return write('POST', `${servicePath(namespace, service)}/traffic`, body);
+}
+
+function toEffect({registered, resulting_share_percent: share, service, warnings}) {
+  const losesMost = 2 * service.healthy_after < service.healthy_before;
+  return {
+    summary: `${plural(registered, 'matching instance')} would get ${percent(share)} of the calls. `
+        + `The service would have ${plural(service.healthy_after, 'healthy instance')}.`,
+    services: losesMost ? [service] : [],
+    emptied: losesMost && service.healthy_after === 0 ? 1 : 0,
+    warnings,
+  };
+}
+
+function estimate({namespace, service, instance_id: id, weight}) {
+  const instances = isWatched(namespace, service) ? state.catalog.services.get(service)?.sorted ?? [] : [];
+  const share = sharesOf(instances.map(each => (each.spec.key.instance_id === id ? {...each, spec: {...each.spec, weight}} : each))).get(id);
+  return {summary: share ? `The instance would get ${percent(share)} of the calls.` : `No preview. ${trafficUnsupported()}.`};
+}
+
+function shareResult(values, {resulting_share_percent: share, warnings}) {
+  return `${warnings.length > 0 ? 'Saved, but ' : ''}${weightScopeName(values)} now gets ${percent(share)} of the calls`;
+}
+
+function fields(values, label, target, selector) {
+  return [
+    el.div({class: 'field-row'},
+        values.free && field('Selector', el.input({...selector, name: 'selector', maxlength: 255, defaultValue: values.selector ?? '', spellcheck: false, autocomplete: 'off'})),
+        field(label, el.input({...target, type: 'number', required: true, defaultValue: values[target.name] ?? ''}))),
+    noteFields(values, values.free ? 'as before, or never' : 'never'),
+  ];
+}
+
 function subject(values) {
   return `${values.namespace}/${weightScopeName(values)}`;
 }
 
 function path({namespace, service}) {
-  return `${servicePath(namespace, service)}/weight-override`;
+  return servicePath(namespace, service);
 }
 
 function scopeOf({instance_id: id, selector}) {
   return id ? {instance_id: id} : selector ? {selector} : {};
-}
-
-function sharePreview({namespace, service, instance_id: id, weight}) {
-  const instances = isWatched(namespace, service) && Number(weight) >= 1 ? state.catalog.services.get(service)?.sorted ?? [] : [];
-  const share = sharesOf(instances.map(each => (each.spec.key.instance_id === id ? {...each, spec: {...each.spec, weight: Number(weight)}} : each))).get(id);
-  return el.p({class: 'dim', role: 'status'}, share ? `The instance would now get ${share} of the calls.` : '\u00a0');
 }

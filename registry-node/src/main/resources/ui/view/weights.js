@@ -1,15 +1,17 @@
 // The weight of an instance, and the list of the weight overrides of a namespace or a service.
 import {el} from '../dom.js';
-import {duration, number} from '../format.js';
+import {number} from '../format.js';
+import {cannotOperate, toGroup} from '../groups.js';
 import {weightOverridesPath} from '../polling.js';
 import {to} from '../route.js';
 import {warmupPercent} from '../shares.js';
-import {registryNow, resource, state} from '../state.js';
-import {badge, dash, moreButton, table, visibleRows} from './components.js';
+import {resource, state} from '../state.js';
+import {actionButton, badge, dash, moreButton, table, visibleRows} from './components.js';
 import {openDialog} from './dialog.js';
-import {weightScopeName} from './weight-forms.js';
+import {expiryText, noteValues} from './note-fields.js';
+import {weightOverrideOf, weightScopeName} from './weight-forms.js';
 
-const COLUMNS = [{text: 'Applies to', class: 'clip'}, {text: 'Weight', class: 'right'}, {text: 'Reason', class: 'clip'}, 'Owner', 'Expires', ''];
+const COLUMNS = ['Applies to', {text: 'Share or weight', class: 'right'}, {text: 'Reason', class: 'clip'}, 'Owner', 'Expires', ''];
 
 /** Returns the effective weight of an instance, as a button that overrides it. */
 export function weightButton(instance) {
@@ -17,11 +19,17 @@ export function weightButton(instance) {
   const percent = warmupPercent(instance);
   return [
     percent < 100 ? badge(`warm-up ${percent}%`, 'accent', 'Balancers use this part of the weight.') : null,
-    declared ? badge(`declared ${number(declared)}`, 'accent', 'An override replaces the declared weight.') : null,
+    declared ? el.span({class: 'dim declared', title: `An override replaces the declared weight of ${number(declared)}.`}, `${number(declared)} →`) : null,
     ' ',
-    el.button({type: 'button', title: 'Override the weight', 'aria-label': `Weight of ${key.instance_id}: ${weight}`,
-      onClick: () => openDialog('weight', {...key, weight: String(weight)})}, number(weight)),
+    actionButton(number(weight), {label: `Weight of ${key.instance_id}: ${weight}`, denied: cannotOperate(key)},
+        () => openDialog('weight', {...weightValues(key), weight: String(weight)})),
   ];
+}
+
+/** Returns the form values for a group, with those of its weight override if it has one. */
+export function weightValues(group) {
+  const override = weightOverrideOf(group);
+  return {...toGroup(group), ...noteValues(override), weight: String(override?.weight ?? ''), share: String(override?.share_percent ?? '')};
 }
 
 /** Returns the weight overrides of the current page, or null if there are none. */
@@ -32,23 +40,24 @@ export function weightOverridesSection() {
   }
   const overrides = (value ?? []).filter(each => each.service === (state.route.service ?? each.service));
   return overrides.length === 0 && !error ? null : [
-    el.h2(null, 'Weight overrides'),
+    el.h2(null, 'Shares and weights'),
     error ? el.p({class: 'dim'}, `Failed to load weight overrides: ${error}`) : null,
     overrides.length > 0 ? table(COLUMNS, visibleRows(overrides, row), {label: 'Weights'}) : null,
     moreButton(overrides.length, 'weight overrides'),
   ];
 }
 
-function row({expires_at_millis: expires, ...override}) {
+function row(override) {
+  const isShare = override.share_percent !== undefined;
   const name = weightScopeName(override);
-  const open = form => () => openDialog(form, {...override, weight: String(override.weight)});
+  const open = form => () => openDialog(form, weightValues(override));
   return el.tr({key: name},
-      el.th({scope: 'row', class: 'clip', title: name}, el.a({href: to('services', override.namespace, override.service)}, name)),
-      el.td({class: 'number right'}, number(override.weight)),
+      el.th({scope: 'row', class: 'name'}, el.a({href: to('services', override.namespace, override.service)}, name)),
+      el.td({class: 'number right'}, isShare ? `${override.share_percent}%` : `weight ${number(override.weight)}`),
       el.td({class: 'clip', title: override.reason}, override.reason || dash()),
-      el.td({class: 'clip', title: override.owner}, override.owner || dash()),
-      el.td({class: 'number'}, expires === '0' ? el.span({class: 'dim'}, 'never') : `in ${duration(Number(expires) - registryNow())}`),
+      el.td({class: 'short', title: override.owner}, override.owner || dash()),
+      el.td({class: 'number'}, expiryText(override.expires_at_millis)),
       el.td({class: 'right actions'},
           el.button({type: 'button', 'aria-label': `Clear the weight of ${name}`, onClick: open('clearWeight')}, 'Clear…'),
-          el.button({type: 'button', 'aria-label': `Edit the weight of ${name}`, onClick: open('weight')}, 'Edit…')));
+          el.button({type: 'button', 'aria-label': `Edit the weight of ${name}`, onClick: open(isShare ? 'share' : 'weight')}, 'Edit…')));
 }

@@ -132,7 +132,7 @@ class OperatorTasksInABrowser {
     @Test
     void listsUnhealthyServicesOfAllNamespacesAndDistinguishesWarnings() {
         Page page = chromium.open(nodes.http("n1") + "/ui/");
-        Locator unhealthy = page.getByLabel("Unhealthy services")
+        Locator unhealthy = page.getByLabel(Pattern.compile("^(Unavailable|Other unhealthy) services"))
                 .locator("tbody tr")
                 .filter(new Locator.FilterOptions().setHasNotText("charts/"));
         assertThat(unhealthy.locator("th")).hasText(new String[] {"staging/vault", "orders"});
@@ -169,18 +169,18 @@ class OperatorTasksInABrowser {
     @Test
     void makesChangesOnlyAtAConfiguredName() {
         Page rebound = chromium.open("http://rebound.test/ui/#/services/default/mail");
-        rebound.getByLabel("Override m1").click();
-        rebound.getByText("Set override").click();
+        rebound.getByLabel("Drain m1", exactly()).click();
+        UiLocators.submit(rebound);
         assertThat(rebound.getByRole(AriaRole.ALERT)).containsText(Pattern.compile("rebound.test.*ui.origins"));
         assertThat(row(rebound, "m1")).containsText("UP");
         assertThat(chromium.errors()).allMatch(error -> error.contains("403"));
 
         Page page = chromium.open(LOAD_BALANCER + "/ui/#/services/default/mail");
-        page.getByLabel("Override m1").click();
-        page.getByText("Set override").click();
+        page.getByLabel("Drain m1", exactly()).click();
+        UiLocators.drainDespiteOutage(page);
         assertThat(row(page, "m1")).containsText("DRAINING");
-        page.getByLabel("Clear the override of m1").click();
-        page.getByRole(AriaRole.BUTTON, named("Clear override")).click();
+        page.getByLabel("Undrain m1").click();
+        page.getByRole(AriaRole.BUTTON, named("Undrain")).click();
         assertThat(row(page, "m1")).containsText("UP");
     }
 

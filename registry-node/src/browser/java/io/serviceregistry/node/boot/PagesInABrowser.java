@@ -148,7 +148,7 @@ class PagesInABrowser {
             assertThat(row(page, "survivors")).containsText("1 / 1");
             // Writes go to the node that served the page, so the dialog offers to continue on another node.
             follow(page, "survivors");
-            page.getByLabel("Override s1").click();
+            page.getByLabel("Drain s1", exactly()).click();
             assertThat(page.getByRole(AriaRole.ALERT)).containsText(former + ", which is unreachable");
             page.getByLabel("Reason").fill("kernel upgrade");
             Chromium.saveScreenshots(page, "node-gone");
@@ -156,7 +156,7 @@ class PagesInABrowser {
             page.getByRole(AriaRole.ALERT).getByRole(AriaRole.LINK).click();
             assertThat(page).hasURL(Pattern.compile("^(?!" + nodes.http(former) + ").*/services/default/survivors$"));
             assertThat(page.getByLabel("Reason")).hasValue("kernel upgrade");
-            page.getByText("Set override").click();
+            UiLocators.drainDespiteOutage(page);
             assertThat(row(page, "s1")).containsText("DRAINING");
         } finally {
             nodes.start(former);
@@ -291,12 +291,11 @@ class PagesInABrowser {
         register("n1", "bleeding", "b2", DOWN, "trouble");
         register("n1", "bleeding", "b3", NO_TTL, "trouble");
         Page page = chromium.open(nodes.http("n2") + "/ui/");
-        Locator unhealthy = page.getByLabel("Unhealthy services", exactly());
+        Locator unhealthy = page.getByLabel("Other unhealthy services", exactly());
         assertThat(unhealthy).isVisible();
         // Other tests leave unhealthy services too.
-        page.getByLabel("Show more: Unhealthy services").all().forEach(Locator::click);
-        assertThat(unhealthy.getByText("trouble/"))
-                .hasText(new String[] {"trouble/dead", "trouble/bleeding", "trouble/limping"});
+        page.getByLabel("Show more: Other unhealthy services").all().forEach(Locator::click);
+        assertThat(unhealthy.getByText("trouble/")).hasText(new String[] {"trouble/bleeding", "trouble/limping"});
         follow(page, "Cluster");
         page.getByRole(AriaRole.LINK, named("trouble")).click();
         assertThat(page.locator("h1")).hasText("Services");
@@ -319,24 +318,24 @@ class PagesInABrowser {
         register("n1", "wide", "x1", "\"zone\": \"attic\", " + NO_TTL, "overruled");
         Page page = chromium.open(nodes.http("n3") + "/ui/#/overrides/overruled");
         assertThat(page.locator(".empty")).containsText("No status overrides");
-        page.getByText("Add override…").click();
+        page.getByText("Drain…").click();
         page.getByLabel("Service", exactly()).fill("wide");
         assertThat(page.getByRole(AriaRole.DIALOG)).containsText("Applies to 1 registered instance");
-        page.getByText("Set override").click();
-        assertThat(row(page, "wide")).containsText(Pattern.compile("service.*DRAINING.*1"));
-        page.getByText("Add override…").click();
+        UiLocators.drainDespiteOutage(page);
+        assertThat(row(page, "service wide")).containsText(Pattern.compile("service.*DRAINING.*1"));
+        page.getByText("Drain…").click();
         page.locator("select[name=on]").selectOption("zone");
         page.getByLabel("Zone", exactly()).fill("cellar");
         assertThat(page.getByRole(AriaRole.DIALOG)).containsText("No instances are currently registered");
-        page.getByText("Set override").click();
-        assertThat(page.locator(".toast")).containsText("override of zone cellar, which has no registered instances");
-        assertThat(row(page, "cellar")).containsText(Pattern.compile("zone.*none"));
+        UiLocators.submit(page);
+        assertThat(page.locator(".toast")).containsText("Drained zone cellar, which has no registered instances");
+        assertThat(row(page, "zone cellar")).containsText(Pattern.compile("zone.*none"));
         Chromium.saveScreenshots(page, "overrides");
-        page.getByLabel("Clear the override of zone cellar").click();
-        page.getByRole(AriaRole.BUTTON, named("Clear override")).click();
-        assertThat(row(page, "cellar")).hasCount(0);
-        follow(page, "wide");
-        assertThat(row(page, "x1")).containsText("service override");
+        page.getByLabel("Undrain zone cellar").click();
+        page.getByRole(AriaRole.BUTTON, named("Undrain")).click();
+        assertThat(row(page, "zone cellar")).hasCount(0);
+        page.getByRole(AriaRole.LINK, named("service wide")).click();
+        assertThat(row(page, "x1")).containsText("by service");
     }
 
     @Test
@@ -440,21 +439,21 @@ class PagesInABrowser {
     void anOverrideIsSetAndCleared() throws Exception {
         register("n1", "overrides", "o1", "\"lease\": {\"ttl_millis\": 600000}, \"tags\": [\"blue\", \"v2\"]");
         Page page = chromium.open(nodes.http("n2") + "/ui/#/services/default/overrides");
-        page.getByLabel("Override o1").click();
+        page.getByLabel("Drain o1", exactly()).click();
         page.getByRole(AriaRole.DIALOG).getByLabel("Status").selectOption("EFFECTIVE_STATUS_OUT_OF_SERVICE");
         page.getByLabel("Reason").fill("kernel upgrade");
         page.getByLabel("Owner").fill("ana");
-        page.getByText("Set override").click();
+        UiLocators.drainDespiteOutage(page);
         assertThat(row(page, "o1")).containsText("OUT OF SERVICE");
-        assertThat(page.locator(".toast")).containsText("Set the override of o1 (revision");
+        assertThat(page.locator(".toast")).containsText("Drained o1 (revision");
         assertThat(get("n3", "overrides", "o1")).contains("\"reason\":\"kernel upgrade\",\"owner\":\"ana\"");
         follow(page, "o1");
         assertThat(page.locator(".notice")).containsText("Status overridden to OUT OF SERVICE by ana: kernel upgrade");
-        page.getByLabel("Clear the override of o1").click();
+        page.getByLabel("Undrain o1").click();
         // Another client clears the override first.
         assertThat(send("DELETE", "n3", path("overrides") + "/o1/override", "").statusCode())
                 .isEqualTo(200);
-        page.getByRole(AriaRole.BUTTON, named("Clear override")).click();
+        page.getByRole(AriaRole.BUTTON, named("Undrain")).click();
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("OVERRIDE_NOT_FOUND");
         page.keyboard().press("Escape");
         assertThat(page.locator("h1 ~ .chip")).hasText(Pattern.compile("UP"));
@@ -473,16 +472,16 @@ class PagesInABrowser {
         dialog.getByLabel("Selector").fill("canary");
         dialog.getByRole(AriaRole.SPINBUTTON).fill("25");
         page.keyboard().press("Enter");
-        assertThat(row(page, "declared 100")).containsText("20.0%");
+        assertThat(row(page, "100 →")).containsText("20.0%");
 
         page.getByLabel("Weight of w1").click();
         dialog.getByRole(AriaRole.SPINBUTTON).fill("75");
-        assertThat(dialog).containsText("would now get 75.0% of the calls");
+        assertThat(dialog).containsText("would get 75.0% of the calls");
         page.keyboard().press("Enter");
         assertThat(row(page, "75.0%")).containsText("w1");
 
         page.getByLabel("Clear the weight of weights where canary").click();
-        page.getByRole(AriaRole.BUTTON, named("Clear weight")).click();
+        page.getByRole(AriaRole.BUTTON, named("Clear")).click();
         assertThat(row(page, "57.1%")).containsText("w2");
     }
 
@@ -537,7 +536,7 @@ class PagesInABrowser {
         assertThat(page.locator(".notice")).containsText("by " + evil + ": " + evil);
         assertThat(page.getByText(evil, new Page.GetByTextOptions().setExact(true)))
                 .hasCount(2);
-        page.getByLabel("Override " + id).click();
+        page.getByLabel("Edit the drain of " + id).click();
         assertThat(page.locator(".subject")).containsText(id);
         page.keyboard().press("Escape");
         follow(page, "Events");
@@ -556,6 +555,7 @@ class PagesInABrowser {
 
     @Test
     void worksWithTheKeyboardAlone() throws Exception {
+        register("n1", "keys", "k2", NO_TTL);
         register("n1", "keys", "k1", "\"lease\": {\"no_ttl\": true}");
         Page page = chromium.open(nodes.http("n1") + "/ui/#/services");
         assertThat(row(page, "keys")).isVisible();
@@ -567,7 +567,7 @@ class PagesInABrowser {
         page.keyboard().press("Enter");
         assertThat(page.locator("h1")).hasText("keys");
         assertThat(page.locator("h1")).isFocused();
-        Locator override = page.getByLabel("Override k1");
+        Locator override = row(page, "k1").locator(".actions button").last();
         tabTo(page, override);
         page.keyboard().press("Enter");
         assertThat(page.getByRole(AriaRole.DIALOG).getByLabel("Status")).isFocused();
@@ -628,7 +628,7 @@ class PagesInABrowser {
                 "search-3",
                 "\"status\": \"starting\", \"lease\": {\"ttl_millis\": 1000, \"remove_after_millis\": 600000}");
         follow(page, "payments");
-        page.getByLabel("Override payments-1").click();
+        page.getByLabel("Drain payments-1", exactly()).click();
         page.getByLabel("Reason").fill("kernel upgrade");
         page.getByLabel("Owner").fill("ana");
         Chromium.saveScreenshots(page, "dialog");
@@ -637,7 +637,7 @@ class PagesInABrowser {
                 .as("cut off on a phone")
                 .isEqualTo(0);
         page.setViewportSize(1400, 900);
-        page.getByText("Set override").click();
+        UiLocators.submit(page);
         assertThat(row(page, "payments-1")).containsText("DRAINING");
         page.getByLabel("Dismiss").click();
         assertThat(row(page, "payments-1").locator(".bar")).isVisible();

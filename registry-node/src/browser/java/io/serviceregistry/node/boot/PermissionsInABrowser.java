@@ -121,9 +121,8 @@ class PermissionsInABrowser {
         assertThat(page.locator(TBODY)).containsText("payments");
         go(page, "services/default/payments");
         assertThat(page.locator("main")).containsText("To see the consumers, token:reader needs");
-        page.getByLabel("Override i1").click();
-        page.getByText("Set override").click();
-        assertThat(page.getByRole(AriaRole.ALERT)).containsText("OPERATE on default/payments");
+        assertThat(page.getByLabel("Drain i1")).isDisabled();
+        assertThat(page.getByLabel("Drain i1")).hasAttribute("title", "token:reader lacks OPERATE on default/payments");
         Chromium.saveScreenshots(page, "denied-change");
     }
 

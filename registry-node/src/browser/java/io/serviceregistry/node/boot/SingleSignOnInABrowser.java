@@ -105,11 +105,14 @@ class SingleSignOnInABrowser {
     }
 
     @Test
-    void aReadOnlyUserSeesHistoryAndConsumers() {
+    void aReadOnlyUserSeesHistoryAndConsumersButNoEnabledControl() {
         Page page = signIn("rené");
         assertThat(page.locator(".caller")).containsText("rené");
         assertThat(page.locator("table[aria-label=History]")).containsText("operator:root");
         assertThat(page.locator("main")).containsText("No client is known");
+        assertThat(page.locator("main")).containsText("Read-only: jwt:viewers lacks OPERATE on default/payments");
+        assertThat(page.getByLabel("Weight of p1")).isDisabled();
+        assertThat(page.locator("main .actions button:enabled")).hasCount(0);
     }
 
     @Test

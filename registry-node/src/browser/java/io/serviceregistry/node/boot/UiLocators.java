@@ -10,7 +10,7 @@ import com.microsoft.playwright.options.AriaRole;
 final class UiLocators {
     /** Selects the table bodies of a page, except those that accompany its main list and repeat its names. */
     static final String TBODY =
-            "table:not([aria-label=History], [aria-label^=Lost], [aria-label^=Mass], [aria-label^=Consumers]) tbody";
+            "table:not([aria-label=History], [aria-label=Rollout], [aria-label^=Lost], [aria-label^=Mass], [aria-label^=Consumers]) tbody";
 
     private UiLocators() {}
 
@@ -18,6 +18,15 @@ final class UiLocators {
     static void follow(Page page, String name) {
         page.getByRole(AriaRole.LINK, named(name)).first().click();
         assertThat(page.locator("h1")).hasText(name);
+    }
+
+    static void submit(Page page) {
+        page.locator("dialog button[type=submit]").click();
+    }
+
+    static void drainDespiteOutage(Page page) {
+        page.getByLabel("I accept this outage").check();
+        submit(page);
     }
 
     static Locator row(Page page, String name) {

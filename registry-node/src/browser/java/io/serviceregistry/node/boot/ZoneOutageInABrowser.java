@@ -139,6 +139,7 @@ class ZoneOutageInABrowser {
                 .isEqualTo(4);
         follow(page, "Services");
         assertThat(row(page, "payments")).containsText(Pattern.compile("1 / 3.*2HELD"));
+        assertThat(page.getByLabel("Filter by status")).containsText("4HELD");
         follow(page, "payments");
         assertThat(page.locator(".notice")).containsText(Pattern.compile("in self-preservation for up to \\dm"));
         follow(page, "Overview");
@@ -152,6 +153,7 @@ class ZoneOutageInABrowser {
         assertThat(holds).containsText(new String[] {"29m", "29m"});
         page.getByRole(AriaRole.BUTTON, named("End all…")).click();
         assertThat(page.locator(".subject")).containsText("2 services: default/");
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("1 service will have no instance left: ledger");
         page.getByRole(AriaRole.BUTTON, named("End self-preservation")).click();
         assertThat(page.locator(".toast")).containsText("Ended self-preservation of 2 services");
         await().atMost(TIMEOUT)
@@ -173,6 +175,8 @@ class ZoneOutageInABrowser {
                 .isOne();
         assertThat(rows(page, "Zones")).containsText(new String[] {"eu-1c0 / 0", "eu-1a299 / 299", "eu-1b297 / 297"});
         assertThat(page.locator(".chart .legend").first()).containsText("301 still lost");
+        assertThat(rows(page, "Unavailable services")).containsText("operator:billing at 127.0.0.1");
+        assertThat(rows(page, "Other unhealthy services")).hasCount(0);
         Chromium.saveScreenshots(page, "zone-outage");
 
         page.getByRole(AriaRole.BUTTON, named("UTC")).click();
@@ -216,8 +220,8 @@ class ZoneOutageInABrowser {
         assertThat(page.locator(".notice")).containsText("removed its last instance, in zone eu-1c");
         assertThat(rows(page, "Lost instances")).containsText(new String[] {MARKUP + "eu-1chttp://ledger.test:8080"});
         Locator consumers = rows(page, "Consumers");
-        assertThat(consumers).containsText(new String[] {"anonymous127.0.0.1checkoutgRPCwatchingn3"});
-        assertThat(consumers).containsText(new String[] {"operator:billing127.0.0.1checkoutREST"});
+        assertThat(consumers).containsText(new String[] {"checkoutsame addressanonymous127.0.0.1gRPCwatchingn3"});
+        assertThat(consumers).containsText(new String[] {"operator:billing127.0.0.1REST"});
         assertThat(consumers).hasCount(2); // the UI itself is not a consumer
         assertThat(page.locator("main img")).hasCount(0);
         Chromium.saveScreenshots(page, "dead-service");

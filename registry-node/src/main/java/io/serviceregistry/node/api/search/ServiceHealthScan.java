@@ -111,7 +111,17 @@ public final class ServiceHealthScan {
 
     /** Returns the services that are unavailable or have an instance that is not UP, the worst first. */
     public Result<ServiceHealth> unhealthy() {
-        List<ServiceHealth> found = scan(key -> true, ServiceHealth::isUnhealthy);
+        return worstFirst(ServiceHealth::isUnhealthy);
+    }
+
+    /** Returns the unhealthy services that {@link #overview} does not list. */
+    public Result<ServiceHealth> otherUnhealthy() {
+        return worstFirst(each ->
+                each.isUnhealthy() && !each.raisesAlert() && each.losses().lost() == 0);
+    }
+
+    private Result<ServiceHealth> worstFirst(Predicate<ServiceHealth> selected) {
+        List<ServiceHealth> found = scan(key -> true, selected);
         from.requireKnown(() -> !found.isEmpty());
         found.sort(Comparator.comparing(ServiceHealth::counts, HealthCounts.WORST_FIRST)
                 .thenComparing(ServiceHealth::key));

@@ -14,6 +14,7 @@ import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.search.CatalogSearchScan;
 import io.serviceregistry.node.api.search.OutageIndex;
 import io.serviceregistry.node.api.search.SearchQuery;
+import io.serviceregistry.node.api.search.ServiceHealth;
 import io.serviceregistry.node.api.search.ServiceHealthScan;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
@@ -58,6 +59,7 @@ public final class UiDataRoutes implements HttpRoutes {
     private static final String QUERY = "q";
     private static final String LIMIT = "limit";
     private static final String UNHEALTHY = "unhealthy";
+    private static final String OTHERS = "others";
     private static final String NAMES = "names";
     private static final String NAMESPACE = "namespace";
     private static final String SERVICE = "service";
@@ -96,7 +98,7 @@ public final class UiDataRoutes implements HttpRoutes {
         route(server, "search", List.of(QUERY, LIMIT), this::search);
         route(server, "hosts", List.of(QUERY, UNHEALTHY, NAMES, LIMIT), this::hosts);
         route(server, "overview", List.of(LIMIT), this::overview);
-        route(server, "unhealthy", List.of(LIMIT), this::unhealthy);
+        route(server, "unhealthy", List.of(OTHERS, LIMIT), this::unhealthy);
         route(server, "removals", List.of(NAMESPACE, SERVICE), this::removals);
     }
 
@@ -128,7 +130,9 @@ public final class UiDataRoutes implements HttpRoutes {
 
     private Scan unhealthy(QueryParams given) {
         int limit = limit(given);
-        return from -> UiJson.services(health(from, limit).unhealthy(), clock.wallMillis());
+        Function<ServiceHealthScan, CatalogSearchScan.Result<ServiceHealth>> list =
+                flag(given, OTHERS) ? ServiceHealthScan::otherUnhealthy : ServiceHealthScan::unhealthy;
+        return from -> UiJson.services(list.apply(health(from, limit)), clock.wallMillis());
     }
 
     /** Returns all rows, because they complete the list of a whole namespace. The size of the change history limits their number. */

@@ -61,6 +61,7 @@ final class UiJson {
                 "address",
                 spec.endpoints().isEmpty() ? "" : spec.endpoints().get(0).uri());
         json.writeStringField("zone", spec.zone());
+        json.writeBooleanField("held", match.counts().held() > 0);
         checks(json, match.counts());
         strings(json, "tags", spec.tags().stream().limit(MAX_TAGS).toList());
         strings(json, "matches", match.values());

@@ -1,0 +1,269 @@
+package io.serviceregistry.node.boot;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.serviceregistry.node.boot.UiLocators.exactly;
+import static io.serviceregistry.node.boot.UiLocators.row;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.RequestOptions;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests drains and rollouts in a real browser against one node. Each test uses its own namespace, zones and hosts. */
+@Tag("browser")
+class TrafficInABrowser {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static InProcessCluster nodes;
+    private static Chromium chromium;
+
+    private InProcessCluster cluster = nodes;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT.toMillis());
+        nodes = new InProcessCluster(1, directory, InProcessCluster.QUICK_STOP);
+        chromium = new Chromium();
+        awaitLevel(nodes, FeatureLevel.NEWEST);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        chromium.close();
+        nodes.close();
+    }
+
+    @AfterEach
+    void assertNoBrowserErrors() {
+        List<String> errors = chromium.errors();
+        chromium.closePages();
+        assertThat(errors).isEmpty();
+    }
+
+    @Test
+    void aCanaryGoesToAllCallsAndBackForGood() throws Exception {
+        String version = "2 (bêta), <b>";
+        register("canary", "pay", "old", "a", "1");
+        register("canary", "pay", "new", "a", version);
+        Page page = open("services/canary/pay");
+        Locator canary = page.locator("[aria-label=Rollout] tbody tr").last();
+        canary.getByText("Set share…").click();
+        page.getByLabel("Share of the calls").fill("5");
+        assertThat(effect(page)).containsText("1 matching instance would get 5.0%");
+        submitForAnHour(page);
+        assertThat(canary).containsText("5.0%target 5%");
+        JsonNode before = override("weight-overrides", "canary");
+
+        canary.getByText("Set share…").click();
+        page.getByLabel("Share of the calls").fill("100");
+        submit(page);
+        assertThat(row(page, "old")).containsText("DRAININGby share");
+        assertThat(page.getByLabel("Undrain old")).hasCount(0);
+        assertSameNote(before, override("weight-overrides", "canary"));
+
+        canary.getByText("Roll back…").click();
+        submit(page);
+        register("canary", "pay", "returned", "a", version);
+        assertThat(canary).containsText("0.0%rolled back0 / 2");
+        assertThat(override("weight-overrides", "canary")
+                        .get("expires_at_millis")
+                        .asLong())
+                .isZero();
+
+        page.getByLabel("Roll back version=1").click();
+        assertThat(effect(page)).containsText("1 service would have no healthy instance");
+        assertThat(page.locator("dialog [type=submit]")).isDisabled();
+    }
+
+    @Test
+    void aZoneDrainLeavesOutAServiceThatRunsOnlyThere() throws Exception {
+        register("shop", "web", "w1", "east", "1");
+        register("shop", "web", "w2", "west", "1");
+        register("shop", "ledger", "l1", "west", "1");
+        register("staging", "web", "s1", "west", "1");
+        Page page = open("overview");
+        page.request()
+                .get(
+                        cluster.http("n1") + instances("shop", "ledger"),
+                        RequestOptions.create().setHeader("registry-reported-service", "billing"));
+        page.getByLabel("Drain zone west").click();
+        assertThat(effect(page)).containsText("2 services would have no healthy instance");
+        page.locator("select[name=namespace]").selectOption("shop");
+        assertThat(effect(page))
+                .containsText(
+                        Pattern.compile("shop/ledger.*billing \\(self-reported\\).*1 instance in namespace staging"));
+        assertThat(page.locator("dialog [type=submit]")).isDisabled();
+        Chromium.saveScreenshots(page, "drain-zone");
+        page.getByText("Leave it out").click();
+        assertThat(effect(page)).containsText("No service loses");
+        submitForAnHour(page);
+        JsonNode before = override("overrides", "shop");
+
+        page.getByLabel("Edit the drain of zone west").click();
+        page.getByLabel("Owner").fill("bo");
+        submit(page);
+        assertSameNote(before, override("overrides", "shop"));
+        assertThat(send("GET", instances("shop", "ledger"), "").get("instances"))
+                .hasSize(1);
+
+        page.getByLabel("Edit the drain of zone west").click();
+        page.getByLabel("Include shop/ledger").click();
+        UiLocators.drainDespiteOutage(page);
+        assertThat(page.getByLabel("Summary")).containsText("by a drain: shop/ledger");
+        page.getByLabel("Undrain zone west").click();
+        submit(page);
+        assertThat(page.getByLabel("Summary")).not().containsText("ledger");
+    }
+
+    @Test
+    void aConfirmationCoversOnlyTheOutageThatWasShown() throws Exception {
+        register("racks", "first", "f1", "rack", "1");
+        Page page = open("hosts?host=rack.example.com");
+        page.getByText("Drain…").click();
+        page.getByLabel("I accept").check();
+        register("racks", "second", "s1", "rack", "1");
+        UiLocators.submit(page);
+        assertThat(effect(page)).containsText("2 services would have no healthy instance");
+        assertThat(page.getByLabel("I accept")).not().isChecked();
+        assertThat(send("GET", instances("racks", "second"), "").get("instances"))
+                .hasSize(1);
+
+        UiLocators.drainDespiteOutage(page);
+        assertThat(page.getByLabel("Drains")).containsText(Pattern.compile("all namespaces.*in (3h 59m|4h)"));
+        page.getByText("Undrain…").click();
+        submit(page);
+    }
+
+    @Test
+    void theNodeRejectsAnOutageThatArisesAfterTheLastDryRun() throws Exception {
+        register("race", "web", "w1", "a", "1");
+        register("race", "web", "w2", "a", "1");
+        Page page = open("services/race/web");
+        page.route("**/overrides:drain", route -> {
+            if (!route.request().postData().contains("dry_run")) {
+                page.request().delete(cluster.http("n1") + instances("race", "web") + "/w2");
+            }
+            route.resume();
+        });
+        page.getByLabel("Drain w1").click();
+        UiLocators.submit(page);
+        assertThat(page.locator("dialog")).containsText(Pattern.compile("I accept.*LAST_HEALTHY_INSTANCE"));
+        assertThat(chromium.errors()).hasSize(1);
+    }
+
+    @Test
+    void idsAddressesAndButtonsFitEveryWidth() throws Exception {
+        register("widths", "pay", "payments-7f9c4d5b68-x2lk1", "eu-central-1a", "2.14.0");
+        register("widths", "pay", "p2", "eu-central-1a", "2.13.1");
+        send("PUT", instances("widths", "pay") + "/p2/override", "{\"status\": \"out_of_service\"}");
+        Page page = open("services/widths/pay");
+        assertThat(page.getByLabel("Undrain p2")).isVisible();
+        for (int width : List.of(390, 768, 900, 1200, 1280, 1366)) {
+            page.setViewportSize(width, 900);
+            assertThat((List<?>) page.evaluate("""
+                    [...document.querySelectorAll('html, .name, .scroll:has([aria-label=Instances], [aria-label=Rollout])')]
+                        .filter(each => each.scrollWidth > each.clientWidth).map(each => `${each.className}: ${each.scrollWidth}`)"""))
+                    .as("cut off at %d px", width)
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void drainsAndWeightsWorkDuringAnUpgrade(@TempDir Path directory) throws Exception {
+        NodeTestHooks older = new NodeTestHooks() {
+            @Override
+            public int supportedLevel() {
+                return FeatureLevel.WEIGHTS;
+            }
+        };
+        try (InProcessCluster old = new InProcessCluster(1, directory, InProcessCluster.QUICK_STOP, id -> older)) {
+            cluster = old;
+            awaitLevel(old, FeatureLevel.WEIGHTS);
+            register("default", "pay", "p1", "a", "1");
+            register("default", "pay", "p2", "b", "2");
+            Page page = open("services/default/pay");
+            assertThat(page.getByLabel("Roll back version=2")).hasAttribute("title", Pattern.compile("level 12"));
+            page.getByLabel("Weight of p1").click();
+            submitForAnHour(page);
+            JsonNode before = override("weight-overrides", "default");
+            page.getByLabel("Edit the weight").click();
+            page.getByLabel("Weight", exactly()).fill("300");
+            submit(page);
+            assertThat(row(page, "p1")).containsText("75.0%");
+            assertSameNote(before, override("weight-overrides", "default"));
+
+            UiLocators.follow(page, "Overview");
+            page.getByLabel("Drain zone b").click();
+            submit(page);
+            page.getByLabel("Undrain zone b").click();
+            submit(page);
+            chromium.closePages();
+        }
+    }
+
+    private static void assertSameNote(JsonNode before, JsonNode after) {
+        assertThat(after.get("reason").asText()).isEqualTo("planned");
+        assertThat(after.get("expires_at_millis").asLong())
+                .isPositive()
+                .isCloseTo(before.get("expires_at_millis").asLong(), within(TIMEOUT.toMillis()));
+    }
+
+    private static void submitForAnHour(Page page) {
+        page.getByLabel("Reason").fill("planned");
+        page.getByLabel("Expires").selectOption("3600000");
+        submit(page);
+    }
+
+    private static void submit(Page page) {
+        assertThat(page.locator("dialog form")).not().containsText("Checking the effect");
+        UiLocators.submit(page);
+        assertThat(page.locator("dialog")).isEmpty();
+    }
+
+    private static Locator effect(Page page) {
+        return page.getByLabel("Effect");
+    }
+
+    private static void awaitLevel(InProcessCluster of, int level) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(of.status("n1").getFeatureLevel()).isEqualTo(level));
+    }
+
+    private Page open(String route) {
+        return chromium.open(cluster.http("n1") + "/ui/#/" + route);
+    }
+
+    private JsonNode override(String list, String namespace) throws Exception {
+        return send("GET", "/v1/" + list + "?namespace=" + namespace, "").at("/overrides/0");
+    }
+
+    private void register(String namespace, String service, String id, String zone, String version) throws Exception {
+        send("POST", instances(namespace, service), """
+                {"instance": {"key": {"instance_id": "%s"}, "zone": "%s", "endpoints": [{"uri": "http://%s.example.com:8080"}],
+                 "metadata": {"version": "%s"}, "lease": {"ttl_millis": 900000}}}""".formatted(id, zone, zone, version));
+    }
+
+    private static String instances(String namespace, String service) {
+        return "/v1/namespaces/" + namespace + "/services/" + service + "/instances";
+    }
+
+    private JsonNode send(String method, String path, String body) throws Exception {
+        return new ClusterHttpClient(cluster).ok(method, "n1", path, body);
+    }
+}
