@@ -53,7 +53,8 @@ class PaymentService {
     /** Builds the caller's client, with a read timeout unless that is 0. */
     @PostMapping("/client")
     synchronized void buildClient(@RequestParam("timeout") int seconds) {
-        RestClient.Builder builder = context.getBean("restClient", RestClient.Builder.class).clone();
+        RestClient.Builder builder =
+                context.getBean("restClient", RestClient.Builder.class).clone();
         if (seconds > 0) {
             JdkClientHttpRequestFactory requests = new JdkClientHttpRequestFactory();
             requests.setReadTimeout(Duration.ofSeconds(seconds));
@@ -65,10 +66,11 @@ class PaymentService {
     /** Makes sequential calls, and returns for each the port that responded, or 0 if it failed. */
     @PostMapping("/calls")
     synchronized List<Integer> call(@RequestParam("count") int count) {
+        String url = "http://" + context.getEnvironment().getProperty("callee", "payment") + "/charges";
         List<Integer> ports = new ArrayList<>();
         while (ports.size() < count) {
             try {
-                ports.add(Integer.valueOf(client.post().uri("http://payment/charges").retrieve().body(String.class)));
+                ports.add(Integer.valueOf(client.post().uri(url).retrieve().body(String.class)));
             } catch (RuntimeException e) {
                 System.out.println("call failed: " + e);
                 ports.add(0);
