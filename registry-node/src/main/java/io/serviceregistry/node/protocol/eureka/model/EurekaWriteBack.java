@@ -18,10 +18,12 @@ public record EurekaWriteBack(CatalogView catalog, InstanceView existing, Eureka
     /** Repeats a weight that the registry has computed. Clients cache their reads, so that weight may be outdated when it comes back. */
     private static final String LISTED_WEIGHT = "registry-listed-weight";
 
-    /** Returns an instance without the mark that reads add to a computed weight. */
+    /** Returns an instance without a weight that a read has computed, and without its mark. */
     public static EurekaInstance unmarked(EurekaInstance instance) {
         Map<String, String> metadata = instance.metadata();
-        return metadata.remove(LISTED_WEIGHT) == null ? instance : instance.withMetadata(metadata);
+        String listed = metadata.remove(LISTED_WEIGHT);
+        metadata.remove(WEIGHT, listed);
+        return listed == null ? instance : instance.withMetadata(metadata);
     }
 
     /** Returns the registration with the stored values in place of those that only repeat a read. */
