@@ -1,7 +1,9 @@
 package io.serviceregistry.node.traffic;
 
+import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -30,19 +32,19 @@ public record DrainPreview(int registered, List<HealthyChange> services, SortedM
         List<HealthyChange> services = new ArrayList<>();
         int registered = 0;
         for (Service service : view.servicesOf(scope)) {
-            int before = 0;
-            int after = 0;
-            for (InstanceView now : view.views(service)) {
+            List<InstanceView> before = view.views(service);
+            List<InstanceView> after = new ArrayList<>(before.size());
+            for (InstanceView now : before) {
                 InstanceView then = now;
                 if (scope.selects(now.instance().spec())) {
                     registered += override.excepts(service.key()) ? 0 : 1;
                     then = new InstanceView(
                             now.instance(), StatusOverride.effectiveFor(overrides, now.instance()), now.preserved());
                 }
-                before += now.countsAsHealthy() ? 1 : 0;
-                after += then.countsAsHealthy() ? 1 : 0;
+                after.add(then);
             }
-            services.add(new HealthyChange(service.key(), before, after));
+            services.add(HealthyChange.of(
+                    service.key(), before, ServiceWeights.of(view.image().weightOverrides(), service.key()), after));
         }
         return new DrainPreview(
                 registered,
@@ -57,11 +59,14 @@ public record DrainPreview(int registered, List<HealthyChange> services, SortedM
             CatalogView view, OverrideScope scope, Predicate<ServiceKey> visible) {
         SortedMap<String, Integer> counts = new TreeMap<>();
         for (Service service : view.image().services().values()) {
-            if (!scope.coversNamespace(service.key().namespace()) && visible.test(service.key())) {
+            String namespace = service.key().namespace();
+            if (!scope.coversNamespace(namespace)
+                    && !InstanceGroup.isReserved(namespace)
+                    && visible.test(service.key())) {
                 view.views(service).stream()
                         .filter(instance -> instance.countsAsHealthy()
                                 && scope.selects(instance.instance().spec()))
-                        .forEach(instance -> counts.merge(service.key().namespace(), 1, Integer::sum));
+                        .forEach(instance -> counts.merge(namespace, 1, Integer::sum));
             }
         }
         return counts;

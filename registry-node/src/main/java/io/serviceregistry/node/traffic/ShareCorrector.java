@@ -95,7 +95,7 @@ public final class ShareCorrector implements LeaderTask {
 
     private List<CorrectShare> corrections(CatalogView view, ServiceKey service) {
         ServiceWeights current = ServiceWeights.of(view.image().weightOverrides(), service);
-        return ShareSolver.solve(current, ShareSolver.candidates(view, service)).rules().stream()
+        return ShareSolver.solve(current, view.instancesOf(service)).rules().stream()
                 .map(ServiceWeights.Rule::override)
                 .filter(solved -> !solved.equals(current.all().get(solved.scope())))
                 .map(solved ->

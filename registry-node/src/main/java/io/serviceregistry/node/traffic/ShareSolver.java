@@ -1,19 +1,18 @@
 package io.serviceregistry.node.traffic;
 
+import io.serviceregistry.internal.TrafficRule;
+import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
-import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightOverride;
-import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.core.view.CatalogView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToDoubleBiFunction;
 
-/** Derives the weights that give each share of a service its part of the calls. Ignores warm-ups, and instances with an expired lease. */
+/** Derives the weights that give each share of a service its part of the calls. Ignores warm-ups. */
 final class ShareSolver {
     /** The relative error up to which the weights stay as they are, so that one registration does not rewrite a large service. */
     private static final double MAX_DRIFT = 0.025;
@@ -31,35 +30,18 @@ final class ShareSolver {
 
     private ShareSolver() {}
 
-    /** Returns the declared specs of the instances that get calls unless a share drains them. */
-    static List<InstanceSpec> candidates(CatalogView view, ServiceKey service) {
-        return view.instancesOf(service).stream()
-                .filter(ShareSolver::isCandidate)
-                .map(instance -> instance.instance().declaredSpec())
-                .toList();
-    }
-
-    /** Returns an instance as it would be if no share drained it. */
-    static InstanceView ignoringShares(InstanceView instance) {
-        return StatusOverride.NO_SHARE.equals(instance.override())
-                ? new InstanceView(instance.instance(), null, instance.preserved())
-                : instance;
-    }
-
-    static boolean isCandidate(InstanceView instance) {
-        return ignoringShares(instance).status().healthy();
-    }
-
     /** Returns the weights with corrected shares. The factor never falls, so that scaling does not keep changing the other instances. */
-    static ServiceWeights solve(ServiceWeights current, List<InstanceSpec> candidates) {
-        ServiceWeights weights = withFullShares(current, candidates);
+    static ServiceWeights solve(ServiceWeights current, List<InstanceView> instances) {
+        ServiceWeights weights = current.withFallback(instances::stream);
+        List<InstanceSpec> candidates =
+                called(weights, instances).stream().map(Instance::declaredSpec).toList();
         Map<WeightOverride, Integer> counts = new HashMap<>();
         long rest = 0;
         for (InstanceSpec spec : candidates) {
             WeightOverride applied = weights.appliedTo(spec);
             if (applied == null || applied.share() == null) {
                 rest += applied == null ? spec.weight() : applied.weight();
-            } else if (applied.hasPartialShare()) {
+            } else {
                 counts.merge(applied, 1, Integer::sum);
             }
         }
@@ -81,19 +63,13 @@ final class ShareSolver {
         return weights;
     }
 
-    /** A share of all calls drains the other instances only while one of its own can take the calls. */
-    private static ServiceWeights withFullShares(ServiceWeights current, List<InstanceSpec> candidates) {
-        ServiceWeights weights = current;
-        for (ServiceWeights.Rule rule : current.rules()) {
-            if (rule.override().hasShare(WeightOverride.Share.ALL)) {
-                boolean serves = candidates.stream()
-                        .filter(rule::matches)
-                        .map(current::appliedTo)
-                        .anyMatch(applied -> applied == null || !applied.hasShare(0));
-                weights = weights.with(rule.override().corrected(0, serves ? 0 : 1));
-            }
-        }
-        return weights;
+    /** Returns the instances that get calls with these weights. */
+    static List<Instance> called(ServiceWeights weights, List<InstanceView> instances) {
+        List<Instance> healthy =
+                weights.healthy(instances::stream).map(InstanceView::instance).toList();
+        List<Instance> live =
+                healthy.stream().filter(instance -> !instance.expired()).toList();
+        return TrafficRule.excludesPreserved(live.size(), healthy.size()) ? live : healthy;
     }
 
     /** A share without an instance takes nothing from the others, and gets the weight for its first one. */

@@ -1,8 +1,11 @@
 package io.serviceregistry.node.traffic;
 
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
+import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -10,7 +13,9 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,43 +38,38 @@ public record ShiftPreview(
      * An instance after the change.
      *
      * @param view ignores shares
+     * @param calls its weight, or 0 if it gets no calls
      * @param applied the override that decides its weight
      */
-    private record Row(InstanceView view, @Nullable WeightOverride applied, int weight) {
-        long calls() {
-            return view.status().healthy() ? weight : 0;
-        }
-    }
+    private record Row(InstanceView view, @Nullable WeightOverride applied, int calls) {}
 
     /** Reads the whole service, so it must not run on an event loop. */
     public static ShiftPreview of(CatalogView view, WeightOverride requested) {
         ServiceKey service = requested.scope().service();
+        List<InstanceView> instances = view.instancesOf(service);
         ServiceWeights weights = ShareSolver.solve(
-                ServiceWeights.of(view.image().weightOverrides(), service).with(requested),
-                ShareSolver.candidates(view, service));
+                ServiceWeights.of(view.image().weightOverrides(), service).with(requested), instances);
         WeightOverride override = Objects.requireNonNull(weights.all().get(requested.scope()));
         ServiceWeights.Rule rule = new ServiceWeights.Rule(override);
         List<Row> selected = new ArrayList<>();
         List<Row> others = new ArrayList<>();
-        int before = 0;
-        int after = 0;
-        for (InstanceView instance : view.instancesOf(service)) {
+        Set<InstanceKey> called = ShareSolver.called(weights, instances).stream()
+                .map(Instance::key)
+                .collect(Collectors.toSet());
+        for (InstanceView instance : instances) {
             InstanceSpec spec = instance.instance().declaredSpec();
-            Integer weight = weights.effectiveFor(spec);
-            Row row = new Row(
-                    ShareSolver.ignoringShares(instance),
-                    weights.appliedTo(spec),
-                    weight == null ? spec.weight() : weight);
-            (rule.matches(spec) ? selected : others).add(row);
-            before += instance.countsAsHealthy() ? 1 : 0;
-            after += row.view().countsAsHealthy() && row.weight() > 0 ? 1 : 0;
+            int calls = called.contains(spec.key())
+                    ? Objects.requireNonNullElse(weights.effectiveFor(spec), spec.weight())
+                    : 0;
+            (rule.matches(spec) ? selected : others)
+                    .add(new Row(instance.ignoringShares(), weights.appliedTo(spec), calls));
         }
         double percent = 100.0 * calls(selected) / Math.max(1, calls(selected) + calls(others));
         return new ShiftPreview(
                 override,
                 selected.size(),
                 percent,
-                new HealthyChange(service, before, after),
+                HealthyChange.of(service, instances, weights, instances),
                 warnings(weights, override, percent, selected, others)
                         .distinct()
                         .limit(MAX_WARNINGS)
@@ -83,6 +83,10 @@ public record ShiftPreview(
         if (share == null) {
             return preceding;
         }
+        if (override.hasShare(0) && override.expiresAtMillis() != StatusOverride.NEVER) {
+            return Stream.of(
+                    "The override expires, and the selected instances then get calls again. A rollback should never expire.");
+        }
         double wanted = share.percent();
         if (selected.isEmpty() || Math.abs(percent - wanted) <= MAX_ERROR * Math.min(wanted, 100 - wanted)) {
             return Stream.of();
@@ -90,8 +94,10 @@ public record ShiftPreview(
         List<String> causes = Stream.of(
                         override.hasPartialShare() || calls(selected) == 0 ? preceding : Stream.<String>of(),
                         withoutCalls(selected, "No selected instance is healthy."),
-                        withoutCalls(others, "No other instance is healthy."),
-                        competing(weights, others))
+                        calls(selected) == 0
+                                ? Stream.<String>of()
+                                : withoutCalls(others, "No other instance is healthy."),
+                        calls(selected) == 0 ? Stream.<String>of() : competing(weights, others))
                 .flatMap(Function.identity())
                 .toList();
         return Stream.concat(

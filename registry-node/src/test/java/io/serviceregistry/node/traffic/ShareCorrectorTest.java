@@ -11,7 +11,9 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.serviceregistry.node.api.validation.WeightValidator;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
+import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.WeightScope;
+import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.catalog.command.ShiftTraffic;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
@@ -19,6 +21,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
@@ -86,16 +89,20 @@ class ShareCorrectorTest {
         share("2", 100);
         assertThat(percentOf("1")).isEqualTo(100);
         scale("2", 1);
-        correct();
         assertThat(percentOf("2")).isEqualTo(100);
-        scale("2", 0);
-        correct();
+        var drain = new SetOverride(
+                OverrideScope.of(Fixtures.key("web/2-0")), DeclaredInstanceStatus.DRAINING, "", "", 0, List.of(), true);
+        assertThat(DrainPreview.of(view(), drain.toOverride(0), service -> true).services())
+                .isEmpty();
+
+        assertThat(registry.apply(drain)).isEqualTo(CommandOutcome.DONE);
+        assertThat(registry.lastChanges()).as("the changes of one revision").hasSize(3);
         assertThat(percentOf("1")).isEqualTo(100);
     }
 
     @Test
     void aRollbackWinsOverALateCorrectionAndAnInstancesOwnWeight() {
-        share("2", 100);
+        share("2", 50);
         scale("1", 1);
         scale("2", 1);
         registry.apply(new SetWeightOverride(new WeightScope(service("web"), "2-0", ""), 100, "", "", 0));
@@ -107,6 +114,18 @@ class ShareCorrectorTest {
 
         assertThat(late).hasSize(1);
         assertThat(percentOf("1")).isEqualTo(100);
+    }
+
+    @Test
+    void selfPreservationKeepsTheShares() {
+        scale("1", 10);
+        scale("2", 20);
+        share("2", 5);
+        registry.advance(Fixtures.TTL_MILLIS * 2);
+        registry.expireAll();
+
+        assertThat(registry.holds("web")).isTrue();
+        assertThat(correct()).isEmpty();
     }
 
     @Test

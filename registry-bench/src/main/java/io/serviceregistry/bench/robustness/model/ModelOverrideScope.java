@@ -63,7 +63,10 @@ record ModelOverrideScope(Kind kind, String namespace, String name, String id, I
     boolean covers(InstanceSpec spec) {
         InstanceKey key = spec.getKey();
         String zone = spec.getZone();
-        return (namespace.equals(key.getNamespace()) || (kind == Kind.GROUP && namespace.equals("*")))
+        return (namespace.equals(key.getNamespace())
+                        || (kind == Kind.GROUP
+                                && namespace.equals("*")
+                                && !key.getNamespace().startsWith("_consul.")))
                 && switch (kind) {
                     case INSTANCE -> name.equals(key.getService()) && id.equals(key.getInstanceId());
                     case SERVICE -> name.equals(key.getService());

@@ -80,6 +80,7 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
                 .filter(candidate -> candidate.covers(instance.getSpec()))
                 .max(Comparator.comparing((ModelStatusOverride candidate) -> ofStatus(candidate.status()))
                         .thenComparing(ModelStatusOverride::scope, Comparator.reverseOrder()))
+                .filter(stored -> !WeightModel.isWithoutShare(instance) || !isHealthy(ofStatus(stored.status())))
                 .or(() -> Optional.of(ModelStatusOverride.NO_SHARE)
                         .filter(drain -> WeightModel.isWithoutShare(instance)));
     }

@@ -89,6 +89,7 @@ public final class RegistryModel {
         LoggedCommand applied =
                 state.level < CONDITIONAL_REGISTRATION_LEVEL ? DeduplicationModel.unconditional(command) : command;
         Outcome outcome = new ModelCommandDispatcher(state, changes, preservation, reads, grants).perform(applied);
+        new WeightModel(state, changes, reads).afterCommand();
         advanceDedupWindow();
         state.revision += changes.changedAnything() ? 1 : 0;
         ResponseInfo reported = new ResponseInfo(position, state.revision, state.nowMillis);

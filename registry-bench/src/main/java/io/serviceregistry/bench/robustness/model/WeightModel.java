@@ -12,12 +12,14 @@ import io.serviceregistry.proto.log.v1.WeightOverrideRecord;
 import io.serviceregistry.proto.log.v1.WeightScopeRecord;
 import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.ErrorReason;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,7 +47,7 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
         if (state.weights.remove(scope) == null) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_OVERRIDE_NOT_FOUND);
         }
-        updateInstances();
+        updateInstances(List.of(scope));
         return ModelOutcomes.DONE;
     }
 
@@ -81,7 +83,7 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
                             .setWeight(command.getWeight())
                             .setShare(command.getShare())
                             .build());
-            updateInstances();
+            updateInstances(List.of(command.getScope()));
         }
         return ModelOutcomes.DONE;
     }
@@ -90,17 +92,16 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
     <K, V> long countEmptied(Map<K, V> table, K key, V row) {
         Set<List<String>> before = availableServices();
         V previous = table.put(key, row);
+        updateFallbacks(state.weights.keySet());
         Set<List<String>> after = availableServices();
         table.compute(key, (same, assumed) -> previous);
+        updateFallbacks(state.weights.keySet());
         return before.stream().filter(service -> !after.contains(service)).count();
     }
 
     private Set<List<String>> availableServices() {
-        return state.allInstances()
-                .filter(instance -> reads.withoutLease(
-                                weighted(instance.toBuilder()).build())
-                        .getHealthy())
-                .map(instance -> instance.getSpec().getKey())
+        return healthy()
+                .map(InstanceSpec::getKey)
                 .map(key -> List.of(key.getNamespace(), key.getService()))
                 .collect(Collectors.toSet());
     }
@@ -123,7 +124,7 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
         }
         return checkQuota(override).orElseGet(() -> {
             state.weights.put(scope, override);
-            updateInstances();
+            updateInstances(List.of(scope));
             return ModelOutcomes.DONE;
         });
     }
@@ -139,9 +140,54 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
     }
 
     void removeExpired() {
-        if (state.weights.values().removeIf(override -> state.isDue(override.getExpiresAtMillis()))) {
-            updateInstances();
+        List<WeightOverrideRecord> due = state.weights.values().stream()
+                .filter(override -> state.isDue(override.getExpiresAtMillis()))
+                .toList();
+        if (state.weights.values().removeAll(due)) {
+            updateInstances(due.stream()
+                    .filter(WeightOverrideRecord::hasShare)
+                    .map(WeightOverrideRecord::getScope)
+                    .toList());
         }
+    }
+
+    /** Ends every command, because any may change whether a share of all calls has a healthy instance. */
+    void afterCommand() {
+        if (updateFallbacks(state.weights.keySet())) {
+            updateInstances(List.of());
+        }
+    }
+
+    /** Updates the shares of all calls in the services of these scopes. Returns true if one has changed. */
+    private boolean updateFallbacks(Collection<WeightScopeRecord> scopes) {
+        boolean changed = false;
+        for (WeightOverrideRecord share : List.copyOf(state.weights.values())) {
+            WeightScopeRecord scope = share.getScope();
+            BiPredicate<String, String> inService = (namespace, service) ->
+                    namespace.equals(scope.getNamespace()) && service.equals(scope.getService());
+            if (hasShare(share, ALL_CALLS)
+                    && scopes.stream().anyMatch(each -> inService.test(each.getNamespace(), each.getService()))) {
+                boolean serves = healthy()
+                        .anyMatch(spec -> inService.test(
+                                        spec.getKey().getNamespace(),
+                                        spec.getKey().getService())
+                                && covers(scope, spec));
+                WeightOverrideRecord updated = share.toBuilder()
+                        .setWeight(0)
+                        .setShare(share.getShare().toBuilder().setRestFactor(serves ? 0 : 1))
+                        .build();
+                changed |= !updated.equals(state.weights.put(scope, updated));
+            }
+        }
+        return changed;
+    }
+
+    private Stream<InstanceSpec> healthy() {
+        return state.allInstances()
+                .filter(instance -> reads.withoutLease(
+                                weighted(instance.toBuilder()).build())
+                        .getHealthy())
+                .map(InstanceRecord::getSpec);
     }
 
     /** Sets the weight and the warm-up of a changed instance. {@code ready} is its previous state, if that process was ready. */
@@ -163,7 +209,8 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
         return ReadModel.isHealthy(ReadModel.statusIfAlive(instance, reads.effectiveOverride(instance)));
     }
 
-    private void updateInstances() {
+    private void updateInstances(List<WeightScopeRecord> changed) {
+        updateFallbacks(changed);
         for (InstanceRecord instance : state.allInstances().toList()) {
             InstanceRecord.Builder weighted = weighted(instance.toBuilder());
             if (!weighted.build().equals(instance)) {

@@ -58,6 +58,16 @@ record AuditRecorder(
                 .orElse(change);
     }
 
+    /** Logs only if a step before the change fails to authorize the caller, and returns a future with the same outcome. */
+    <T> CompletableFuture<T> trackDenial(CompletableFuture<T> step) {
+        return step.whenComplete((done, failure) -> {
+            if ((failure instanceof CompletionException ? failure.getCause() : failure)
+                    instanceof AuthorizationException denied) {
+                log.ifPresent(auditLog -> logFailure(auditLog, denied));
+            }
+        });
+    }
+
     private void logFailure(AuditLog auditLog, @Nullable Throwable failure) {
         if (failure instanceof AuthorizationException denied) {
             auditLog.addDenial(caller, description.get(), denied.reason().name());

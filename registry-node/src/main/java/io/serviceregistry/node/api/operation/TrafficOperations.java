@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
@@ -116,12 +117,13 @@ public final class TrafficOperations {
                 AdminOperations.MAX_OVERRIDE_MILLIS);
     }
 
-    /** A dry run fails too if the feature level is too low for the write. */
+    /** A dry run fails too if the feature level is too low for the write. Its denial is audited, because a client stops there. */
     private CompletableFuture<AuthorizedReadView> read(ApiCaller caller, Command command) {
-        return reads.view(
-                        caller,
-                        Objects.requireNonNull(command.requiredPermission()),
-                        ReadConsistencyParameters.LINEARIZABLE)
+        AdmittedRequest ticket = reads.admission()
+                .admit(caller, ApiRequestKind.READ, Objects.requireNonNull(command.requiredPermission()));
+        return reads.admission()
+                .audit(ticket, () -> AuditRecorder.describe(command))
+                .trackDenial(reads.view(ticket, ReadConsistencyParameters.LINEARIZABLE))
                 .thenApply(from -> {
                     if (command.requiredLevel() > from.view().featureLevel()) {
                         throw new FeatureLevelRequiredException(

@@ -74,18 +74,21 @@ public record UnavailableService(ServiceKey key, Cause cause) {
             if (instance.countsAsHealthy()) {
                 return Optional.empty();
             }
-            EffectiveStatus status = instance.status();
-            if (instance.override() == null
-                    && status != EffectiveStatus.DRAINING
-                    && status != EffectiveStatus.OUT_OF_SERVICE) {
+            if (isPlanned(EffectiveStatus.of(instance.instance(), null))) {
+                continue;
+            }
+            if (instance.override() == null) {
                 cause = Cause.UNHEALTHY;
             } else if (cause == Cause.MAINTENANCE
                     && !drainedByName
-                    && instance.override() != null
                     && instance.override().scope().isWide()) {
                 cause = Cause.DRAINED;
             }
         }
         return Optional.of(cause);
+    }
+
+    private static boolean isPlanned(EffectiveStatus status) {
+        return status == EffectiveStatus.DRAINING || status == EffectiveStatus.OUT_OF_SERVICE;
     }
 }

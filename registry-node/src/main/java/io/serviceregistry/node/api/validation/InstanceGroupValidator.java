@@ -70,7 +70,13 @@ public final class InstanceGroupValidator {
         SortedSet<ServiceKey> checked = new TreeSet<>();
         for (int i = 0; i < services.size(); i++) {
             ServiceKey given = services.get(i);
-            boolean inherits = given.namespace().isEmpty() && !scope.namespace().equals(InstanceGroup.ALL_NAMESPACES);
+            boolean inherits = given.namespace().isEmpty();
+            if (inherits && scope.namespace().equals(InstanceGroup.ALL_NAMESPACES)) {
+                throw new FieldValidationException(
+                        "except_services",
+                        given.service(),
+                        "a namespace and a service, because the group covers all namespaces");
+            }
             ServiceKey service = InstanceValidator.service(
                     "except_services[" + i + "].",
                     inherits ? new ServiceKey(scope.namespace(), given.service()) : given);

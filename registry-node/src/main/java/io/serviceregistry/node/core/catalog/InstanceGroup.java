@@ -22,6 +22,11 @@ public record InstanceGroup(String namespace, String service, String host, Strin
             .thenComparing(InstanceGroup::zone)
             .thenComparing(group -> group.selector.text());
 
+    /** Returns true for a namespace of Consul nodes, which {@link #ALL_NAMESPACES} omits: a node passes its status on to all its services. */
+    public static boolean isReserved(String namespace) {
+        return namespace.startsWith("_consul.");
+    }
+
     /** Returns the first group in the sort order with these components. */
     public static InstanceGroup first(String namespace, String service, String host) {
         return new InstanceGroup(namespace, service, host, "", StoredSelector.ALL);

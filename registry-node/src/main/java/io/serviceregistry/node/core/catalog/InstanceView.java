@@ -13,6 +13,11 @@ public record InstanceView(Instance instance, @Nullable StatusOverride override,
         return EffectiveStatus.of(instance, override);
     }
 
+    /** Returns this view as it would be if no share drained the instance. */
+    public InstanceView ignoringShares() {
+        return StatusOverride.NO_SHARE.equals(override) ? new InstanceView(instance, null, preserved) : this;
+    }
+
     /** Returns true if both consist of the same objects. This is cheaper than {@link #equals}, and implies it. */
     @SuppressWarnings("ReferenceEquality")
     public boolean isIdenticalTo(InstanceView other) {

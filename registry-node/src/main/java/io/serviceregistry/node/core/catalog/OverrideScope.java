@@ -108,7 +108,9 @@ public sealed interface OverrideScope extends Comparable<OverrideScope>, Fingerp
 
     default boolean coversNamespace(String name) {
         return namespace().equals(name)
-                || (this instanceof InstanceGroup && namespace().equals(InstanceGroup.ALL_NAMESPACES));
+                || (this instanceof InstanceGroup
+                        && namespace().equals(InstanceGroup.ALL_NAMESPACES)
+                        && !InstanceGroup.isReserved(name));
     }
 
     /** Returns true if the instance is in this scope, provided that its service is. */

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -57,6 +59,45 @@ public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rul
             changed.sort(Comparator.comparing(rule -> rule.override().scope()));
         }
         return new ServiceWeights(all.plus(override.scope(), override), List.copyOf(changed));
+    }
+
+    /** Returns these weights, in which each share of all calls drains the other instances if and only if one of its own is healthy. */
+    public ServiceWeights withFallback(Supplier<Stream<InstanceView>> instances) {
+        ServiceWeights weights = this;
+        for (Rule rule : rules) {
+            if (rule.override().hasShare(WeightOverride.Share.ALL)) {
+                boolean serves = instances
+                        .get()
+                        .anyMatch(each -> rule.matches(each.instance().spec()) && leavesHealthy(each));
+                weights = weights.with(rule.override().corrected(0, serves ? 0 : 1));
+            }
+        }
+        return weights;
+    }
+
+    /** Returns false if {@link #withFallback} cannot have another result because of the change, so that it needs no scan. */
+    public boolean mayChangeFallback(InstanceChange change) {
+        for (Rule rule : rules) {
+            WeightOverride.Share share = rule.override().share();
+            if (share != null && share.basisPoints() == WeightOverride.Share.ALL) {
+                InstanceView before = change.before();
+                InstanceView after = change.after();
+                boolean serves = after != null && rule.matches(after.instance().spec()) && after.countsAsHealthy();
+                if (share.restFactor() == 0
+                        ? !serves
+                                && before != null
+                                && rule.matches(before.instance().spec())
+                        : serves) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns the instances that would be healthy with these weights, whichever weights they have now. */
+    public Stream<InstanceView> healthy(Supplier<Stream<InstanceView>> instances) {
+        return instances.get().filter(withFallback(instances)::leavesHealthy);
     }
 
     public List<Rule> rulesExcept(WeightScope scope) {
@@ -117,6 +158,13 @@ public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rul
             factor = Math.max(factor, share == null ? 1 : share.restFactor());
         }
         return factor;
+    }
+
+    private boolean leavesHealthy(InstanceView instance) {
+        WeightOverride applied =
+                rules.isEmpty() ? null : appliedTo(instance.instance().spec());
+        return instance.ignoringShares().countsAsHealthy()
+                && (applied == null || applied.share() == null || applied.hasPartialShare());
     }
 
     private @Nullable WeightOverride withWeight(ServiceKey service, String instanceId) {

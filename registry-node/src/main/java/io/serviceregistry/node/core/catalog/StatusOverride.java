@@ -50,7 +50,10 @@ public record StatusOverride(
     public static @Nullable StatusOverride effectiveFor(
             NavigableMap<OverrideScope, StatusOverride> all, Instance instance) {
         StatusOverride stored = storedFor(all, instance.spec());
-        return stored == null && instance.weighting().withoutShare() ? NO_SHARE : stored;
+        return instance.weighting().withoutShare()
+                        && (stored == null || stored.status.effective().healthy())
+                ? NO_SHARE
+                : stored;
     }
 
     /** Returns the stored override that applies, or null if there is none. The worst status wins, and then the first scope. */
@@ -67,7 +70,9 @@ public record StatusOverride(
         if (all.lastKey() instanceof InstanceGroup) {
             worst = worse(worst, ofGroups(all, service.namespace(), service.service(), "", spec), spec);
             worst = worse(worst, ofGroups(all, service.namespace(), "", "", spec), spec);
-            worst = worse(worst, ofGroups(all, InstanceGroup.ALL_NAMESPACES, "", "", spec), spec);
+            if (!InstanceGroup.isReserved(service.namespace())) {
+                worst = worse(worst, ofGroups(all, InstanceGroup.ALL_NAMESPACES, "", "", spec), spec);
+            }
         }
         return worst;
     }

@@ -253,7 +253,7 @@ public final class ApiErrors {
             case DEADLINE_PASSED -> "the request reached the log after its deadline";
             case REQUEST_ID_REUSED -> "the request id was already used for a different request";
             case REGISTRY_FULL -> registryFull(rejected) + rejected.largestUsers();
-            case OVERRIDE_NOT_FOUND -> "there is no such override";
+            case OVERRIDE_NOT_FOUND -> "there is no such override with exactly this scope: see the list of overrides";
             case UNAUTHENTICATED -> "the token is wrong, revoked or expired";
             case PERMISSION_DENIED -> "the caller lacks the required permission";
             case PERMISSION_CHANGED -> "permissions have changed";

@@ -117,7 +117,7 @@ public final class CatalogDomain implements Domain {
 
     @Override
     public void collectChanges(LoggedCommand command, List<Change> changes) {
-        List<InstanceChange> collected = collector.drain();
+        List<InstanceChange> collected = weights.withFallbacks(collector.drain());
         if (!collected.isEmpty()) {
             changes.addAll(collected);
             if (context.featureLevel() >= FeatureLevel.ACCESS_CONTROL) {

@@ -7,13 +7,11 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the instance changes of the current command. It records each instance's state before its first modification and reads the final state at the end, so that several modifications by one command become one change. */
@@ -82,14 +80,6 @@ final class ChangeCollector {
     private @Nullable InstanceView find(InstanceKey key) {
         Instance instance = catalog.find(key);
         return instance == null ? null : view(instance);
-    }
-
-    /** Returns true if a service has a healthy instance, and would have none if its instances looked as {@code after} shows them. */
-    boolean wouldEmpty(ServiceKey key, Function<Instance, InstanceView> after) {
-        Service service = catalog.find(key);
-        return service != null
-                && service.instances().values().stream().map(after).noneMatch(InstanceView::countsAsHealthy)
-                && service.instances().values().stream().map(this::view).anyMatch(InstanceView::countsAsHealthy);
     }
 
     InstanceView view(Instance instance) {

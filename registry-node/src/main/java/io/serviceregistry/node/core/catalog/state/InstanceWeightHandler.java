@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightOverride;
@@ -19,8 +20,13 @@ import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.ApplyContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,11 +53,7 @@ record InstanceWeightHandler(
         WeightOverride override = command.appliedTo(overrides.map().get(command.scope()), context.timeMillis());
         if (command.ifAvailable()) {
             ServiceKey service = command.scope().service();
-            ServiceWeights after = overrides.of(service).with(override);
-            if (changes.wouldEmpty(
-                    service,
-                    instance -> changes.view(
-                            instance.weighted(instance.declaredSpec(), after.effectiveFor(instance.declaredSpec()))))) {
+            if (wouldEmpty(service, overrides.of(service).with(override), changes::view)) {
                 return new CommandOutcome.Rejected(RejectionReason.LAST_HEALTHY_INSTANCE, 1);
             }
         }
@@ -100,6 +102,55 @@ record InstanceWeightHandler(
                 : after.withWarmup(context.timeMillis(), millis);
     }
 
+    /** Returns true if a service has a healthy instance, and would have none with the given weights and status overrides. */
+    boolean wouldEmpty(ServiceKey service, ServiceWeights weights, Function<Instance, InstanceView> view) {
+        return weights.healthy(() -> instancesOf(service).map(view)).findAny().isEmpty()
+                && instancesOf(service).map(changes::view).anyMatch(InstanceView::countsAsHealthy);
+    }
+
+    /**
+     * Completes the changes of a command. If they take the last healthy instance from a share of all calls, the other instances return in the
+     * same revision, so that no reader sees an empty service.
+     */
+    List<InstanceChange> withFallbacks(List<InstanceChange> collected) {
+        if (overrides.map().isEmpty()) {
+            return collected;
+        }
+        SortedSet<ServiceKey> services = new TreeSet<>();
+        for (InstanceChange change : collected) {
+            if (overrides.of(change.key().service()).mayChangeFallback(change)) {
+                services.add(change.key().service());
+            }
+        }
+        List<OverrideScope> switched = updateFallbacks(services);
+        if (switched.isEmpty()) {
+            return collected;
+        }
+        collected.forEach(changes::add);
+        updateWithin(switched);
+        return changes.drain();
+    }
+
+    /** Returns the services in which a share has started or ceased to drain the other instances. */
+    private List<OverrideScope> updateFallbacks(SortedSet<ServiceKey> services) {
+        List<OverrideScope> switched = new ArrayList<>();
+        for (ServiceKey service : services) {
+            ServiceWeights before = overrides.of(service);
+            ServiceWeights after =
+                    before.withFallback(() -> instancesOf(service).map(changes::view));
+            if (!after.rules().equals(before.rules())) {
+                after.rules().forEach(rule -> overrides.put(rule.override()));
+                switched.add(OverrideScope.of(service));
+            }
+        }
+        return switched;
+    }
+
+    private Stream<Instance> instancesOf(ServiceKey key) {
+        Service service = catalog.find(key);
+        return service == null ? Stream.of() : service.instances().values().stream();
+    }
+
     private CommandOutcome put(WeightOverride override) {
         int limit = overrides.exceededLimit(override, context.featureLevel());
         if (limit != 0) {
@@ -122,7 +173,16 @@ record InstanceWeightHandler(
     }
 
     private void updateInstances(List<WeightOverride> changed) {
-        catalog.touchWithin(changed.stream().map(WeightOverride::affected).toList(), instance -> {
+        SortedSet<ServiceKey> services = new TreeSet<>();
+        changed.stream()
+                .filter(override -> override.share() != null)
+                .forEach(share -> services.add(share.scope().service()));
+        updateFallbacks(services);
+        updateWithin(changed.stream().map(WeightOverride::affected).toList());
+    }
+
+    private void updateWithin(List<OverrideScope> scopes) {
+        catalog.touchWithin(scopes, instance -> {
             InstanceSpec declared = instance.declaredSpec();
             Integer weight = overrides.effectiveFor(declared);
             if (Objects.equals(weight, instance.overriddenWeight())) {

@@ -65,7 +65,8 @@ final class OverrideCommandHandler {
     private long countEmptiedBy(StatusOverride override) {
         NavigableMap<OverrideScope, StatusOverride> after = overrides.map().plus(override.scope(), override);
         return catalog.servicesOf(override.scope()).stream()
-                .filter(service -> changes.wouldEmpty(service, instance -> changes.view(instance, after)))
+                .filter(service -> weights.wouldEmpty(
+                        service, weights.overrides().of(service), instance -> changes.view(instance, after)))
                 .count();
     }
 

@@ -17,6 +17,8 @@ import io.serviceregistry.node.api.validation.InstanceGroupValidator;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceGroup;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StoredSelector;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
@@ -94,6 +96,16 @@ class GroupOverrideTest {
         assertThat(UnavailableService.listIn(new CatalogView(registry.image()), 0))
                 .map(each -> each.key().service() + ' ' + each.cause())
                 .containsExactly("a DRAINED", "b MAINTENANCE", "c MAINTENANCE");
+    }
+
+    @Test
+    void allNamespacesOmitTheRecordsOfConsulNodes() {
+        InstanceKey node = InstanceKey.of("_consul.default", "_nodes", "h");
+        registry.apply(register(inZone("a", InstanceSpec.builder(node).build())));
+        drain(new InstanceGroup("*", "", "", "a", StoredSelector.ALL));
+
+        assertThat(new CatalogView(registry.image()).find(node).orElseThrow().override())
+                .isNull();
     }
 
     @Test
