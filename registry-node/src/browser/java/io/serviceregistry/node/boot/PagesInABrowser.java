@@ -318,12 +318,12 @@ class PagesInABrowser {
         register("n1", "wide", "x1", "\"zone\": \"attic\", " + NO_TTL, "overruled");
         Page page = chromium.open(nodes.http("n3") + "/ui/#/overrides/overruled");
         assertThat(page.locator(".empty")).containsText("No status overrides");
-        page.getByText("Drain…").click();
+        page.getByRole(AriaRole.BUTTON, named("Drain…")).click();
         page.getByLabel("Service", exactly()).fill("wide");
         assertThat(page.getByRole(AriaRole.DIALOG)).containsText("Applies to 1 registered instance");
         UiLocators.drainDespiteOutage(page);
         assertThat(row(page, "service wide")).containsText(Pattern.compile("service.*DRAINING.*1"));
-        page.getByText("Drain…").click();
+        page.getByRole(AriaRole.BUTTON, named("Drain…")).click();
         page.locator("select[name=on]").selectOption("zone");
         page.getByLabel("Zone", exactly()).fill("cellar");
         assertThat(page.getByRole(AriaRole.DIALOG)).containsText("No instances are currently registered");
