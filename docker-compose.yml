@@ -128,20 +128,22 @@ services:
     ports: ["127.0.0.1:${PORTS:-7}405:7405", "127.0.0.1:${PORTS:-7}505:7505"]
     volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z", "n5:/var/lib/registry"]
 
+  # The short removal delay shortens the chaos fault app-isolate, which lasts until the instance is removed.
   payment-1:
     <<: *example
     profiles: [demo, mesh]
     build: { <<: *build, target: example }
-    command: [payment, --id, p1, --host, payment-1, --registry, "n1:7401,n2:7402,n3:7403"]
+    command: [payment, --id, p1, --host, payment-1, --zone, a, --remove-after, "5", --registry, "n1:7401,n2:7402,n3:7403"]
 
   payment-2:
     <<: *example
     profiles: [demo, mesh]
-    command: [payment, --id, p2, --host, payment-2, --registry, "n1:7401,n2:7402,n3:7403"]
+    command: [payment, --id, p2, --host, payment-2, --zone, b, --remove-after, "5", --registry, "n1:7401,n2:7402,n3:7403"]
 
   order:
     <<: *example
-    command: [order, --registry, "n1:7401,n2:7402,n3:7403"]
+    command: [order, --http-port, "8080", --registry, "n1:7401,n2:7402,n3:7403"]
+    ports: ["127.0.0.1:${PORTS:-7}480:8080"]
 
   # A Node.js service with the client library. It registers itself, and lists the instances of payment.
   status:

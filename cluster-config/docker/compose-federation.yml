@@ -59,4 +59,4 @@ services:
 
   order:
     profiles: [federation]
-    command: [order, --failover, --registry, "n1:7401,n2:7402,n3:7403"]
+    command: [order, --failover, --http-port, "8080", --registry, "n1:7401,n2:7402,n3:7403"]

@@ -14,6 +14,8 @@ import io.serviceregistry.client.grpc.RegistryNameResolverProvider;
 import io.serviceregistry.client.grpc.ResolverOptions;
 import io.serviceregistry.examples.registration.RegistrationReporter;
 import io.serviceregistry.examples.registration.RegistryConnectionOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -72,6 +74,13 @@ public final class OrderCommand implements Callable<Integer> {
             description = "Use the payment instances of another datacenter while this one has no healthy instance.")
     private boolean failover;
 
+    @Option(
+            names = "--http-port",
+            paramLabel = "PORT",
+            description =
+                    "Place an order for each request to /test-order on this port, on all addresses; default: none.")
+    private int httpPort;
+
     @Mixin
     private RegistryConnectionOptions registry = new RegistryConnectionOptions();
 
@@ -79,7 +88,7 @@ public final class OrderCommand implements Callable<Integer> {
     public OrderCommand() {}
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         RegistryClient client = registry.connect();
         RegistrationReporter reporter = new RegistrationReporter(this::print);
         client.keepRegistered(
@@ -92,8 +101,11 @@ public final class OrderCommand implements Callable<Integer> {
         OrderStats stats = new OrderStats();
         RegistryStatusLine report = new RegistryStatusLine(payments, Clock.systemUTC());
         OrderPlacer orders = new OrderPlacer(channel, attempts > 1, stats);
+        if (httpPort != 0) {
+            TestOrderEndpoint.start(new InetSocketAddress(httpPort), orders::place);
+        }
         OrderRateScheduler scheduler = new OrderRateScheduler(
-                rate, orders::place, () -> print(stats.summarizeAndReset() + " | " + report.line()));
+                rate, orders::placeOnceConnected, () -> print(stats.summarizeAndReset() + " | " + report.line()));
 
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             scheduler.stop();
@@ -108,14 +120,16 @@ public final class OrderCommand implements Callable<Integer> {
 
     /**
      * Creates a channel that resolves the payment service through the registry. Without {@code withPolicy("")} the resolver would supply a
-     * service config, which replaces the channel's whole default config, including its retry policy.
+     * service config, which replaces the channel's whole default config, including its retry policy. Unlike gRPC's
+     * {@code round_robin}, the registry's policy ejects a hung instance before its lease expires.
      */
     private ManagedChannel channel(RegistryClient client) {
         ResolverOptions options = ResolverOptions.DEFAULT.withPolicy("").withView(this::configure);
         NameResolverRegistry.getDefaultRegistry().register(RegistryNameResolverProvider.of(client, options));
         return NettyChannelBuilder.forTarget(failover ? "registry:///payment?failover" : "registry:///payment")
                 .usePlaintext()
-                .defaultServiceConfig(PaymentServiceConfig.serviceConfig(attempts, Duration.ofSeconds(deadlineSeconds)))
+                .defaultServiceConfig(PaymentServiceConfig.serviceConfig(
+                        ResolverOptions.WEIGHTED_POLICY, attempts, Duration.ofSeconds(deadlineSeconds)))
                 .build();
     }
 

@@ -1,8 +1,9 @@
 package io.serviceregistry.examples.order;
 
 import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.serviceregistry.examples.proto.v1.ChargeRequest;
@@ -27,30 +28,40 @@ final class OrderPlacer {
 
     private static final int MAX_CENTS = 100_00;
 
-    private final Channel channel;
+    private final ManagedChannel channel;
     private final boolean mayRetry;
     private final OrderStats stats;
-    private final Set<CompletableFuture<Void>> inFlight = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<Status>> inFlight = ConcurrentHashMap.newKeySet();
+    private volatile boolean hasConnected;
 
     /**
      * @param mayRetry whether to retry a charge once if its response breaks off after the headers
      */
-    OrderPlacer(Channel channel, boolean mayRetry, OrderStats stats) {
+    OrderPlacer(ManagedChannel channel, boolean mayRetry, OrderStats stats) {
         this.channel = channel;
         this.mayRetry = mayRetry;
         this.stats = stats;
     }
 
-    /** Places one order asynchronously, and records its result in the order statistics. */
-    void place() {
+    /** Places one order, unless no payment instance has been reachable yet: this service may start before them. */
+    void placeOnceConnected() {
+        if (hasConnected || channel.getState(true) == ConnectivityState.READY) {
+            hasConnected = true;
+            var unused = place();
+        }
+    }
+
+    /** Places one order asynchronously, and records its result in the order statistics. The future never fails. */
+    CompletableFuture<Status> place() {
         ChargeRequest request = ChargeRequest.newBuilder()
                 .setOrderId(UUID.randomUUID().toString()) // the same for all attempts
                 .setAmountCents(ThreadLocalRandom.current().nextInt(1, MAX_CENTS))
                 .build();
-        CompletableFuture<Void> recorded = new CompletableFuture<>();
+        CompletableFuture<Status> recorded = new CompletableFuture<>();
         inFlight.add(recorded);
         var unused = recorded.thenRun(() -> inFlight.remove(recorded));
         charge(request, mayRetry, recorded);
+        return recorded;
     }
 
     /** Waits until all in-flight orders have completed, or until the timeout elapses. */
@@ -60,7 +71,7 @@ final class OrderPlacer {
                 .join();
     }
 
-    private void charge(ChargeRequest request, boolean retry, CompletableFuture<Void> recorded) {
+    private void charge(ChargeRequest request, boolean retry, CompletableFuture<Status> recorded) {
         ClientCall<ChargeRequest, ChargeResponse> call =
                 channel.newCall(PaymentServiceGrpc.getChargeMethod(), CallOptions.DEFAULT);
         ClientCall.Listener<ChargeResponse> listener = new ClientCall.Listener<>() {
@@ -89,7 +100,7 @@ final class OrderPlacer {
                 } else {
                     stats.failed(status);
                 }
-                recorded.complete(null);
+                recorded.complete(charged != null ? Status.OK : status);
             }
         };
         call.start(listener, new Metadata());

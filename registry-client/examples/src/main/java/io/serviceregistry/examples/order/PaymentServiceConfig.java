@@ -29,11 +29,12 @@ final class PaymentServiceConfig {
     private PaymentServiceConfig() {}
 
     /**
-     * Returns a service config with a deadline, round robin, and retries after 50, 100, 200 and 400 ms. gRPC requires numbers as doubles.
+     * Returns a service config with a deadline, and retries after 50, 100, 200 and 400 ms. gRPC requires numbers as doubles.
      *
+     * @param policy the name of the load balancing policy
      * @param deadline the deadline for all attempts together
      */
-    static Map<String, Object> serviceConfig(int attempts, Duration deadline) {
+    static Map<String, Object> serviceConfig(String policy, int attempts, Duration deadline) {
         if (attempts < 1 || attempts > MAX_ATTEMPTS) {
             throw new IllegalArgumentException("attempts: " + attempts + " (expected: 1.." + MAX_ATTEMPTS + ')');
         }
@@ -57,6 +58,6 @@ final class PaymentServiceConfig {
                             "retryableStatusCodes",
                             RETRYABLE_CODES.stream().map(Status.Code::name).toList()));
         }
-        return Map.of("loadBalancingConfig", List.of(Map.of("round_robin", Map.of())), "methodConfig", List.of(method));
+        return Map.of("loadBalancingConfig", List.of(Map.of(policy, Map.of())), "methodConfig", List.of(method));
     }
 }

@@ -4,6 +4,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistryClient;
@@ -12,6 +13,7 @@ import io.serviceregistry.examples.registration.RegistryConnectionOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +62,13 @@ public final class PaymentCommand implements Callable<Integer> {
             description = "How long a charge takes; default: ${DEFAULT-VALUE}.")
     private long takesMillis;
 
+    @Option(
+            names = "--remove-after",
+            paramLabel = "SECONDS",
+            defaultValue = "60",
+            description = "How long the instance stays listed after its lease has expired; default: ${DEFAULT-VALUE}.")
+    private int removeAfterSeconds;
+
     @Mixin
     private RegistryConnectionOptions registry = new RegistryConnectionOptions();
 
@@ -84,6 +93,7 @@ public final class PaymentCommand implements Callable<Integer> {
         Registration registration = client.keepRegistered(
                 InstanceSpec.of(InstanceKey.of("payment", id))
                         .withEndpoint("grpc", "grpc://" + address)
+                        .withLease(LeasePolicy.DEFAULT.withRemoveAfter(Duration.ofSeconds(removeAfterSeconds)))
                         .withZone(zone)
                         .withWeight(weight),
                 RegistrationOptions.DEFAULT.withListener(reporter).keptOnExit()); // closed last, by the shutdown hook

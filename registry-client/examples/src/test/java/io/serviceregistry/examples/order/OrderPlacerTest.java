@@ -52,6 +52,23 @@ class OrderPlacerTest {
                 .startsWith("orders 1, failed 1");
     }
 
+    @Test
+    void placesNoOrderBeforeAPaymentInstanceIsReachable() {
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .usePlaintext()
+                .build();
+        try {
+            OrderStats stats = new OrderStats();
+            OrderPlacer orders = new OrderPlacer(channel, false, stats);
+            orders.placeOnceConnected();
+            orders.awaitCompletion(TIMEOUT);
+            assertThat(stats.summarizeAndReset()).startsWith("orders 0, failed 0");
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
     private static String oneOrder(boolean mayRetry, CrashPoint... attempts) throws IOException {
         Queue<CrashPoint> script = new ConcurrentLinkedQueue<>(List.of(attempts));
         ServerCallHandler<ChargeRequest, ChargeResponse> payment = (call, headers) -> {
@@ -67,12 +84,13 @@ class OrderPlacerTest {
         ManagedChannel channel = NettyChannelBuilder.forAddress(
                         server.getListenSockets().get(0))
                 .usePlaintext()
-                .defaultServiceConfig(PaymentServiceConfig.serviceConfig(PaymentServiceConfig.MAX_ATTEMPTS, TIMEOUT))
+                .defaultServiceConfig(
+                        PaymentServiceConfig.serviceConfig("round_robin", PaymentServiceConfig.MAX_ATTEMPTS, TIMEOUT))
                 .build();
         try {
             OrderStats stats = new OrderStats();
             OrderPlacer orders = new OrderPlacer(channel, mayRetry, stats);
-            orders.place();
+            var unused = orders.place();
             orders.awaitCompletion(TIMEOUT);
             return stats.summarizeAndReset();
         } finally {

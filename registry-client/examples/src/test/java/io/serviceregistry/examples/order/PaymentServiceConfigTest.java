@@ -32,8 +32,8 @@ class PaymentServiceConfigTest {
         ManagedChannel channel = NettyChannelBuilder.forAddress(
                         server.getListenSockets().get(0))
                 .usePlaintext()
-                .defaultServiceConfig(
-                        PaymentServiceConfig.serviceConfig(PaymentServiceConfig.MAX_ATTEMPTS, Duration.ofMinutes(3)))
+                .defaultServiceConfig(PaymentServiceConfig.serviceConfig(
+                        "round_robin", PaymentServiceConfig.MAX_ATTEMPTS, Duration.ofMinutes(3)))
                 .build();
         try {
             assertThat(PaymentServiceGrpc.newBlockingStub(channel).charge(ChargeRequest.getDefaultInstance()))
