@@ -57,6 +57,7 @@ final class ChaosExpiryCheck implements AutoCloseable {
     private final InstanceKey abandoned;
     private final List<InstanceKey> permanent;
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private volatile Consumer<String> leaderListener = node -> {};
 
     /**
      * Creates the check without starting it.
@@ -100,6 +101,11 @@ final class ChaosExpiryCheck implements AutoCloseable {
             skipped.accept("abandoned locks: " + e.getMessage());
         }
         addresses.forEach((node, address) -> repeat(() -> requestStatus(node, address)));
+    }
+
+    /** Passes the id of a node to the listener whenever that node reports that it is the leader. */
+    void onLeaderSeen(Consumer<String> listener) {
+        leaderListener = listener;
     }
 
     void markFaulty(String node) {
@@ -191,6 +197,9 @@ final class ChaosExpiryCheck implements AutoCloseable {
         try {
             NodeDetails<NodeStatus> details = client(node).statusDetails(address);
             NodeStatus status = details.value();
+            if (status.ready() && status.header().role() == NodeRole.LEADER) {
+                leaderListener.accept(node);
+            }
             majority.onStatus(new MemberReport(
                     node,
                     status.ready(),

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param faults the number of faults to inject, 1 to 10,000
  * @param kinds the kinds of fault to choose from
  * @param leases the number of instances kept registered during the run, 1 to 10,000
- * @param duration how long each fault lasts, or null for a random time
+ * @param duration how long each fault lasts, or null for the default of its kind
  */
 public record ChaosPlan(
         long seed,

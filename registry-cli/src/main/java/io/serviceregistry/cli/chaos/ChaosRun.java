@@ -1,5 +1,8 @@
 package io.serviceregistry.cli.chaos;
 
+import io.serviceregistry.cli.chaos.application.ApplicationObserver;
+import io.serviceregistry.cli.chaos.application.InjectedFault;
+import io.serviceregistry.cli.chaos.application.OutageEvent;
 import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.compose.ComposeException;
 import io.serviceregistry.cli.compose.ComposeNode;
@@ -25,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Injects one fault after another into the leader or a random node while a workload runs. Before each fault, the cluster must be healthy
+ * Injects one fault after another into the nodes or the application while a workload runs. Before each fault, the cluster must be healthy
  * and serving requests, or the fault would prove nothing. The last fault is always reverted.
  */
 public final class ChaosRun implements AutoCloseable {
@@ -47,7 +50,8 @@ public final class ChaosRun implements AutoCloseable {
     private final MirrorChecker mirrors;
     private final ChaosExpiryCheck expiry;
     private final Map<ContainerFault, Long> injected = new EnumMap<>(ContainerFault.class);
-    private final List<ContainerFault> undrawn = new ArrayList<>();
+    private final ApplicationObserver application;
+    private final GroupFaults groupFaults;
     private final List<String> skipped = new ArrayList<>();
     private final ActiveFault activeFault = new ActiveFault();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -57,6 +61,7 @@ public final class ChaosRun implements AutoCloseable {
      * Creates a chaos run, which {@link #run} starts.
      *
      * @param nodes the nodes' containers, each with the address at which this machine reaches it
+     * @param application observes the application, if the user has asked for that
      * @param clusterStatus returns the current cluster status, with the state digests of all nodes compared
      * @param connect creates a client for the given addresses
      * @param progress receives progress messages, one line at a time
@@ -65,6 +70,7 @@ public final class ChaosRun implements AutoCloseable {
             ChaosPlan plan,
             Map<ComposeNode, String> nodes,
             ContainerFaultInjector faults,
+            ApplicationObserver application,
             Supplier<ClusterStatusReport> clusterStatus,
             Function<List<String>, RegistryClient> connect,
             CliClock clock,
@@ -82,6 +88,8 @@ public final class ChaosRun implements AutoCloseable {
         this.mirrors = new MirrorChecker(load.clientsByNode(), recorder);
         this.expiry = new ChaosExpiryCheck(
                 "chaos-" + plan.seed() + "-abandoned", addresses, connect, load.clientsByNode(), clock);
+        this.application = application;
+        this.groupFaults = new GroupFaults(this.nodes, faults, activeFault, application, random);
         this.startNanos = clock.monotonicNanos();
     }
 
@@ -99,9 +107,13 @@ public final class ChaosRun implements AutoCloseable {
         load.start(plan.leases());
         expiry.start(new SplittableRandom(plan.seed()), this::skip);
         logProgress(plan.leases() + " leases are being renewed; writing to and reading from all nodes");
-        for (int number = 1; number <= plan.faults() && isClean(); number++) {
-            injectFault(number, kinds);
+        expiry.onLeaderSeen(application::leaderSeen);
+        application.start(this::logProgress);
+        ShuffledDeck<ContainerFault> deck = new ShuffledDeck<>(kinds, random);
+        for (int number = 1; number <= plan.faults() && isClean() && application.canContinue(); number++) {
+            injectFault(number, deck.draw());
         }
+        application.finish();
         if (isClean()) {
             expiry.awaitEnd(this::await);
         }
@@ -116,10 +128,13 @@ public final class ChaosRun implements AutoCloseable {
     private List<ContainerFault> supportedKinds() {
         List<ContainerFault> left = new ArrayList<>(plan.kinds());
         for (ContainerFault kind : EnumSet.copyOf(left)) {
-            faults.unsupportedReason(kind, nodes).ifPresent(reason -> {
-                skip(kind + ": " + reason);
-                left.removeIf(kind::equals);
-            });
+            groupFaults
+                    .unsupportedReason(kind)
+                    .or(() -> faults.unsupportedReason(kind, nodes))
+                    .ifPresent(reason -> {
+                        skip(kind + ": " + reason);
+                        left.removeIf(kind::equals);
+                    });
         }
         return left;
     }
@@ -133,41 +148,66 @@ public final class ChaosRun implements AutoCloseable {
         return recorder.violations().isEmpty() && !expiry.hasViolations();
     }
 
-    private void injectFault(int number, List<ContainerFault> kinds) throws InterruptedException {
+    private void injectFault(int number, ContainerFault kind) throws InterruptedException {
         long writes = recorder.writes.sum() + CALLS_BETWEEN_FAULTS;
         long reads = recorder.reads.sum() + CALLS_BETWEEN_FAULTS;
         if (!await(() -> recorder.writes.sum() >= writes && recorder.reads.sum() >= reads)) {
             recorder.addViolation("Availability: the cluster is not serving requests before fault " + number);
             return;
         }
-        ContainerFault kind = next(kinds);
         if (kind.changesDisk() && !awaitRedundancy()) {
             recorder.addViolation("Availability: not all members are ready voters before fault " + number);
             return;
         }
+        if (kind == ContainerFault.CUT && !awaitMirrors("before fault " + number)) {
+            return;
+        }
+        String target = kind.hitsApplication() || kind.stopsRegistry() ? hitGroup(number, kind) : hitNode(number, kind);
+        activeFault.revert();
+        application.faultReverted();
+        injected.merge(kind, 1L, Long::sum);
+        awaitRecovery(kind, target);
+        application.judgeFault(isClean());
+    }
+
+    /** Injects a fault into several nodes or into the application, waits for its duration, and returns the names of its targets. */
+    private String hitGroup(int number, ContainerFault kind) throws InterruptedException {
+        GroupFaults.Choice choice = groupFaults.choose(kind, plan.duration());
+        announce(choice.describe(number), choice.duration());
+        choice.nodes().forEach(node -> expiry.markFaulty(node.id()));
+        groupFaults.inject(choice);
+        return choice.target();
+    }
+
+    /** Injects a fault into the leader or a random node, waits for its duration, and returns the node's id. */
+    private String hitNode(int number, ContainerFault kind) throws InterruptedException {
         String leader = clusterStatus.get().leader().orElse("");
         ComposeNode node = random.nextBoolean() ? nodeOf(leader) : nodes.get(random.nextInt(nodes.size()));
         Duration duration = Objects.requireNonNullElse(
                 plan.duration(), Duration.ofMillis(random.nextInt(MIN_FAULT_MILLIS, MAX_FAULT_MILLIS)));
         boolean cutsLink = kind == ContainerFault.CUT;
-        if (cutsLink && !awaitMirrors("before fault " + number)) {
-            return;
-        }
         String target = cutsLink
                 ? "between the datacenters"
                 : "of " + node.id() + (node.id().equals(leader) ? " (leader)" : "");
-        double seconds = duration.toMillis() / 1e3;
-        logProgress("%d of %d: %s %s for %.1f s".formatted(number, plan.faults(), kind, target, seconds));
+        announce(new InjectedFault(number, kind, OutageEvent.NOTHING, kind + " " + target, List.of()), duration);
         if (!cutsLink) {
             expiry.markFaulty(node.id());
         }
         activeFault.inject(() -> faults.inject(kind, node, random));
-        clock.sleep(duration);
+        application.observeFor(duration);
         if (cutsLink) {
             logProgress("  " + mirrors.readAll());
         }
-        activeFault.revert();
-        injected.merge(kind, 1L, Long::sum);
+        return node.id();
+    }
+
+    private void announce(InjectedFault fault, Duration duration) {
+        logProgress("%d of %d: %s for %.1f s"
+                .formatted(fault.number(), plan.faults(), fault.description(), duration.toMillis() / 1e3));
+        application.faultStarts(fault);
+    }
+
+    private void awaitRecovery(ContainerFault kind, String target) {
         long endedNanos = clock.monotonicNanos();
         if (!awaitHealthy()) {
             recorder.addViolation("Availability: the cluster does not recover: "
@@ -175,24 +215,16 @@ public final class ChaosRun implements AutoCloseable {
             return;
         }
         if (kind.changesDisk() && !awaitRedundancy()) {
-            recorder.addViolation("Availability: " + node.id() + " does not rejoin as a voter after its " + kind);
+            recorder.addViolation("Availability: " + target + " does not rejoin as a voter after its " + kind);
             return;
         }
-        if (cutsLink && !awaitMirrors("after the link was healed")) {
+        if (kind == ContainerFault.CUT && !awaitMirrors("after the link was healed")) {
             return;
         }
         expiry.markRecovered();
         double recoverySeconds = (clock.monotonicNanos() - endedNanos) / 1e9;
         logProgress("  recovered %.1f s after the fault; %,d writes, %,d reads, %,d renewals so far"
                 .formatted(recoverySeconds, recorder.writes.sum(), recorder.reads.sum(), load.renewals()));
-    }
-
-    /** Picks the next kind of fault at random without replacement, so that a short run covers every kind. */
-    private ContainerFault next(List<ContainerFault> kinds) {
-        if (undrawn.isEmpty()) {
-            undrawn.addAll(kinds);
-        }
-        return undrawn.remove(random.nextInt(undrawn.size()));
     }
 
     /** Waits until every node votes and every member is ready, so that no other disk is being repaired or replaced. */
@@ -250,6 +282,7 @@ public final class ChaosRun implements AutoCloseable {
             activeFault.close();
         } finally {
             if (closed.compareAndSet(false, true)) {
+                application.close();
                 expiry.close();
                 load.close();
             }

@@ -81,6 +81,7 @@ final class ChaosWorkload implements AutoCloseable {
         for (int i = 0; i < WRITERS; i++) {
             LinearizableReadChecker instance =
                     new LinearizableReadChecker(InstanceKey.of(service, "written-" + i), recorder);
+            deregister(instance.key()); // a killed run with the same seed leaves values that this run has not written
             written.add(instance);
             threads.execute(() -> write(instance));
         }
@@ -92,6 +93,14 @@ final class ChaosWorkload implements AutoCloseable {
                 }
             });
         });
+    }
+
+    private void deregister(InstanceKey key) {
+        try {
+            client.deregister(key);
+        } catch (InstanceNotFoundException | LeaseUnknownException e) {
+            // It is not registered.
+        }
     }
 
     private boolean pauseAndContinue() {
@@ -229,9 +238,7 @@ final class ChaosWorkload implements AutoCloseable {
         renewed.forEach(Registration::closeAsync);
         for (LinearizableReadChecker instance : written) {
             try {
-                client.deregister(instance.key());
-            } catch (InstanceNotFoundException | LeaseUnknownException e) {
-                continue; // never registered
+                deregister(instance.key());
             } catch (RegistryException e) {
                 break;
             }

@@ -97,6 +97,7 @@ final class HelpExamples {
         transfer-leadership n2
         upgrade finalize
         chaos --faults 8 --kinds kill,pause
+        chaos --services stock --probe http://127.0.0.1:8080/cart --report chaos.html
         version
         completion
         help cluster up

@@ -89,8 +89,28 @@ public final class ComposeProject {
                 .orElseThrow(() -> new ComposeException("the container of " + node.service() + " no longer exists"));
     }
 
-    public ContainerFaultInjector faults(DatacenterLink link) {
-        return new ContainerFaultInjector(docker, new ExternalProgram(List.of("nsenter")), link);
+    /** Returns the containers of a node's project in all profiles, sorted by name, except those of {@code compose run}. */
+    public List<ComposeContainer> containers(ComposeNode node) {
+        String project = ComposeContainer.inspect(docker, List.of(node.container()))
+                .get(0)
+                .project();
+        String ids = docker.runChecked(
+                "ps",
+                "--all",
+                "-q",
+                "--filter",
+                "label=com.docker.compose.project=" + project,
+                "--filter",
+                "label=com.docker.compose.oneoff=False");
+        return ComposeContainer.inspect(docker, ids.lines().toList());
+    }
+
+    public FaultJournal newJournal() {
+        return new FaultJournal(docker, new ExternalProgram(List.of("nsenter")));
+    }
+
+    public ContainerFaultInjector faults(FaultJournal journal, DatacenterLink link) {
+        return new ContainerFaultInjector(docker, journal, link);
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.serviceregistry.cli.compose;
 
-/** A kind of fault that can be injected into a node's container. */
+import java.util.Locale;
+
+/** A kind of fault that can be injected into the containers of a Compose project. */
 public enum ContainerFault {
     /** Kills the node's process, and later restarts it. */
     KILL("kill"),
@@ -21,7 +23,19 @@ public enum ContainerFault {
     /** Kills the node and flips one bit of its log. */
     DAMAGE("damaged log"),
     /** Kills the node and empties its data directory. Requires automatic member replacement. */
-    WIPE("wiped disk");
+    WIPE("wiped disk"),
+    /** Kills so many nodes that the others have no quorum. */
+    QUORUM("quorum"),
+    /** Kills all nodes. */
+    OUTAGE("outage"),
+    /** Kills containers of the application. */
+    APP_KILL("app-kill"),
+    /** Stops containers of the application with their stop signal and grace period. */
+    APP_STOP("app-stop"),
+    /** Freezes containers of the application. */
+    APP_PAUSE("app-pause"),
+    /** Drops all packets between containers of the application and the nodes. Has the requirements of {@link #LOSS}. */
+    APP_ISOLATE("app-isolate");
 
     private final String text;
 
@@ -30,7 +44,21 @@ public enum ContainerFault {
     }
 
     boolean needsFirewall() {
-        return this == LOSS || this == ONEWAY || this == CUT;
+        return this == LOSS || this == ONEWAY || this == CUT || this == APP_ISOLATE;
+    }
+
+    /** Returns the name in {@code --kinds}. */
+    public String optionName() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public boolean hitsApplication() {
+        return this == APP_KILL || this == APP_STOP || this == APP_PAUSE || this == APP_ISOLATE;
+    }
+
+    /** Returns true if the registry cannot commit writes during the fault. */
+    public boolean stopsRegistry() {
+        return this == QUORUM || this == OUTAGE;
     }
 
     /** Returns true if the fault changes files in the node's volume. */

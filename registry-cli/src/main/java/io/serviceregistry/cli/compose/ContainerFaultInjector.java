@@ -1,6 +1,5 @@
 package io.serviceregistry.cli.compose;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,11 +8,11 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Injects faults into the containers of nodes, and reverts them. Not thread-safe. */
+/** Injects faults into containers. The {@link FaultJournal} reverts them. Not thread-safe. */
 public final class ContainerFaultInjector {
     private static final String NETWORKS = "{{range $name, $network := .NetworkSettings.Networks}}{{$name}}\n{{end}}";
     private static final String PACKET_LOSS_RULE =
-            " INPUT ! -i lo -m statistic --mode random --probability 0.33 -j DROP";
+            "INPUT ! -i lo -m statistic --mode random --probability 0.33 -j DROP";
     private static final String ENVIRONMENT = "{{range .Config.Env}}{{.}}\n{{end}}";
     private static final String AUTO_REPLACE = "REGISTRY_MEMBERSHIP_AUTO_REPLACE=true";
     private static final int MIN_NODES_TO_RECOVER = 3;
@@ -23,12 +22,14 @@ public final class ContainerFaultInjector {
 
     private final Map<ComposeNode, NodeVolume> volumes = new HashMap<>();
     private final ExternalProgram docker;
-    private final ExternalProgram nsenter;
+    private final FaultJournal journal;
+    private final LinkCutter cutter;
     private final DatacenterLink link;
 
-    ContainerFaultInjector(ExternalProgram docker, ExternalProgram nsenter, DatacenterLink link) {
+    ContainerFaultInjector(ExternalProgram docker, FaultJournal journal, DatacenterLink link) {
         this.docker = docker;
-        this.nsenter = nsenter;
+        this.journal = journal;
+        this.cutter = new LinkCutter(docker, journal);
         this.link = link;
     }
 
@@ -46,7 +47,8 @@ public final class ContainerFaultInjector {
         }
         try {
             if (fault.needsFirewall()) {
-                dropPackets(nodes.get(0)).run();
+                journal.requireFirewall(nodes.get(0).container());
+                injectOrRevert(() -> dropPackets(nodes.get(0))).run();
             }
             if (fault == ContainerFault.STARVE) {
                 requireCpuLimits();
@@ -84,31 +86,55 @@ public final class ContainerFaultInjector {
 
     /** Injects a fault, and returns an action that reverts it and that may be repeated if it fails. A failed injection is reverted. */
     public Runnable inject(ContainerFault fault, ComposeNode node, RandomGenerator random) {
-        return switch (fault) {
-            case KILL -> kill(node, () -> {});
-            case PAUSE ->
-                injectOrRevert(
-                        () -> docker.runChecked("pause", node.container()),
-                        () -> docker.runChecked("unpause", node.container()));
-            case DISCONNECT -> disconnect(node);
-            case LOSS -> dropPackets(node);
-            case ONEWAY -> cut(cutter -> cutter.blockConnections(link.local(), node));
-            case STARVE -> starve(node);
-            case CUT -> cut(cutter -> cutter.cut(link));
-            case TEAR -> killAndChange(node, volume -> volume.tearLog(random));
-            case DAMAGE -> killAndChange(node, volume -> volume.damageLog(random));
-            case WIPE -> killAndChange(node, NodeVolume::wipe);
-        };
+        List<String> container = List.of(node.container());
+        return injectOrRevert(() -> {
+            switch (fault) {
+                case KILL -> halt("kill", container);
+                case PAUSE -> pause(container);
+                case DISCONNECT -> disconnect(node);
+                case LOSS -> dropPackets(node);
+                case ONEWAY -> cutter.blockConnections(containersOf(link.local()), node.container());
+                case STARVE -> starve(node);
+                case CUT -> cutter.cut(containersOf(link.local()), containersOf(link.remote()));
+                case TEAR -> killAndChange(node, volume -> volume.tearLog(random));
+                case DAMAGE -> killAndChange(node, volume -> volume.damageLog(random));
+                case WIPE -> killAndChange(node, NodeVolume::wipe);
+                default -> throw new IllegalArgumentException("fault: " + fault + " (expected: a fault of one node)");
+            }
+        });
+    }
+
+    /** Injects a fault into several containers at once. The returned action also reverts the earlier faults that are still active. */
+    public Runnable inject(ContainerFault fault, List<String> containers) {
+        return injectOrRevert(() -> {
+            switch (fault) {
+                case QUORUM, OUTAGE, APP_KILL -> halt("kill", containers);
+                case APP_STOP -> halt("stop", containers);
+                case APP_PAUSE -> pause(containers);
+                case APP_ISOLATE -> {
+                    cutter.cut(containers, containersOf(link.local()));
+                    cutter.cut(containers, containersOf(link.remote()));
+                }
+                default ->
+                    throw new IllegalArgumentException(
+                            "fault: " + fault + " (expected: a fault of several containers)");
+            }
+        });
+    }
+
+    /** Starts stopped containers while other faults stay active, and returns the action that reverts those. */
+    public Runnable start(List<String> containers) {
+        return injectOrRevert(() -> docker.runChecked(command("start", containers)));
     }
 
     /** Runs an injection and returns its revert action. Reverts at once on failure, because a failed command may have taken effect. */
-    private static Runnable injectOrRevert(Runnable inject, Runnable revert) {
+    private Runnable injectOrRevert(Runnable inject) {
         try {
             inject.run();
-            return revert;
+            return journal::revert;
         } catch (RuntimeException e) {
             try {
-                revert.run();
+                journal.revert();
             } catch (RuntimeException alsoFailed) {
                 e.addSuppressed(alsoFailed);
             }
@@ -116,61 +142,42 @@ public final class ContainerFaultInjector {
         }
     }
 
-    private Runnable disconnect(ComposeNode node) {
-        List<String> networks = docker.runChecked("inspect", "--format", NETWORKS, node.container())
+    private void pause(List<String> containers) {
+        containers.forEach(container -> journal.add(FaultJournal.Undo.UNPAUSE, container));
+        docker.runChecked(command("pause", containers));
+    }
+
+    private void disconnect(ComposeNode node) {
+        docker.runChecked("inspect", "--format", NETWORKS, node.container())
                 .lines()
                 .filter(line -> !line.isBlank())
-                .toList();
-        List<String> disconnected = new ArrayList<>();
-        return injectOrRevert(
-                () -> networks.forEach(network -> {
-                    disconnected.add(network);
+                .forEach(network -> {
+                    // Restore the service name as an alias, because Docker drops network aliases on disconnect.
+                    journal.add(FaultJournal.Undo.CONNECT, node.container(), "--alias", node.service(), network);
                     docker.runChecked("network", "disconnect", network, node.container());
-                }),
-                () -> reconnect(node, disconnected));
+                });
     }
 
-    /** Reconnects a node to each network even if another fails, and leaves the failed ones in the list. */
-    private void reconnect(ComposeNode node, List<String> networks) {
-        ComposeException failure = null;
-        for (String network : List.copyOf(networks)) {
-            try {
-                // Restore the service name as an alias, because Docker drops network aliases on disconnect.
-                docker.runChecked("network", "connect", "--alias", node.service(), network, node.container());
-                networks.remove(network);
-            } catch (ComposeException e) {
-                failure = e;
-            }
-        }
-        if (failure != null) {
-            throw failure;
+    private void halt(String verb, List<String> containers) {
+        containers.forEach(container -> journal.add(FaultJournal.Undo.START, container));
+        try {
+            docker.runChecked(command(verb, containers));
+        } catch (ComposeException e) {
+            // Ctrl-C ends only the client. The engine would go on, and stop the container after the revert.
+            docker.run(command(verb, containers));
+            throw e;
         }
     }
 
-    private Runnable kill(ComposeNode node, Runnable afterKill) {
-        return injectOrRevert(
-                () -> {
-                    docker.runChecked("kill", node.container());
-                    afterKill.run();
-                },
-                () -> docker.runChecked("start", node.container()));
-    }
-
-    private Runnable killAndChange(ComposeNode node, Consumer<NodeVolume> change) {
+    private void killAndChange(ComposeNode node, Consumer<NodeVolume> change) {
         NodeVolume volume = volume(node);
-        return kill(node, () -> {
-            docker.runChecked("wait", node.container());
-            change.accept(volume);
-        });
-    }
-
-    private Runnable cut(Consumer<LinkCutter> insertRules) {
-        LinkCutter cutter = new LinkCutter(docker, nsenter);
-        return injectOrRevert(() -> insertRules.accept(cutter), cutter::heal);
+        halt("kill", List.of(node.container()));
+        docker.runChecked("wait", node.container());
+        change.accept(volume);
     }
 
     /** Uses the kind of limit that the container already has, because Docker rejects a mix, and cannot remove {@code --cpus}. */
-    private Runnable starve(ComposeNode node) {
+    private void starve(ComposeNode node) {
         long[] limits = Stream.of(docker.runChecked("inspect", "--format", CPU_LIMITS, node.container())
                         .strip()
                         .split(" "))
@@ -181,18 +188,19 @@ public final class ContainerFaultInjector {
         long period = limits[2] == 0 ? DEFAULT_CPU_PERIOD_MICROS : limits[2];
         String starved = nanoCpus > 0 ? "--cpus=0.1" : "--cpu-quota=" + period / 10;
         String original = nanoCpus > 0 ? "--cpus=" + nanoCpus / 1e9 : "--cpu-quota=" + quota;
-        return injectOrRevert(
-                () -> docker.runChecked("update", starved, node.container()),
-                () -> docker.runChecked("update", original, node.container()));
+        journal.add(FaultJournal.Undo.UPDATE, node.container(), original);
+        docker.runChecked("update", starved, node.container());
     }
 
-    private Runnable dropPackets(ComposeNode node) {
-        String process = docker.runChecked("inspect", "--format", "{{.State.Pid}}", node.container())
-                .strip();
-        return injectOrRevert(() -> iptables(process, "-I"), () -> iptables(process, "-D"));
+    private void dropPackets(ComposeNode node) {
+        journal.insertRule(FaultJournal.Undo.DELETE_IPV4_RULE, node.container(), PACKET_LOSS_RULE);
     }
 
-    private void iptables(String process, String action) {
-        nsenter.runChecked(("-t " + process + " -n iptables -w " + action + PACKET_LOSS_RULE).split(" "));
+    private static List<String> containersOf(List<ComposeNode> nodes) {
+        return nodes.stream().map(ComposeNode::container).toList();
+    }
+
+    private static String[] command(String verb, List<String> containers) {
+        return Stream.concat(Stream.of(verb), containers.stream()).toArray(String[]::new);
     }
 }

@@ -14,7 +14,9 @@ public enum CliExitCode {
     FENCED(6, "A newer registration has replaced the instance, or 'lock' has lost its lock."),
     REFUSED(7, "The caller has no valid token, or lacks a permission. The change was not applied."),
     LOCKED(8, "'lock' did not run its command, because another session holds the lock."),
-    DRIFT(9, "'apply --fail-on-drift' found that the cluster differs from the files.");
+    DRIFT(9, "'apply --fail-on-drift' found that the cluster differs from the files."),
+    APPLICATION_FAILED(10, "'chaos' found that the application did not survive a fault."),
+    BASELINE_FAILED(11, "'chaos' injected no fault, because the application failed without one.");
 
     private final int number;
     private final String meaning;

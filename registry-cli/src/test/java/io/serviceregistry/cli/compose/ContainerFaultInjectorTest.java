@@ -38,7 +38,7 @@ class ContainerFaultInjectorTest {
                   *Pid*) echo 4711 ;;
                 esac
                 """);
-        faults = new ContainerFaultInjector(docker, scripts.program("nsenter", "exit 0\n"), ONE_CLUSTER);
+        faults = injector(docker, scripts.program("nsenter", "exit 0\n"), ONE_CLUSTER);
     }
 
     @Test
@@ -49,8 +49,7 @@ class ContainerFaultInjectorTest {
                   *outer*) exit 1 ;;
                 esac
                 """);
-        assertThatThrownBy(() -> new ContainerFaultInjector(docker, docker, ONE_CLUSTER)
-                        .inject(ContainerFault.DISCONNECT, NODE, random))
+        assertThatThrownBy(() -> injector(docker, docker, ONE_CLUSTER).inject(ContainerFault.DISCONNECT, NODE, random))
                 .hasMessageContaining("network disconnect outer c2");
         assertThat(scripts.invocations("engine")).contains("network connect --alias second inner c2");
     }
@@ -102,12 +101,12 @@ class ContainerFaultInjectorTest {
         ContainerFaultInjector failing = twoDatacenters("[ \"$2\" = 44 ]\n");
         assertThatThrownBy(() -> failing.inject(ContainerFault.CUT, NODE, random))
                 .isInstanceOf(ComposeException.class);
-        assertThat(scripts.invocations("nsenter")).endsWith("-t 44 -n iptables -w -D INPUT -s 10.0.0.2 -j DROP");
+        assertThat(scripts.invocations("nsenter")).contains("-t 44 -n iptables -w -D INPUT -s 10.0.0.2 -j DROP");
     }
 
     @Test
     void aOneWayBlockDropsOnlyTheConnectionsThatOtherNodesOpen() throws IOException {
-        new ContainerFaultInjector(
+        injector(
                         dockerWithAddresses(),
                         scripts.program("nsenter", "exit 0\n"),
                         new DatacenterLink(List.of(NODE, OTHER), List.of()))
@@ -128,7 +127,7 @@ class ContainerFaultInjectorTest {
     void aStarvedNodeGetsItsOwnLimitBack(String limits, String starved, String restored) throws IOException {
         ExternalProgram docker = scripts.program("engine", "echo " + limits + '\n');
 
-        new ContainerFaultInjector(docker, docker, ONE_CLUSTER)
+        injector(docker, docker, ONE_CLUSTER)
                 .inject(ContainerFault.STARVE, NODE, random)
                 .run();
 
@@ -141,21 +140,43 @@ class ContainerFaultInjectorTest {
                 .contains("the Compose project has only one cluster");
     }
 
+    @ParameterizedTest
+    @CsvSource({"APP_KILL, kill, start", "APP_STOP, stop, start", "APP_PAUSE, pause, unpause", "OUTAGE, kill, start"})
+    void aGroupIsHitAtOnceAndRestored(ContainerFault kind, String verb, String undo) throws IOException {
+        faults.inject(kind, List.of("a", "b")).run();
+        assertThat(scripts.invocations("docker")).containsExactly(verb + " a b", undo + " a", undo + " b");
+    }
+
+    @Test
+    void anInterruptedStopEndsBeforeTheContainerIsStarted() throws IOException {
+        ExternalProgram docker = scripts.program("engine", "[ $1 != stop ]\n");
+        assertThatThrownBy(() -> injector(docker, docker, ONE_CLUSTER).inject(ContainerFault.APP_STOP, List.of("a")))
+                .isInstanceOf(ComposeException.class);
+        assertThat(scripts.invocations("engine")).containsExactly("stop a", "stop a", "start a");
+    }
+
+    private static ContainerFaultInjector injector(
+            ExternalProgram docker, ExternalProgram nsenter, DatacenterLink link) {
+        return new ContainerFaultInjector(docker, new FaultJournal(docker, nsenter), link);
+    }
+
     private ContainerFaultInjector twoDatacenters(String nsenter) throws IOException {
-        return new ContainerFaultInjector(
+        return injector(
                 dockerWithAddresses(),
                 scripts.program("nsenter", nsenter),
                 new DatacenterLink(List.of(NODE), List.of(OTHER)));
     }
 
     private ExternalProgram dockerWithAddresses() throws IOException {
-        return scripts.program("docker", "case $* in *c2) echo '22 10.0.0.2 ' ;; *) echo '44 10.0.0.4 ' ;; esac\n");
+        return scripts.program(
+                "docker",
+                "case $* in *Pid*c2) echo 22 ;; *Pid*) echo 44 ;; *c2) echo 10.0.0.2 ;; *) echo 10.0.0.4 ;; esac\n");
     }
 
     @Test
     void reportsAnUnsupportedFaultInAdvance() throws IOException {
         assertThat(faults.unsupportedReason(ContainerFault.LOSS, List.of(NODE))).isEmpty();
-        ContainerFaultInjector without = new ContainerFaultInjector(
+        ContainerFaultInjector without = injector(
                 scripts.program("docker", "echo 4711\n"),
                 scripts.program("nsenter", "echo 'not permitted' >&2\nexit 1\n"),
                 ONE_CLUSTER);
@@ -229,6 +250,6 @@ class ContainerFaultInjectorTest {
                   *log_*) exit 1 ;;
                 esac
                 """.formatted(volume, projectOfVolume, ownerOfData));
-        return new ContainerFaultInjector(docker, docker, ONE_CLUSTER);
+        return injector(docker, docker, ONE_CLUSTER);
     }
 }

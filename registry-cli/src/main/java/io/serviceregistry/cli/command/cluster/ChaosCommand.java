@@ -1,30 +1,43 @@
 package io.serviceregistry.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.chaos.ChaosPlan;
 import io.serviceregistry.cli.chaos.ChaosReport;
 import io.serviceregistry.cli.chaos.ChaosRun;
+import io.serviceregistry.cli.chaos.application.ApplicationContainers;
+import io.serviceregistry.cli.chaos.application.ApplicationObserver;
+import io.serviceregistry.cli.chaos.application.ApplicationPlan;
+import io.serviceregistry.cli.chaos.report.ChaosResult;
+import io.serviceregistry.cli.chaos.report.ChaosResultHtml;
+import io.serviceregistry.cli.chaos.report.ChaosResultJson;
+import io.serviceregistry.cli.chaos.report.ChaosResultText;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.ComposeProjectOptions;
 import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.cli.compose.ComposeProject;
 import io.serviceregistry.cli.compose.ContainerFault;
 import io.serviceregistry.cli.compose.DatacenterLink;
+import io.serviceregistry.cli.compose.FaultJournal;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
-import io.serviceregistry.cli.output.TextTable;
-import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.cli.output.TerminalEscaper;
+import io.serviceregistry.cli.time.PollingDeadline;
+import io.serviceregistry.cli.time.RunClock;
 import io.serviceregistry.client.RegistryClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The {@code chaos} command, which injects faults into a Docker Compose cluster under load and checks its guarantees. */
@@ -33,27 +46,29 @@ import picocli.CommandLine.Option;
         description = {
             "Inject faults into a Docker Compose cluster and check its guarantees.",
             "Injects one fault at a time under a generated load, logs each step, and restores all"
-                    + " nodes at the end. Exits with 0 if no guarantee was violated. Uses the Compose project"
+                    + " containers at the end. Exits with 0 if no guarantee was violated. Uses the Compose project"
                     + " in the working directory by default.",
+            "With --services or a probe, it also tests your application. It then exits with 10 if the application"
+                    + " failed, and with 11 if it failed before the first fault.",
             "The test instances belong to a dedicated service and are removed afterwards. Do not run"
                     + " this against a cluster that others rely on.",
         })
 public final class ChaosCommand extends CliCommand {
     private static final int SEED_BOUND = 1_000_000;
+    private static final int DEFAULT_FAULTS = 20;
 
     @Option(
             names = "--faults",
-            defaultValue = "20",
-            description = "Number of faults to inject. Default: ${DEFAULT-VALUE}.")
-    private int faults;
+            description = "Number of faults to inject. Default: 20; with --services or a probe, one of each kind.")
+    private @Nullable Integer faults;
 
     @Option(
             names = "--kinds",
             split = ",",
-            defaultValue = "kill,pause,disconnect,loss",
             description = {
-                "Comma-separated kinds of fault: kill, pause, disconnect, loss, oneway, starve, cut, tear, damage, wipe."
-                        + " Default: ${DEFAULT-VALUE}.",
+                "Comma-separated kinds of fault: kill, pause, disconnect, loss, oneway, starve, cut, tear, damage, wipe,"
+                        + " quorum, outage, app-kill, app-stop, app-pause, app-isolate. Default: kill,pause,disconnect,loss;"
+                        + " with --services or a probe, pause,quorum,outage and the app- kinds.",
                 "loss drops a third of the incoming packets, and requires root, nsenter and iptables on"
                         + " the Docker host.",
                 "oneway blocks the connections that other nodes open to a node, and has the same requirements.",
@@ -61,9 +76,12 @@ public final class ChaosCommand extends CliCommand {
                 "cut drops all packets between the datacenters of a project that has two, and has the requirements of loss.",
                 "tear, damage and wipe kill a node, then append a torn write to its log, flip a bit in"
                         + " its log, or delete its data.",
+                "quorum kills a majority of the nodes, and outage kills all.",
+                "The app- kinds hit the containers of --services. app-isolate cuts them off from the registry only,"
+                        + " and has the requirements of loss.",
                 "Kinds that are unavailable or unsafe are skipped and reported."
             })
-    private List<ContainerFault> kinds = List.of();
+    private List<ContainerFault> kinds = new ArrayList<>();
 
     @Option(
             names = "--leases",
@@ -74,7 +92,8 @@ public final class ChaosCommand extends CliCommand {
     @Option(
             names = "--duration",
             paramLabel = "DURATION",
-            description = "How long each fault lasts. Default: a random time between 0.5s and 6s.")
+            description = "How long each fault lasts. Default: a random time between 0.5s and 6s for one node, 5s for"
+                    + " app-stop, and otherwise longer than the leases of the application.")
     private @Nullable Duration duration;
 
     @Option(names = "--seed", description = "Random seed, for repeating a run. Default: a new seed, which is printed.")
@@ -83,12 +102,45 @@ public final class ChaosCommand extends CliCommand {
     @ArgGroup(exclusive = false)
     private ComposeProjectOptions project = new ComposeProjectOptions();
 
+    @Mixin
+    private ChaosApplicationOptions application = new ChaosApplicationOptions();
+
     @Override
-    protected void execute() throws InterruptedException {
+    protected void execute() throws IOException, InterruptedException {
+        ApplicationPlan applicationPlan = application.toPlan(kinds);
+        List<ContainerFault> chosen = kinds.isEmpty() ? applicationPlan.defaultKinds() : kinds;
         ChaosPlan plan = new ChaosPlan(
-                seed == null ? new SplittableRandom().nextInt(SEED_BOUND) : seed, faults, kinds, leases, duration);
+                seed == null ? new SplittableRandom().nextInt(SEED_BOUND) : seed,
+                Objects.requireNonNullElse(faults, applicationPlan.isJudged() ? chosen.size() : DEFAULT_FAULTS),
+                chosen,
+                leases,
+                duration);
         ComposeProject compose = ComposeProject.find(project.composeArguments());
         List<ComposeNode> all = ComposeProjectOptions.nodes(compose);
+        try (FaultJournal journal = compose.newJournal()) {
+            if (journal.recover(
+                    session.stateDirectory().resolve("chaos"),
+                    compose.containers(all.get(0)),
+                    session.terminal()::notice)) {
+                // Restarted nodes need time. If they stay unhealthy, the run reports that.
+                PollingDeadline.of(session.clock(), Duration.ofMinutes(2), Duration.ofSeconds(1))
+                        .await(() -> ComposeClusterStatus.of(session, compose, all.get(0))
+                                .filter(ComposeClusterStatus::healthy)
+                                .isPresent());
+            }
+            run(plan, applicationPlan, compose, all, journal);
+        }
+    }
+
+    private void run(
+            ChaosPlan plan,
+            ApplicationPlan applicationPlan,
+            ComposeProject compose,
+            List<ComposeNode> all,
+            FaultJournal journal)
+            throws IOException, InterruptedException {
+        ApplicationContainers containers =
+                ApplicationContainers.select(compose.containers(all.get(0)), all, applicationPlan.services());
         Map<ComposeNode, String> nodes = addresses(compose, all);
         DatacenterLink link = new DatacenterLink(
                 List.copyOf(nodes.keySet()),
@@ -97,22 +149,38 @@ public final class ChaosCommand extends CliCommand {
         nodes.forEach((node, address) -> addresses.put(node.id(), address));
         session.terminal().notice("seed " + plan.seed());
         try (ClusterInspector cluster = ClusterInspector.of(session, addresses);
+                RegistryClient watcher = connect(List.copyOf(addresses.values()));
+                ApplicationObserver observer =
+                        new ApplicationObserver(applicationPlan, containers, watcher, session.clock());
                 ChaosRun run = new ChaosRun(
                         plan,
                         nodes,
-                        compose.faults(link),
+                        compose.faults(journal, link),
+                        observer,
                         cluster::compare,
                         this::connect,
                         session.clock(),
-                        session.terminal()::notice)) {
+                        line -> printProgress(line, applicationPlan.observed()))) {
             // Undo the injected faults even if the command is interrupted.
             Thread shutdownHook = new Thread(run::close, "interrupt");
             Runtime.getRuntime().addShutdownHook(shutdownHook);
             ChaosReport report = run.run();
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
-            printReport(plan, report);
-            exitWith((report.isClean() ? CliExitCode.OK : CliExitCode.FAILED).number());
+            ChaosResult result =
+                    new ChaosResult(plan.seed(), report, observer.findReport().orElse(null), repeatCommand(plan));
+            session.print(ChaosResultJson.of(result), () -> ChaosResultText.print(result, session.terminal()));
+            exitWith(result.exitCode().number());
+            Path file = application.report();
+            if (file != null) {
+                Files.writeString(file, ChaosResultHtml.render(result));
+                session.terminal().notice("The report is in " + file.toAbsolutePath());
+            }
         }
+    }
+
+    private void printProgress(String line, boolean withTime) {
+        String time = withTime ? RunClock.timeOfDay(session.clock().now().toEpochMilli()) + "Z " : "";
+        session.terminal().notice(time + TerminalEscaper.escape(line));
     }
 
     /** Returns each member of the first node's cluster with its address as seen from this machine, which is the published gRPC port. */
@@ -136,29 +204,11 @@ public final class ChaosCommand extends CliCommand {
         return session.credentialsResolver().explicit().applyTo(client).build();
     }
 
-    private void printReport(ChaosPlan plan, ChaosReport report) {
-        ObjectNode json = WriteResultJson.empty();
-        json.put("seed", plan.seed());
-        json.put("clean", report.isClean());
-        report.counts().forEach((item, count) -> json.put(item.replace(' ', '_'), count));
-        report.skipped().forEach(json.putArray("skipped")::add);
-        report.violations().forEach(json.putArray("violations")::add);
-        session.print(json, () -> {
-            TextTable table = new TextTable("WHAT", "HOW OFTEN");
-            report.counts().forEach((item, count) -> table.row(item, "%,d".formatted(count)));
-            session.terminal().print(table);
-            report.skipped().forEach(item -> session.terminal().print("SKIPPED: " + item));
-            report.violations().forEach(item -> session.terminal().print("VIOLATION " + item));
-            String notClean = "NOT CLEAN: " + report.violations().size() + " violations";
-            session.terminal().print(report.isClean() ? "CLEAN: no guarantee was violated" : notClean);
-            String names = plan.kinds().stream()
-                    .map(kind -> kind.name().toLowerCase(Locale.ROOT))
-                    .collect(Collectors.joining(","));
-            String command = "chaos --seed " + plan.seed() + " --faults " + plan.faults() + " --kinds " + names
-                    + " --leases " + plan.leases()
-                    + (duration == null ? "" : " --duration " + duration.toMillis() + "ms")
-                    + project.asArguments();
-            session.terminal().print("To repeat this run: " + session.suggest(command));
-        });
+    private String repeatCommand(ChaosPlan plan) {
+        String names = plan.kinds().stream().map(ContainerFault::optionName).collect(Collectors.joining(","));
+        return session.suggest("chaos --seed " + plan.seed() + " --faults " + plan.faults() + " --kinds " + names
+                + " --leases " + plan.leases()
+                + (duration == null ? "" : " --duration " + duration.toMillis() + "ms")
+                + project.asArguments() + application.asArguments());
     }
 }

@@ -1,0 +1,132 @@
+package io.serviceregistry.cli.chaos.application;
+
+import io.serviceregistry.cli.compose.ComposeContainer;
+import io.serviceregistry.cli.compose.ComposeNode;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The containers that the user has allowed faults to hit, and the instances that they had before the first fault. Not thread-safe. */
+public final class ApplicationContainers {
+    /** Matches the host of an endpoint. {@link java.net.URI} rejects the underscores in the names of containers. */
+    private static final Pattern HOST = Pattern.compile("^(?:[^/]*//)?(?:\\[([^]]+)]|([^:/]+))");
+
+    private final List<ComposeContainer> named;
+    private List<InstanceSpec> instances = List.of();
+
+    /** The containers that one fault hits. */
+    public record Group(String name, List<ComposeContainer> containers) {}
+
+    private ApplicationContainers(List<ComposeContainer> named) {
+        this.named = named;
+    }
+
+    /** Selects the containers of the given services. Throws if a service is unknown or a node, or if a container does not run. */
+    public static ApplicationContainers select(
+            List<ComposeContainer> project, List<ComposeNode> nodes, List<String> services) {
+        List<String> ofNodes = nodes.stream().map(ComposeNode::service).toList();
+        List<String> known = project.stream()
+                .map(ComposeContainer::service)
+                .filter(service -> !ofNodes.contains(service))
+                .distinct()
+                .toList();
+        for (String service : services) {
+            if (!known.contains(service)) {
+                throw new IllegalArgumentException("--services: '" + service
+                        + (ofNodes.contains(service)
+                                ? "' is a registry node"
+                                : "' has no container in this Compose project")
+                        + (known.isEmpty()
+                                ? " (start your application first)"
+                                : " (expected: " + String.join(", ", known) + ')'));
+            }
+        }
+        List<ComposeContainer> named = project.stream()
+                .filter(container -> services.contains(container.service()))
+                .toList();
+        for (ComposeContainer container : named) {
+            if (!container.state().equals("running")) {
+                throw new IllegalArgumentException("--services: the container " + container.name() + " is "
+                        + container.state() + " (expected: running)");
+            }
+        }
+        return new ApplicationContainers(named);
+    }
+
+    public List<ComposeContainer> named() {
+        return named;
+    }
+
+    /** Returns the possible targets of a fault. Throws if zones are requested, but no container has one. */
+    public List<Group> groups(FaultScope scope) {
+        if (scope == FaultScope.REPLICA) {
+            return named.stream()
+                    .map(container -> new Group(container.name(), List.of(container)))
+                    .toList();
+        }
+        List<Group> zones = instancesOf(named).stream()
+                .map(InstanceSpec::zone)
+                .filter(zone -> !zone.isEmpty())
+                .distinct()
+                .sorted()
+                .map(this::groupOf)
+                .toList();
+        if (zones.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "--scope zone: no container of --services has registered its address with a zone");
+        }
+        return zones;
+    }
+
+    /** Returns the leases of the containers' instances or, if they have none, of all instances. */
+    public List<LeasePolicy> leasesOf(List<ComposeContainer> containers) {
+        List<InstanceSpec> own = instancesOf(containers);
+        return (own.isEmpty() ? instances : own)
+                .stream().map(InstanceSpec::lease).toList();
+    }
+
+    void setInstances(List<InstanceSpec> instances) {
+        this.instances = List.copyOf(instances);
+    }
+
+    /** Returns true if some service has no instance outside these containers. */
+    boolean runWholeService(List<ComposeContainer> containers) {
+        List<InstanceSpec> hit = instancesOf(containers);
+        return hit.stream()
+                .anyMatch(one -> instances.stream()
+                        .filter(other -> other.key().service().equals(one.key().service()))
+                        .allMatch(hit::contains));
+    }
+
+    List<InstanceSpec> instancesOf(List<ComposeContainer> containers) {
+        return instances.stream()
+                .filter(instance -> containers.stream().anyMatch(container -> runs(container, instance)))
+                .toList();
+    }
+
+    private Group groupOf(String zone) {
+        List<ComposeContainer> members = named.stream()
+                .filter(container -> instancesOf(List.of(container)).stream()
+                        .anyMatch(instance -> instance.zone().equals(zone)))
+                .toList();
+        return new Group(
+                members.stream()
+                        .map(ComposeContainer::name)
+                        .collect(Collectors.joining(", ", "zone " + zone + " (", ")")),
+                members);
+    }
+
+    private static boolean runs(ComposeContainer container, InstanceSpec instance) {
+        return container.hostNames().contains(instance.key().instanceId())
+                || (instance.endpoints().isEmpty() && instance.key().service().equals(container.service()))
+                || instance.endpoints().stream()
+                        .map(endpoint -> HOST.matcher(endpoint.uri()))
+                        .filter(Matcher::find)
+                        .map(host -> host.group(1) != null ? host.group(1) : host.group(2))
+                        .anyMatch(host -> container.addresses().contains(host)
+                                || container.hostNames().contains(host));
+    }
+}

@@ -1,0 +1,25 @@
+package io.serviceregistry.cli.chaos.application;
+
+import io.serviceregistry.cli.chaos.probe.ProbeSummary;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the application suffered from one fault, until it had recovered. All times are Unix times.
+ *
+ * @param eventMillis the time of the {@link OutageEvent}, or null if there was none
+ * @param findings the reasons why the application failed
+ */
+public record FaultOutcome(
+        InjectedFault fault,
+        long startMillis,
+        @Nullable Long eventMillis,
+        long revertedMillis,
+        long endMillis,
+        ApplicationVerdict verdict,
+        ProbeSummary probe,
+        List<ChaosTimeline.Absence> absences,
+        List<Finding> findings) {
+    /** An exceeded threshold. */
+    public record Finding(String observed, ChaosRemedy remedy) {}
+}
