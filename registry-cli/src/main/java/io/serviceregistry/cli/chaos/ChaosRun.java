@@ -251,7 +251,10 @@ public final class ChaosRun implements AutoCloseable {
     }
 
     private boolean awaitHealthy() {
-        return await(() -> clusterStatus.get().isHealthy());
+        // A single node has no other node to compare its state with.
+        return await(() -> nodes.size() == 1
+                ? clusterStatus.get().isServing()
+                : clusterStatus.get().isHealthy());
     }
 
     private boolean await(BooleanSupplier condition) {
