@@ -61,7 +61,8 @@ async function requestTokens(grant) {
   check(token, `The identity provider issued no JWT for the audience ${OIDC.audience} (auth.jwt-audience). Add it to the client ${OIDC.clientId}.`);
   const now = Date.now();
   const {exp, iat = now / 1_000} = claimsOf(token);
-  const lifetime = 1_000 * Math.min(exp - iat, response.expires_in ?? Infinity);
+  // Entra ID backdates iat, so the browser's clock counts too, within a bound in case it is wrong.
+  const lifetime = 1_000 * Math.min(exp - iat, Math.max(exp - now / 1_000, (exp - iat) / 2), response.expires_in ?? Infinity);
   check(lifetime > 0, 'The identity provider issued a JWT that has expired or has no exp.');
   return {token, idToken: response.id_token, refreshToken: response.refresh_token, renewAt: now + lifetime / 2, expiresAt: now + lifetime};
 }

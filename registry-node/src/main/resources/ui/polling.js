@@ -5,7 +5,7 @@ import {parseDateTime} from './format.js';
 import {loadHistory} from './history.js';
 import {isAdmin, mayDiscover, mayOperate, mayReadHistory, missingPermission} from './permissions.js';
 import {recordAge, votersMissing} from './quorum.js';
-import {LOSSES_LEVEL, PAGE_ROWS, changed, featureLevel, homeOf, resource, state, syncClock} from './state.js';
+import {LOSSES_LEVEL, PAGE_ROWS, changed, featureLevel, homeOf, resource, state, syncClock, trafficUnsupported} from './state.js';
 import {decodeValue} from './values.js';
 import {readableOrigins} from './watch.js';
 
@@ -33,7 +33,7 @@ export function startPolling() {
   repeat(() => state.authError === null && loadHistory(), () => TICK_MILLIS);
   poll('namespaces', 10_000, () => mayDiscover() && '/v1/namespaces?page_size=1000&read.consistency=local');
   poll('metrics', 10_000, route => showsCluster(route) && '/v1/ui/metrics');
-  poll('unhealthy', 3_000, ({page}) => page === 'overview' && catalogQuery('unhealthy', {others: true}));
+  poll('unhealthy', 3_000, ({page}) => page === 'overview' && catalogQuery('unhealthy', trafficUnsupported() ? {} : {others: true}));
   poll('overview', 3_000, ({page}) => page === 'overview' && catalogQuery('overview', {}));
   poll('removals', 3_000, removalsPath);
   poll('losses', 3_000, lossesPath);
@@ -132,7 +132,8 @@ function unavailableServices() {
 }
 
 function overridesPath({page, namespace}) {
-  const scope = page === 'overrides' ? !missingPermission('OPERATE') && {namespace} : ['overview', 'hosts', 'host'].includes(page) && mayOperate() && {};
+  const listed = state.dialog?.values.on ? {} : {namespace}; // the dialog can replace a drain of another namespace
+  const scope = page === 'overrides' ? !missingPermission('OPERATE') && listed : ['overview', 'hosts', 'host'].includes(page) && mayOperate() && {};
   return scope && `/v1/overrides?${new URLSearchParams({...scope, page_size: 1000, 'read.consistency': 'local'})}`;
 }
 

@@ -4,7 +4,7 @@ import {refresh} from './polling.js';
 import {currentWith} from './route.js';
 import {OIDC} from './settings.js';
 import {changed, resetCaller, state} from './state.js';
-import {credentials, storeCredentials} from './token.js';
+import {credentials, dropIfSignedOut, recordSignOut, storeCredentials} from './token.js';
 import {watchRoute} from './watch.js';
 
 /** Present in localStorage if the provider probably has a session. Each attempt to use that removes it, so redirects cannot loop. */
@@ -22,6 +22,7 @@ let isLeaving = false;
 
 /** Completes a sign-in if the provider has redirected to this page. Must finish before the route is read. Returns an error message or ''. */
 export async function startSignIn() {
+  dropIfSignedOut();
   let error = '';
   try {
     const tokens = await completeAuthorization();
@@ -63,6 +64,7 @@ export async function signInWithProvider(silent) {
 
 export async function signOut() {
   const {idToken} = credentials();
+  recordSignOut();
   signInWithToken(null);
   try {
     const url = idToken && await logoutUrl(idToken);

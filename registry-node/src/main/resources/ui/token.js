@@ -1,6 +1,7 @@
 // Stores the user's token for this tab. It is not a cookie, so another site cannot make the browser send it.
 
 const KEY = 'credentials';
+const SIGNED_OUT_KEY = 'signedOutAt';
 
 /** Half of a node's limit on the total size of request headers. */
 export const MAX_TOKEN_LENGTH = 8_192;
@@ -25,7 +26,18 @@ export function storeCredentials(next) {
   if (next === null) {
     sessionStorage.removeItem(KEY);
   } else {
-    sessionStorage.setItem(KEY, JSON.stringify(next));
+    sessionStorage.setItem(KEY, JSON.stringify({...next, storedAt: Date.now()}));
+  }
+}
+
+/** Records a sign-out for the tabs that cannot receive a message now, such as closed ones that are restored later. */
+export function recordSignOut() {
+  localStorage.setItem(SIGNED_OUT_KEY, String(Date.now()));
+}
+
+export function dropIfSignedOut() {
+  if (credentials()?.storedAt <= Number(localStorage.getItem(SIGNED_OUT_KEY))) {
+    storeCredentials(null);
   }
 }
 

@@ -31,7 +31,7 @@ export const OVERRIDE_FORMS = {
   override: {
     title: 'Drain',
     text: 'Clients stop sending new calls to these instances, and to matching ones that register later.',
-    subject: values => (values.on ? null : fullNameOf(values)),
+    subject: values => (SCOPES.has(values.on) ? null : fullNameOf(values)),
     fields: drainFields,
     dryRun: {request: drainRequest, send: async request => toEffect(request, await drain({...request, dry_run: true}))},
     remedy: leaveOutButton,

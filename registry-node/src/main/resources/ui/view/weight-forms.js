@@ -56,7 +56,7 @@ export function weightOverrideOf(group) {
 
 /** Returns the common parts of the forms. `targetOf` returns the weight or share as request fields, or nothing while a value is missing. */
 function shiftForm(targetOf) {
-  const request = values => ({...toGroup(values), ...targetOf(values)});
+  const request = values => ({...toGroup(values), ...targetOf(values), expires_after_millis: values.expires || undefined});
   return {
     subject,
     dryRun: {
@@ -103,9 +103,18 @@ function fields(values, label, target, selector) {
   return [
     el.div({class: 'field-row'},
         values.free && field('Selector', el.input({...selector, name: 'selector', maxlength: 255, defaultValue: values.selector ?? '', spellcheck: false, autocomplete: 'off'})),
-        field(label, el.input({...target, type: 'number', required: true, defaultValue: values[target.name] ?? ''}))),
+        field(label, el.input({...target, type: 'number', required: true, ref: setOnce(values[target.name] ?? '')}))),
     noteFields(values, values.free ? 'as before, or never' : 'never'),
   ];
+}
+
+/** Chromium drops a final decimal point and moves the caret whenever the default value of a number field changes. */
+function setOnce(value) {
+  return input => {
+    if (input && !input.hasAttribute('value')) {
+      input.defaultValue = value;
+    }
+  };
 }
 
 function subject(values) {
