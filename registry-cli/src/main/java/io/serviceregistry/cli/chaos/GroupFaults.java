@@ -126,6 +126,9 @@ final class GroupFaults {
             active.inject(() -> faults.inject(ContainerFault.APP_KILL, containers));
         }
         application.observeFor(choice.duration().minus(untilEvent));
+        if (choice.meanwhile() == OutageEvent.START) {
+            application.checkStarted();
+        }
     }
 
     /** Outlasts the leases. An isolation also outlasts their removal delay, because only then must an instance register again. */

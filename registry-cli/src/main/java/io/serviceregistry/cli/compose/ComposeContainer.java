@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param state Docker's status, such as {@code running}, {@code paused} or {@code exited}
  * @param addresses its IP addresses, of which it has none if it uses the network of the host or of another container
  * @param hostNames the names under which other containers reach it, some of which its replicas share
+ * @param networkMode Docker's network mode, which is {@code container:ID} for a sidecar
  */
 public record ComposeContainer(
         String id,
@@ -24,7 +25,8 @@ public record ComposeContainer(
         String service,
         String state,
         Set<String> addresses,
-        Set<String> hostNames) {
+        Set<String> hostNames,
+        String networkMode) {
     /** Returns the containers with these ids, sorted by name. */
     static List<ComposeContainer> inspect(ExternalProgram docker, List<String> ids) {
         String json = docker.runChecked(
@@ -58,6 +60,7 @@ public record ComposeContainer(
                 labels.path("com.docker.compose.service").asText(),
                 json.at("/State/Status").asText(),
                 addresses,
-                hostNames);
+                hostNames,
+                json.at("/HostConfig/NetworkMode").asText());
     }
 }

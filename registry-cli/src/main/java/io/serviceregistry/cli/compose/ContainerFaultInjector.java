@@ -48,7 +48,11 @@ public final class ContainerFaultInjector {
         try {
             if (fault.needsFirewall()) {
                 journal.requireFirewall(nodes.get(0).container());
-                injectOrRevert(() -> dropPackets(nodes.get(0))).run();
+                // Drops nothing, because Ctrl-C does not revert this trial.
+                String trial = PACKET_LOSS_RULE.replace("0.33", "0");
+                injectOrRevert(() -> journal.insertRule(
+                                FaultJournal.Undo.DELETE_IPV4_RULE, nodes.get(0).container(), trial))
+                        .run();
             }
             if (fault == ContainerFault.STARVE) {
                 requireCpuLimits();

@@ -100,6 +100,9 @@ public final class FaultJournal implements AutoCloseable {
 
     /** Records a firewall rule, and inserts it in the network namespace of a container. */
     synchronized void insertRule(Undo undo, String container, String rule) {
+        if (undo == Undo.DELETE_IPV6_RULE) { // a step that ip6tables cannot revert would block later runs
+            nsenter.runChecked(firewallCommand(undo, processOf(container), "-S INPUT"));
+        }
         add(undo, container, rule);
         nsenter.runChecked(firewallCommand(undo, processOf(container), "-I " + rule));
     }

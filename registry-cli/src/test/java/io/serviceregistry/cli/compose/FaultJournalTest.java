@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class FaultJournalTest {
     private static final List<ComposeContainer> PROJECT =
-            List.of(new ComposeContainer("c1", "shop-stock-1", "shop", "stock", "paused", Set.of(), Set.of()));
+            List.of(new ComposeContainer("c1", "shop-stock-1", "shop", "stock", "paused", Set.of(), Set.of(), ""));
 
     private final List<String> notices = new ArrayList<>();
 

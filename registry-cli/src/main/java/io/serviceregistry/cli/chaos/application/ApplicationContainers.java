@@ -5,6 +5,7 @@ import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -14,19 +15,22 @@ public final class ApplicationContainers {
     /** Matches the host of an endpoint. {@link java.net.URI} rejects the underscores in the names of containers. */
     private static final Pattern HOST = Pattern.compile("^(?:[^/]*//)?(?:\\[([^]]+)]|([^:/]+))");
 
+    private final Supplier<List<ComposeContainer>> inspect;
     private final List<ComposeContainer> named;
     private List<InstanceSpec> instances = List.of();
 
     /** The containers that one fault hits. */
     public record Group(String name, List<ComposeContainer> containers) {}
 
-    private ApplicationContainers(List<ComposeContainer> named) {
+    private ApplicationContainers(Supplier<List<ComposeContainer>> inspect, List<ComposeContainer> named) {
+        this.inspect = inspect;
         this.named = named;
     }
 
-    /** Selects the containers of the given services. Throws if a service is unknown or a node, or if a container does not run. */
+    /** Selects the containers of the given services. Throws if a service is unknown or a node, or if a container does not run or has a sidecar. */
     public static ApplicationContainers select(
-            List<ComposeContainer> project, List<ComposeNode> nodes, List<String> services) {
+            Supplier<List<ComposeContainer>> inspect, List<ComposeNode> nodes, List<String> services) {
+        List<ComposeContainer> project = inspect.get();
         List<String> ofNodes = nodes.stream().map(ComposeNode::service).toList();
         List<String> known = project.stream()
                 .map(ComposeContainer::service)
@@ -52,8 +56,14 @@ public final class ApplicationContainers {
                 throw new IllegalArgumentException("--services: the container " + container.name() + " is "
                         + container.state() + " (expected: running)");
             }
+            for (ComposeContainer other : project) {
+                if (other.networkMode().equals("container:" + container.id())) {
+                    throw new IllegalArgumentException("--services: " + other.name() + " uses the network of "
+                            + container.name() + ", and would lose it in a restart: give it its own");
+                }
+            }
         }
-        return new ApplicationContainers(named);
+        return new ApplicationContainers(inspect, named);
     }
 
     public List<ComposeContainer> named() {
@@ -88,13 +98,29 @@ public final class ApplicationContainers {
                 .stream().map(InstanceSpec::lease).toList();
     }
 
+    /** Inspects the named containers again, and describes those that do not run. */
+    List<String> describeStopped() {
+        List<String> ids = named.stream().map(ComposeContainer::id).toList();
+        return inspect.get().stream()
+                .filter(container ->
+                        ids.contains(container.id()) && !container.state().equals("running"))
+                .map(container -> "the container " + container.name() + " has exited")
+                .toList();
+    }
+
     void setInstances(List<InstanceSpec> instances) {
         this.instances = List.copyOf(instances);
     }
 
-    /** Returns true if some service has no instance outside these containers. */
+    /** Returns true if some service has no replica or instance outside these containers. */
     boolean runWholeService(List<ComposeContainer> containers) {
         List<InstanceSpec> hit = instancesOf(containers);
+        if (hit.isEmpty()) {
+            return containers.stream()
+                    .anyMatch(one -> named.stream()
+                            .filter(other -> other.service().equals(one.service()))
+                            .allMatch(containers::contains));
+        }
         return hit.stream()
                 .anyMatch(one -> instances.stream()
                         .filter(other -> other.key().service().equals(one.key().service()))

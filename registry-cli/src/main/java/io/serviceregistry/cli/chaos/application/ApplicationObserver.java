@@ -35,6 +35,9 @@ public final class ApplicationObserver implements AutoCloseable {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(60);
 
+    /** Keeps a lease of hours from stalling the run. */
+    private static final Duration MAX_LEASE_WAIT = Duration.ofMinutes(5);
+
     /** How long calls must succeed before the application counts as recovered. */
     private static final Duration STABLE = Duration.ofSeconds(2);
 
@@ -55,6 +58,7 @@ public final class ApplicationObserver implements AutoCloseable {
     private volatile Consumer<String> progress = line -> {};
     private ProbeSummary baseline = ProbeSummary.NONE;
     private boolean recovered = true;
+    private List<String> failedStarts = List.of();
     private long startMillis;
     private @Nullable ApplicationReport report;
     private @Nullable InjectedFault fault;
@@ -125,11 +129,17 @@ public final class ApplicationObserver implements AutoCloseable {
         this.fault = fault;
         faultStartMillis = time.unixMillis();
         eventMillis = null;
+        failedStarts = List.of();
         census.doubtLeases();
     }
 
     public void outageEventStarts() {
         eventMillis = time.unixMillis();
+    }
+
+    /** Records the containers that did not survive their start during an outage, before the end of the fault starts them again. */
+    public void checkStarted() {
+        failedStarts = containers.describeStopped();
     }
 
     public void faultReverted() {
@@ -154,7 +164,12 @@ public final class ApplicationObserver implements AutoCloseable {
         List<FaultOutcome.Finding> findings = new ArrayList<>();
         if (judged) {
             findings.addAll(awaitRecovery(ended));
+            containers
+                    .describeStopped()
+                    .forEach(exit -> findings.add(new FaultOutcome.Finding(exit, ChaosRemedy.REGISTER_AGAIN)));
             recovered = findings.isEmpty();
+            failedStarts.forEach(exit -> findings.add(new FaultOutcome.Finding(
+                    exit + " after it started without the registry", ChaosRemedy.CACHE_INSTANCES)));
         }
         ProbeSummary calls = endPeriod();
         ApplicationVerdict verdict = ApplicationVerdict.NOT_JUDGED;
@@ -266,6 +281,8 @@ public final class ApplicationObserver implements AutoCloseable {
             }
             return List.of();
         }
+        // A lease that is longer than the recovery time still looks healthy, even if its renewals have stopped.
+        PollingDeadline.of(clock, MAX_LEASE_WAIT, POLL_INTERVAL).await(census::areLeasesSettled);
         String when = " at the end of --max-recovery "
                 + HumanDuration.format(plan.thresholds().recovery());
         List<FaultOutcome.Finding> findings = new ArrayList<>();

@@ -111,7 +111,9 @@ public final class ChaosCommand extends CliCommand {
         List<ContainerFault> chosen = kinds.isEmpty() ? applicationPlan.defaultKinds() : kinds;
         ChaosPlan plan = new ChaosPlan(
                 seed == null ? new SplittableRandom().nextInt(SEED_BOUND) : seed,
-                Objects.requireNonNullElse(faults, applicationPlan.isJudged() ? chosen.size() : DEFAULT_FAULTS),
+                Objects.requireNonNullElse(
+                        faults,
+                        applicationPlan.isJudged() ? chosen.size() * rounds(applicationPlan, chosen) : DEFAULT_FAULTS),
                 chosen,
                 leases,
                 duration);
@@ -125,11 +127,22 @@ public final class ChaosCommand extends CliCommand {
                 // Restarted nodes need time. If they stay unhealthy, the run reports that.
                 PollingDeadline.of(session.clock(), Duration.ofMinutes(2), Duration.ofSeconds(1))
                         .await(() -> ComposeClusterStatus.of(session, compose, all.get(0))
-                                .filter(ComposeClusterStatus::healthy)
+                                .filter(status -> status.healthy()
+                                        || (all.size() == 1 && !status.leader().equals("null")))
                                 .isPresent());
             }
             run(plan, applicationPlan, compose, all, journal);
         }
+    }
+
+    /** Returns how often each kind must occur for every requested scope and outage event to be used. */
+    private static int rounds(ApplicationPlan plan, List<ContainerFault> kinds) {
+        double outages =
+                Math.max(1, kinds.stream().filter(ContainerFault::stopsRegistry).count());
+        double hits = Math.max(
+                1, kinds.stream().filter(ContainerFault::hitsApplication).count());
+        return (int) Math.ceil(
+                Math.max(plan.meanwhile().size() / outages, plan.scopes().size() / hits));
     }
 
     private void run(
@@ -140,7 +153,7 @@ public final class ChaosCommand extends CliCommand {
             FaultJournal journal)
             throws IOException, InterruptedException {
         ApplicationContainers containers =
-                ApplicationContainers.select(compose.containers(all.get(0)), all, applicationPlan.services());
+                ApplicationContainers.select(() -> compose.containers(all.get(0)), all, applicationPlan.services());
         Map<ComposeNode, String> nodes = addresses(compose, all);
         DatacenterLink link = new DatacenterLink(
                 List.copyOf(nodes.keySet()),

@@ -57,8 +57,22 @@ class ApplicationJudgingTest {
     }
 
     @Test
+    void anExitedContainerIsReportedAndOneWithASidecarIsRejected() {
+        List<ComposeContainer> project =
+                new ArrayList<>(List.of(new ComposeContainer("a", "a-1", "p", "a", "running", Set.of(), Set.of(), "")));
+        ApplicationContainers containers = ApplicationContainers.select(() -> project, NODES, List.of("a"));
+        project.add(new ComposeContainer("b", "agent", "p", "b", "exited", Set.of(), Set.of(), "container:a"));
+        assertThat(containers.describeStopped()).isEmpty();
+        assertThatThrownBy(() -> ApplicationContainers.select(() -> project, NODES, List.of("a")))
+                .hasMessageContaining("agent uses the network of a-1");
+
+        project.set(0, new ComposeContainer("a", "a-1", "p", "a", "exited", Set.of(), Set.of(), ""));
+        assertThat(containers.describeStopped()).containsExactly("the container a-1 has exited");
+    }
+
+    @Test
     void aZoneHasOnlyNamedContainers() {
-        ApplicationContainers containers = ApplicationContainers.select(PROJECT, NODES, List.of("stock"));
+        ApplicationContainers containers = ApplicationContainers.select(() -> PROJECT, NODES, List.of("stock"));
         assertThatThrownBy(() -> containers.groups(FaultScope.ZONE)).hasMessageContaining("--scope zone");
         containers.setInstances(List.of(
                 InstanceSpec.of("stock", "x", "http://10.0.0.2:80").withZone("a"),
@@ -75,7 +89,7 @@ class ApplicationJudgingTest {
     @ParameterizedTest
     @CsvSource({"n1, is a registry node", "stok, 'expected: stock, db, job'", "job, job_6 is exited"})
     void anUnusableServiceIsRejected(String service, String message) {
-        assertThatThrownBy(() -> ApplicationContainers.select(PROJECT, NODES, List.of(service)))
+        assertThatThrownBy(() -> ApplicationContainers.select(() -> PROJECT, NODES, List.of(service)))
                 .hasMessageContaining(message);
     }
 
@@ -129,7 +143,8 @@ class ApplicationJudgingTest {
                 service,
                 state,
                 Set.of("10.0.0." + number, "fd00::" + number),
-                Set.of(name, service));
+                Set.of(name, service),
+                "");
     }
 
     private static Instance up(String id, long renewals) {
