@@ -9,20 +9,24 @@ import {isWatched} from '../watch.js';
 import {field} from './components.js';
 import {changedNote, noteFields, wholeNote} from './note-fields.js';
 
+const PERCENT = /^ *(100([.,]0*)?|\d{1,2}([.,]\d{0,2})?|[.,]\d{1,2}) *%? *$/;
+/** A text field, because a number field drops a decimal comma, which turns 5,5 into 55. */
+const SHARE_FIELD = {name: 'share', inputmode: 'decimal', pattern: PERCENT.source, title: 'A percentage from 0 to 100, with up to two decimals'};
+
 export const WEIGHT_FORMS = {
   weight: {
-    ...shiftForm(({weight}) => weight && {weight: Number(weight)}),
+    ...shiftForm(({weight}) => /^ *\d+ *$/.test(weight) && {weight: Number(weight)}),
     title: 'Override weight',
     text: 'Clients use this weight instead of the declared one. The override also applies to instances that register later.',
-    fields: values => fields(values, 'Weight', {name: 'weight', min: 1, max: 1_000_000}, {placeholder: 'version=2, or empty for all'}),
+    fields: values => fields(values, 'Weight', {name: 'weight', inputmode: 'numeric', pattern: ' *[0-9]+ *', title: 'A whole number from 1 to 1000000'}, {placeholder: 'version=2, or empty for all'}),
     action: 'Set weight',
     success: values => `Set the weight of ${weightScopeName(values)}`,
   },
   share: {
-    ...shiftForm(({share, selector, instance_id: id}) => share && (selector || id) && {share_percent: Number(share)}),
+    ...shiftForm(({share, selector, instance_id: id}) => PERCENT.test(share) && (selector || id) && {share_percent: parseFloat(String(share).replace(',', '.'))}),
     title: 'Set share',
     text: 'These instances together get this share of the calls, also when the service scales. At 100%, the instances without a share are drained.',
-    fields: values => fields(values, 'Share of the calls (%)', {name: 'share', min: 0, max: 100, step: 0.01}, {placeholder: 'version=2', required: true}),
+    fields: values => fields(values, 'Share of the calls (%)', SHARE_FIELD, {placeholder: 'version=2', required: true}),
     action: 'Set share',
     success: shareResult,
   },
@@ -103,18 +107,9 @@ function fields(values, label, target, selector) {
   return [
     el.div({class: 'field-row'},
         values.free && field('Selector', el.input({...selector, name: 'selector', maxlength: 255, defaultValue: values.selector ?? '', spellcheck: false, autocomplete: 'off'})),
-        field(label, el.input({...target, type: 'number', required: true, ref: setOnce(values[target.name] ?? '')}))),
+        field(label, el.input({...target, required: true, autocomplete: 'off', defaultValue: values[target.name] ?? ''}))),
     noteFields(values, values.free ? 'as before, or never' : 'never'),
   ];
-}
-
-/** Chromium drops a final decimal point and moves the caret whenever the default value of a number field changes. */
-function setOnce(value) {
-  return input => {
-    if (input && !input.hasAttribute('value')) {
-      input.defaultValue = value;
-    }
-  };
 }
 
 function subject(values) {

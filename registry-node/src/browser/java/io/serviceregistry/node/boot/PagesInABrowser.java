@@ -470,12 +470,12 @@ class PagesInABrowser {
 
         page.getByText("Set weights…").click();
         dialog.getByLabel("Selector").fill("canary");
-        dialog.getByRole(AriaRole.SPINBUTTON).fill("25");
+        dialog.locator("input[name=weight]").fill("25");
         page.keyboard().press("Enter");
         assertThat(row(page, "100 →")).containsText("20.0%");
 
         page.getByLabel("Weight of w1").click();
-        dialog.getByRole(AriaRole.SPINBUTTON).fill("75");
+        dialog.locator("input[name=weight]").fill("75");
         assertThat(dialog).containsText("would get 75.0% of the calls");
         page.keyboard().press("Enter");
         assertThat(row(page, "75.0%")).containsText("w1");

@@ -63,7 +63,7 @@ class TrafficInABrowser {
         Page page = open("services/canary/pay");
         Locator canary = page.locator("[aria-label=Rollout] tbody tr").last();
         canary.getByText("Set share…").click();
-        page.getByLabel("Share of the calls").fill("5");
+        page.getByLabel("Share of the calls").fill("5,0 %");
         assertThat(effect(page)).containsText("1 matching instance would get 5.0%");
         submitForAnHour(page);
         assertThat(canary).containsText("5.0%target 5%");
