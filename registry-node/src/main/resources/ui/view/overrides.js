@@ -40,7 +40,9 @@ export function drainsSection(filter = () => true) {
       collapsible('Drains', COLUMNS.filter(each => each !== COUNT_COLUMN).map(each => each.text ?? each), all.slice(0, state.rows), row, moreButton(all.length, 'drains')));
 }
 
-function list(overrides) {
+/** While the drain dialog is open, the overrides of all namespaces are loaded. */
+function list(loaded) {
+  const overrides = loaded.filter(each => ['*', state.route.namespace].includes(groupOf(each).namespace));
   return overrides.length === 0
       ? empty('No status overrides in this namespace. Drain an instance, a service, a zone, a host, or the instances that match a selector.')
       : [table(COLUMNS, visibleRows(sorted('Overrides', COLUMNS, overrides), row), {label: 'Overrides'}), moreButton(overrides.length, 'overrides')];
