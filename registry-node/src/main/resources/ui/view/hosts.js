@@ -23,7 +23,7 @@ function list({hosts, more}) {
     return empty(state.filter.text || state.filter.unhealthy ? 'No hosts match the filter.' : 'No instance has an endpoint.');
   }
   return [
-    table(['Host', {text: 'Healthy', class: 'right'}, '', 'Status', {text: 'Services', class: 'clip wide'}, ''], hosts.map(row), {label: 'Hosts'}),
+    table(['Host', {text: 'Healthy', class: 'right'}, '', 'Status', {text: 'Services', class: 'clip'}, ''], hosts.map(row), {label: 'Hosts'}),
     moreResults(more, 'hosts'),
   ];
 }
@@ -33,7 +33,7 @@ function row(counts) {
   return el.tr({key: host},
       el.th({scope: 'row', class: 'name'}, el.a({href: toWith({host}, 'hosts', state.route.namespace), class: 'mono'}, host)),
       healthCells(counts),
-      el.td({class: 'clip wide'}, servicesOnHost(counts)),
+      el.td({class: 'clip'}, servicesOnHost(counts)),
       el.td({class: 'right actions'}, wideDrainButton({host})));
 }
 
