@@ -145,7 +145,9 @@ class PermissionsInABrowser {
         assertThat(page.locator(TBODY + " tr")).hasCount(3);
         page.locator(".caller button").click();
         assertThat(page.locator("h1")).hasText("Sign in");
-        assertThat(page.evaluate("sessionStorage.length + localStorage.length + document.cookie.length"))
+        assertThat(
+                        page.evaluate(
+                                "sessionStorage.length + Object.keys(localStorage).filter(key => key !== 'signedOutAt').length + document.cookie.length"))
                 .isEqualTo(0);
     }
 

@@ -99,7 +99,9 @@ class SingleSignOnInABrowser {
         later.getByText("Sign out").click();
         later.getByText("Log out").click();
         assertThat(other.locator("h1")).hasText("Sign in");
-        assertThat(other.evaluate("sessionStorage.length + localStorage.length"))
+        assertThat(
+                        other.evaluate(
+                                "sessionStorage.length + Object.keys(localStorage).filter(key => key !== 'signedOutAt').length"))
                 .isEqualTo(0);
         goToProvider(later);
     }
