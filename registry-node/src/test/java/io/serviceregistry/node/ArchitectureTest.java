@@ -72,10 +72,10 @@ class ArchitectureTest {
         consistency: core replication
         watch:       core feed
         mirror:      core feed
-        replica:     core feed replication lease consistency watch traffic
+        engine:      core feed replication lease consistency watch traffic
         raft:        core codec config fault identity net replication storage
-        api:         core feed auth config consistency consumer mirror net replica replication watch traffic
-        health:      core feed api config consistency net replica replication
+        api:         core feed auth config consistency consumer mirror net engine replication watch traffic
+        health:      core feed api config consistency net engine replication
         membership:  core api config identity replication
         mapper:      core api config consumer net replication
         peer:        core api codec config consumer fault health identity mapper membership net replication
@@ -175,7 +175,7 @@ class ArchitectureTest {
                             "org.pcollections..")
                     .or(equivalentTo(AccessSyntax.class))
                     .or(belongToAnyOf(SelectorSyntax.class, WarmupSyntax.class)))
-            .because("every replica must compute the same state from the same log, on any machine");
+            .because("every node must compute the same state from the same log, on any machine");
 
     @ArchTest
     static final ArchRule coreReadsNoAmbientInput = noClasses()

@@ -113,7 +113,7 @@ final class JwtAuthenticator {
      * so variants of one JWT could otherwise fill {@link #cache}. An ECDSA JWT still has two variants, because issuers sign with both s and
      * -s.
      *
-     * <p>Caching one entry per signed payload would not work: replicas that received the same claims in the same second would evict each
+     * <p>Caching one entry per signed payload would not work: processes that received the same claims in the same second would evict each
      * other and exhaust their rate limit for signature verification.
      */
     private static SignedJWT parse(String text) throws ParseException {

@@ -7,10 +7,10 @@ import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.metrics.MetricDefinition;
 import io.serviceregistry.node.metrics.NodeMetrics;
-import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.time.SystemClock;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** Connects a {@link BackupScheduler} to a node that has {@code backup.dir} set. */
-record BackupSchedulerWiring(NodeConfig config, ClusterTopology roster, Replica replica)
+record BackupSchedulerWiring(NodeConfig config, ClusterTopology roster, RegistryEngine engine)
         implements BackupScheduler.Source {
     private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -49,7 +49,7 @@ record BackupSchedulerWiring(NodeConfig config, ClusterTopology roster, Replica 
     @Override
     public Optional<CatalogView> currentView() {
         try {
-            return Optional.of(replica.barrier().await(BARRIER_TIMEOUT).get());
+            return Optional.of(engine.barrier().await(BARRIER_TIMEOUT).get());
         } catch (ExecutionException e) {
             return Optional.empty();
         } catch (InterruptedException e) {
@@ -60,7 +60,7 @@ record BackupSchedulerWiring(NodeConfig config, ClusterTopology roster, Replica 
 
     @Override
     public boolean isTrusted() {
-        return replica.state().verifier().isTrusted();
+        return engine.state().verifier().isTrusted();
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.RaftConfig;
 import io.serviceregistry.node.config.section.WatchConfig;
+import io.serviceregistry.node.engine.EngineSettings;
 import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.raft.RaftSettings;
-import io.serviceregistry.node.replica.ReplicaSettings;
 import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.write.WriteBatchConfig;
 import io.serviceregistry.node.replication.write.WriteQueueLimits;
@@ -49,14 +49,14 @@ final class ComponentSettingsMapper {
                 raft.logSegmentBytes());
     }
 
-    static ReplicaSettings replica(NodeConfig config, int supportedLevel) {
+    static EngineSettings engine(NodeConfig config, int supportedLevel) {
         WatchConfig watch = config.watch();
         WriteQueueLimits lanes = new WriteQueueLimits(
                 config.limits().queueCommands(),
                 config.limits().queueBytes(),
                 config.kv().maxWritesPerSecond(),
                 config.kv().maxBytesPerSecond());
-        return new ReplicaSettings(
+        return new EngineSettings(
                 config.node().id(),
                 new FeatureLevelSupport(supportedLevel, !config.upgrade().autoFinalize()),
                 config.agreement().intervalEntries(),

@@ -65,7 +65,7 @@ public final class Node {
     void startComponents() throws IOException, PortInUseException {
         components.auth.start(config.tls().reloadEvery(), threads.certificates(), threads.issuer(), threads.audit());
         RenewalTicker.start(
-                components.replica.renewals(),
+                components.engine.renewals(),
                 config.lease().tick(),
                 components.quotas.clients().backlog()::isBehind,
                 components.clock,
@@ -82,7 +82,7 @@ public final class Node {
         components.readiness.onListening();
         publishReadiness();
         if (config.backup().dir().isPresent()) {
-            new BackupSchedulerWiring(config, components.roster, components.replica)
+            new BackupSchedulerWiring(config, components.roster, components.engine)
                     .start(components.membership, Objects.requireNonNull(metrics), threads.scheduledBackups());
         }
         LOG.info(
@@ -134,7 +134,7 @@ public final class Node {
 
     /** Returns the feature level of this node's replicated state. */
     int featureLevel() {
-        return components.replica.state().views().current().image().featureLevel();
+        return components.engine.state().views().current().image().featureLevel();
     }
 
     /**

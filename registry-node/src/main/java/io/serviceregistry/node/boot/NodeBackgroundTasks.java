@@ -101,7 +101,7 @@ final class NodeBackgroundTasks {
     private void propose() {
         try {
             while (proposing) {
-                node.replica.writes().runOrWait();
+                node.engine.writes().runOrWait();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -114,19 +114,19 @@ final class NodeBackgroundTasks {
     private void periodicTick() {
         node.quarantine.enforce();
         node.repair.tick();
-        node.replica.state().watches().tick();
+        node.engine.state().watches().tick();
         node.readiness.tick();
         node.eventLog.tick();
         node.checks.tick();
         if (node.isReady()) {
             threads.completions()
                     .execute(() -> incidents.tick(
-                            node.admission::view, node.replica.state().counts().leaseExpiries()));
+                            node.admission::view, node.engine.state().counts().leaseExpiries()));
         }
         threads.completions().execute(node.responses::tick);
         threads.completions().execute(CacheSweeper.SHARED::tick);
         publishReadiness.run();
-        var unused = node.replica
+        var unused = node.engine
                 .barrier()
                 .await(CoalescedReadBarrier.RESPONSE_TIMEOUT)
                 .whenComplete((view, failure) -> publishReadiness.run());

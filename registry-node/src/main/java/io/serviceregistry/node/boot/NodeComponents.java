@@ -41,6 +41,11 @@ import io.serviceregistry.node.consistency.DigestMismatch;
 import io.serviceregistry.node.consistency.Quarantine;
 import io.serviceregistry.node.consistency.UpgradeFinalizer;
 import io.serviceregistry.node.datadir.DataDirectory;
+import io.serviceregistry.node.engine.AppliedState;
+import io.serviceregistry.node.engine.DataLimitProposer;
+import io.serviceregistry.node.engine.EngineSettings;
+import io.serviceregistry.node.engine.EngineThreads;
+import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.health.HealthCheckCoordinator;
@@ -79,11 +84,6 @@ import io.serviceregistry.node.raft.RaftDependencies;
 import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.raft.ThreadWatchdog;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
-import io.serviceregistry.node.replica.DataLimitProposer;
-import io.serviceregistry.node.replica.Replica;
-import io.serviceregistry.node.replica.ReplicaSettings;
-import io.serviceregistry.node.replica.ReplicaState;
-import io.serviceregistry.node.replica.ReplicaThreads;
 import io.serviceregistry.node.replication.LeaderReachabilityMonitor;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
@@ -118,7 +118,7 @@ final class NodeComponents {
     final MemberRemovalDetector removal;
     final PeerGrpcClient peers;
     final LeaderReachabilityMonitor reachability;
-    final Replica replica;
+    final RegistryEngine engine;
     final HealthCheckCoordinator checks;
     final Quarantine quarantine;
     final ReadinessPolicy readiness;
@@ -162,9 +162,9 @@ final class NodeComponents {
         this.threads = NodeThreads.create(config.node().id(), faults);
         this.clock = new SystemClock();
         this.quotas = hooks.quotas(config, clock);
-        ReplicaSettings settings = ComponentSettingsMapper.replica(config, hooks.supportedLevel());
-        ReplicaThreads replicaThreads = threads.forReplica();
-        ReplicaState state = new ReplicaState(settings, replicaThreads, this::onConsistencyResult);
+        EngineSettings settings = ComponentSettingsMapper.engine(config, hooks.supportedLevel());
+        EngineThreads engineThreads = threads.forEngine();
+        AppliedState state = new AppliedState(settings, engineThreads, this::onConsistencyResult);
         ViewPublisher views = state.views();
         this.federation = new MirrorWiring(config, tls, directory.mirrors(), views::current, threads, clock);
         this.mirrors = federation.mirrors();
@@ -212,21 +212,21 @@ final class NodeComponents {
                 config, Runtime.getRuntime().maxMemory());
         DataLimitProposer dataLimit =
                 new DataLimitProposer(dataBytes, raft.consensus(), peers::supportedDataBytes, clock);
-        this.replica = new Replica(
+        this.engine = new RegistryEngine(
                 settings,
                 state,
                 hooks.replicator(raft, views),
                 raft.consensus(),
                 peers,
                 clock,
-                replicaThreads,
+                engineThreads,
                 homes,
                 dataLimit);
-        this.repair = new LogRepairMonitor(raft, replica.writes(), views, threads.snapshot(), faults);
+        this.repair = new LogRepairMonitor(raft, engine.writes(), views, threads.snapshot(), faults);
         this.checks = new HealthCheckCoordinator(
                 config,
                 roster,
-                replica,
+                engine,
                 new HealthCheckGrpcClient(roster, origin, tls, clock),
                 hooks::probeAddressRule,
                 clock,
@@ -234,14 +234,14 @@ final class NodeComponents {
         state.feed().subscribe(checks, threads.checks());
         ThreadPoolExecutor completions = threads.completions();
         this.stalls = new ThreadWatchdog(() -> diskMonitor.slowMillis().isPresent())
-                .watch("propose", replica.writes()::rounds, () -> true)
+                .watch("propose", engine.writes()::rounds, () -> true)
                 .watch("apply", raft.consensus()::appliedIndex, raft::hasEntriesToApply)
                 .watch(
                         "completion",
                         completions::getCompletedTaskCount,
                         () -> !completions.getQueue().isEmpty());
         NodeConditions conditions = new NodeConditions(
-                raft, diskMonitor, stalls, quotas.clients().reconnects().shedding(), replica);
+                raft, diskMonitor, stalls, quotas.clients().reconnects().shedding(), engine);
         Duration electionTimeout = config.raft().electionTimeoutMax();
         StaleReadPolicy staleReads = new StaleReadPolicy(
                 raft.storedEntries(), raft.consensus(), views, electionTimeout, clock, threads.disk());
@@ -253,7 +253,7 @@ final class NodeComponents {
                 dataBytes,
                 raft.consensus(),
                 conditions,
-                replica,
+                engine,
                 readiness,
                 tls::status,
                 auth,
@@ -269,13 +269,13 @@ final class NodeComponents {
                         conditions::leaderlessSinceNanos,
                         eventLog::othersMayHaveQuorum);
         this.reads = new ConsistentViewProvider(
-                hooks.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
-        this.admission = new AdmissionControl(readiness, auth, views, replica.barrier(), hooks::onAdmission);
+                hooks.readBarrier(raft, views, engine.barrier()), views, self, threads.timer());
+        this.admission = new AdmissionControl(readiness, auth, views, engine.barrier(), hooks::onAdmission);
         this.responses = ComponentSettingsMapper.responseBudget(threads.rpc(), clock);
         this.control =
                 new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
-        this.finalizer = new UpgradeFinalizer(hooks.supportedLevel(), raft.consensus(), peers, replica.writes(), views);
-        this.overloads = new OverloadTracker(raft.consensus(), eventLog::isReady, replica.writes()::onOverload, clock);
+        this.finalizer = new UpgradeFinalizer(hooks.supportedLevel(), raft.consensus(), peers, engine.writes(), views);
+        this.overloads = new OverloadTracker(raft.consensus(), eventLog::isReady, engine.writes()::onOverload, clock);
         this.peerServer = new PeerServer(
                 origin,
                 ListenerSettings.forPeers(config, tls, quotas),
@@ -284,8 +284,8 @@ final class NodeComponents {
                         new PeerGrpcService(
                                 roster,
                                 raft.consensus(),
-                                replica.writes()::submitForwarded,
-                                replica.readIndexes()::readIndex,
+                                engine.writes()::submitForwarded,
+                                engine.readIndexes()::readIndex,
                                 state.digests()::at,
                                 self::status,
                                 eventLog::onStopping,
@@ -311,21 +311,21 @@ final class NodeComponents {
 
     /** Creates the API operations. Called while Raft starts, so that loading their classes does not delay the election. */
     ApiOperations apiOperations() {
-        ViewPublisher views = replica.state().views();
+        ViewPublisher views = engine.state().views();
         ApiCommandSubmitter submissions = new ApiCommandSubmitter(
-                replica.writes(),
+                engine.writes(),
                 views,
                 new RequestIdGenerator(config.node().id(), new SecureRandom(), views),
                 admission);
         BlockingReader blockingReads = new BlockingReader(
-                reads, admission, views, replica.state().topicWaiters(), clock, threads.timer(), threads.completions());
-        WatchHub hub = replica.state().watches();
+                reads, admission, views, engine.state().topicWaiters(), clock, threads.timer(), threads.completions());
+        WatchHub hub = engine.state().watches();
         DiscoveryOperations discovery = new DiscoveryOperations(
                 roster.id(),
-                new LocalCatalogSource(reads, admission, replica.state().feed(), hub));
+                new LocalCatalogSource(reads, admission, engine.state().feed(), hub));
         WatchOperations watches = new WatchOperations(roster.id(), reads, admission, hub);
         return new ApiOperations(
-                new RegistrationOperations(submissions, replica.renewals()::renew, admission),
+                new RegistrationOperations(submissions, engine.renewals()::renew, admission),
                 discovery,
                 watches,
                 new ConsumerLister(roster, config.node().id(), admission, peers::consumersOf, threads.rpc()),
@@ -346,7 +346,7 @@ final class NodeComponents {
                 new BackupOperations(NodeVersion.CURRENT, reads, admission, clock),
                 new NamespaceLister(roster.id(), reads, admission),
                 new RecentChangesReader(
-                        roster.id(), reads, admission, replica.state().watches().history()),
+                        roster.id(), reads, admission, engine.state().watches().history()),
                 new GrantOperations(roster.id(), auth, reads, submissions, admission),
                 new ServiceHistoryReader(roster.id(), reads, admission, threads.rpc(), clock),
                 new LockOperations(roster.id(), submissions, blockingReads),

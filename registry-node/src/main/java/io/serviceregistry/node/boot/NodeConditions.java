@@ -3,10 +3,10 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.api.cluster.NodeStatusProvider;
 import io.serviceregistry.node.api.cluster.ReadinessPolicy;
 import io.serviceregistry.node.consistency.DigestMismatch;
+import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.net.limits.ClientShedding;
 import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.raft.ThreadWatchdog;
-import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 
 /** Provides the facts that a node's readiness and status are derived from. */
 record NodeConditions(
-        RatisNode raft, DiskMonitor diskMonitor, ThreadWatchdog stalls, ClientShedding shedding, Replica replica)
+        RatisNode raft, DiskMonitor diskMonitor, ThreadWatchdog stalls, ClientShedding shedding, RegistryEngine engine)
         implements ReadinessPolicy.Conditions, NodeStatusProvider.StorageStatus {
     @Override
     public boolean isAlive() {
@@ -28,12 +28,12 @@ record NodeConditions(
 
     @Override
     public boolean isRestoring() {
-        return replica.state().views().current().locks().fence().restoring();
+        return engine.state().views().current().locks().fence().restoring();
     }
 
     @Override
     public Optional<DigestMismatch> divergence() {
-        return replica.state().verifier().divergence();
+        return engine.state().verifier().divergence();
     }
 
     @Override
@@ -48,7 +48,7 @@ record NodeConditions(
 
     @Override
     public OptionalLong lastBarrierNanos() {
-        return replica.barrier().succeededAtNanos();
+        return engine.barrier().succeededAtNanos();
     }
 
     /** Returns the time of the last read barrier if no leader is known, or else empty. */

@@ -10,6 +10,8 @@ import io.serviceregistry.node.boot.logging.StandardStreams;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.engine.InstanceChangeCounters;
+import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.health.HealthCheckCounters;
 import io.serviceregistry.node.lease.RenewalBatcher;
@@ -23,8 +25,6 @@ import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.raft.RatisNode;
-import io.serviceregistry.node.replica.InstanceChangeCounters;
-import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.ViewPublisher;
@@ -53,21 +53,21 @@ final class NodeMetricsBinder {
     }
 
     void bind(NodeComponents node) {
-        ViewPublisher views = node.replica.state().views();
+        ViewPublisher views = node.engine.state().views();
         bindStatus(node.self::status);
         metrics.gauge(MetricDefinition.REJECTED_NODES, node.identities::rejectedNodes);
         bindTls(node.tls, node.clock);
         bindPorts(node.quotas);
         bindRaft(node.raft, views);
         bindRepairs(node.directory.repairs(), node.raft.repairs());
-        bindReplica(node.replica);
+        bindEngine(node.engine);
         metrics.gauge(
                 MetricDefinition.INSTANCES_LOST,
                 () -> LostInstance.listIn(views.current(), node.clock.wallMillis())
                         .size());
-        bindLocksAndKeys(() -> views.current().image(), node.replica.state().topicWaiters());
+        bindLocksAndKeys(() -> views.current().image(), node.engine.state().topicWaiters());
         bindChecks(node.checks.counts(), PortLimits.filesForProbes(node.config));
-        bindReads(node.reads, node.replica.barrier());
+        bindReads(node.reads, node.engine.barrier());
         bindAccess(node.auth, node.admission, views);
         bindResponses(node.responses);
         metrics.counter(MetricDefinition.LOG_DROPPED, StandardStreams::droppedLines);
@@ -192,10 +192,10 @@ final class NodeMetricsBinder {
         metrics.gauge(MetricDefinition.SNAPSHOT_DURATION, () -> raft.snapshotNanos() / NANOS);
     }
 
-    private void bindReplica(Replica replica) {
-        bindWrites(replica.writes(), replica.renewals(), replica.state().counts());
-        bindWatches(replica.state().watches());
-        ViewPublisher views = replica.state().views();
+    private void bindEngine(RegistryEngine engine) {
+        bindWrites(engine.writes(), engine.renewals(), engine.state().counts());
+        bindWatches(engine.state().watches());
+        ViewPublisher views = engine.state().views();
         // Counted from the state, because the node's status lists only a limited number of services in
         // self-preservation.
         metrics.gauge(

@@ -83,7 +83,7 @@ record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<Protoco
 
     private void close() throws InterruptedException, IOException {
         CompletableFuture<Void> mirrorsSaved = node.federation.close();
-        node.replica.writes().stop();
+        node.engine.writes().stop();
         tasks.stopProposing();
         node.diskMonitor.stop();
         node.checks.close();

@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Publishes the catalog changes of one replica to its subscribers. One thread publishes; any thread may subscribe.
+ * Publishes the catalog changes of one node to its subscribers. One thread publishes; any thread may subscribe.
  *
  * <p>Publishing only queues the changes for each {@link ChangeSubscription}, so a subscriber that is slow or fails affects neither the
  * publishing thread nor the other subscribers.

@@ -11,8 +11,8 @@ import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.feed.ChangeSubscriber;
-import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,7 +41,7 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
     private static final Duration MAX_AGE = Duration.ofSeconds(5);
 
     private final LocalNodeConfig self;
-    private final Replica replica;
+    private final RegistryEngine engine;
     private final HealthCheckPeerClient peers;
     private final Clock clock;
     private final Executor executor;
@@ -67,19 +67,19 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
     public HealthCheckCoordinator(
             NodeConfig config,
             ClusterTopology cluster,
-            Replica replica,
+            RegistryEngine engine,
             HealthCheckPeerClient peers,
             UnaryOperator<AddressFilter> ruleDecorator,
             Clock clock,
             Executor executor) {
         this.self = config.node();
-        this.replica = replica;
+        this.engine = engine;
         this.peers = peers;
         this.clock = clock;
         this.executor = executor;
         ProbeAddressFilter rules = new ProbeAddressFilter(config, cluster);
         this.peerCheckers = new HealthCheckerTracker(self.id(), cluster, peers, rules, counts, this::dispatch);
-        this.reports = new CheckResultReporter(replica.state().views(), replica.writes(), peerCheckers, executor);
+        this.reports = new CheckResultReporter(engine.state().views(), engine.writes(), peerCheckers, executor);
         this.probes = new LazyCheckEngine(config, ruleDecorator.apply(rules), counts.probes());
     }
 
@@ -191,9 +191,9 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
         if (addresses.isEmpty()) {
             addresses = ProbeAddressFilter.localAddresses();
         }
-        boolean fresh = replica.barrier().ageMillis().orElse(Long.MAX_VALUE) <= MAX_AGE.toMillis();
+        boolean fresh = engine.barrier().ageMillis().orElse(Long.MAX_VALUE) <= MAX_AGE.toMillis();
         return new HealthCheckerNodeStatus(
-                fresh && replica.state().verifier().divergence().isEmpty(), self.zone(), addresses);
+                fresh && engine.state().verifier().divergence().isEmpty(), self.zone(), addresses);
     }
 
     private void dispatch(Runnable step) {

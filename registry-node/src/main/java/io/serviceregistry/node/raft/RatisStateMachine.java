@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * Connects Ratis to the registry state: decodes each entry, passes it to {@link LogApplier}, and triggers snapshots. Contains no registry
  * logic.
  *
- * <p>Entries are applied on Ratis' single apply thread, in log order. An exception during apply is a fatal error, because this replica may
+ * <p>Entries are applied on Ratis' single apply thread, in log order. An exception during apply is a fatal error, because this node may
  * have diverged.
  */
 final class RatisStateMachine extends BaseStateMachine implements LogReadFailureListener {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>While a backlog of entries from other nodes is applied, as after a restart, their changes are reported in batches. Each report wakes
  * other threads, which on few processors costs more than applying the entry.
  *
- * <p>Confined to the apply thread, and independent of the log implementation. Any exception from this class is a fatal error: the replica
+ * <p>Confined to the apply thread, and independent of the log implementation. Any exception from this class is a fatal error: the state
  * is invalid and the node exits.
  */
 public final class LogApplier {

@@ -10,7 +10,7 @@ import io.serviceregistry.node.feed.ChangeFeed;
 import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
 
-/** Creates catalog sources for tests that do not run a replica. */
+/** Creates catalog sources for tests that do not run an engine. */
 public final class CatalogSources {
 
     private CatalogSources() {}

@@ -372,7 +372,7 @@ final class InProcessCluster implements AutoCloseable {
 
     /** Corrupts a node's in-memory state, as a bit flip would, by adding {@code by} to its next lease id. */
     void corruptState(String id, long by) throws ReflectiveOperationException {
-        Object applier = read(read(read(read(node(id), "components"), "replica"), "state"), "applier");
+        Object applier = read(read(read(read(node(id), "components"), "engine"), "state"), "applier");
         Object leases = read(read(read(applier, "state"), "leases"), "table");
         Field nextId = leases.getClass().getDeclaredField("nextId");
         nextId.setAccessible(true);

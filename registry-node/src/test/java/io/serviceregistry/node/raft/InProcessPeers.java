@@ -12,9 +12,9 @@ import java.util.function.Function;
 /** Calls other nodes without a network. Requests fail and responses are lost on partitioned links. */
 class InProcessPeers implements PeerTransport {
     private final String self;
-    private final TestReplicaGroup group;
+    private final TestVoterGroup group;
 
-    InProcessPeers(String self, TestReplicaGroup group) {
+    InProcessPeers(String self, TestVoterGroup group) {
         this.self = self;
         this.group = group;
     }
@@ -52,8 +52,8 @@ class InProcessPeers implements PeerTransport {
     }
 
     private <A> CompletableFuture<A> call(
-            String nodeId, Duration timeout, Function<TestReplica, CompletableFuture<A>> call) {
-        TestReplica target = group.find(nodeId);
+            String nodeId, Duration timeout, Function<TestVoter, CompletableFuture<A>> call) {
+        TestVoter target = group.find(nodeId);
         CompletableFuture<A> answer = new CompletableFuture<>();
         if (target == null || !group.links().reaches(self, nodeId)) {
             return CompletableFuture.failedFuture(new TimeoutException(nodeId + " is not reached"));

@@ -29,7 +29,7 @@ final class LinearizableReadChecker implements AutoCloseable {
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
-    private final TestReplicaGroup group;
+    private final TestVoterGroup group;
     private final ConcurrentMap<String, Integer> acknowledged = new ConcurrentHashMap<>();
     private final ConcurrentMap<String, AtomicLong> reads = new ConcurrentHashMap<>();
     private final AtomicLong writes = new AtomicLong();
@@ -38,7 +38,7 @@ final class LinearizableReadChecker implements AutoCloseable {
     private volatile boolean stopped;
 
     /** Starts the traffic on the given nodes. A node is skipped while it is not running. */
-    LinearizableReadChecker(TestReplicaGroup group, List<String> nodeIds) {
+    LinearizableReadChecker(TestVoterGroup group, List<String> nodeIds) {
         this.group = group;
         for (String nodeId : nodeIds) {
             AtomicLong completed = new AtomicLong();
@@ -75,7 +75,7 @@ final class LinearizableReadChecker implements AutoCloseable {
         int instance = 0;
         while (!stopped) {
             String path = "counters/" + nodeId + '-' + instance;
-            TestReplica node = group.find(nodeId);
+            TestVoter node = group.find(nodeId);
             if (node != null && write(node, path, ++count)) {
                 acknowledged.put(path, count);
                 writes.incrementAndGet();
@@ -86,7 +86,7 @@ final class LinearizableReadChecker implements AutoCloseable {
         }
     }
 
-    private static boolean write(TestReplica node, String path, int count) {
+    private static boolean write(TestVoter node, String path, int count) {
         try {
             node.write(counter(path, count), WRITE_TIMEOUT).get(10, TimeUnit.SECONDS);
             return true;
@@ -100,7 +100,7 @@ final class LinearizableReadChecker implements AutoCloseable {
 
     private void readOn(String nodeId, AtomicLong completed) {
         while (!stopped) {
-            TestReplica node = group.find(nodeId);
+            TestVoter node = group.find(nodeId);
             Map<String, Integer> before = Map.copyOf(acknowledged);
             if (node == null) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));

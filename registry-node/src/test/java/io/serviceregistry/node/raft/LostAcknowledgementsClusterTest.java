@@ -66,13 +66,13 @@ class LostAcknowledgementsClusterTest {
     private Path directory;
 
     private TestRaftMember follower;
-    private TestReplica leader;
+    private TestVoter leader;
 
     /** Starts n2, and n1 as its leader. n3 stays down. */
     private void start(Function<RaftSettings, TestRaftMember> newLeader) {
         TestRaftGroupConfig group = new TestRaftGroupConfig(directory, 3);
         follower = new TestRaftMember(group.settings("n2", LONG, LONG.multipliedBy(2)), List.of(losing));
-        leader = new TestReplica(
+        leader = new TestVoter(
                 newLeader.apply(group.settings("n1", Duration.ofMillis(500), Duration.ofMillis(2_500))),
                 new ManualPeers());
         leader.member().becomeLeader();

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.raft;
 
-import static io.serviceregistry.node.raft.TestReplicaGroup.LONG;
+import static io.serviceregistry.node.raft.TestVoterGroup.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,12 +32,12 @@ class ReadsUnderPartitionsClusterTest {
     @TempDir
     private Path directory;
 
-    private TestReplicaGroup group;
+    private TestVoterGroup group;
     private LinearizableReadChecker traffic;
 
     @BeforeEach
     void open() {
-        group = new TestReplicaGroup(directory, 6, Duration.ofMillis(500), Duration.ofMillis(1_000));
+        group = new TestVoterGroup(directory, 6, Duration.ofMillis(500), Duration.ofMillis(1_000));
         traffic = new LinearizableReadChecker(group, List.of("n1", "n2", "n3", "n4", "n5", "n6"));
     }
 
@@ -111,12 +111,12 @@ class ReadsUnderPartitionsClusterTest {
 
     /** Partitions one node, usually the leader, for about the duration of an election. */
     private void injectPartition(SplittableRandom random) {
-        List<String> ids = group.running().map(TestReplica::id).sorted().toList();
+        List<String> ids = group.running().map(TestVoter::id).sorted().toList();
         String victim = random.nextInt(4) == 0
                 ? ids.get(random.nextInt(ids.size()))
                 : group.running()
                         .filter(node -> node.member().isReadyLeader())
-                        .map(TestReplica::id)
+                        .map(TestVoter::id)
                         .findFirst()
                         .orElse(ids.get(0));
         int kind = random.nextInt(4);

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.raft;
 
-import static io.serviceregistry.node.raft.TestReplicaGroup.LONG;
+import static io.serviceregistry.node.raft.TestVoterGroup.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,11 +31,11 @@ class StaleReadSchedulesClusterTest {
     @TempDir
     private Path directory;
 
-    private TestReplicaGroup group;
+    private TestVoterGroup group;
 
     @BeforeEach
     void open() {
-        group = new TestReplicaGroup(directory, 5, Duration.ofMillis(1_000), Duration.ofMillis(1_300));
+        group = new TestVoterGroup(directory, 5, Duration.ofMillis(1_000), Duration.ofMillis(1_300));
     }
 
     @AfterEach
@@ -47,7 +47,7 @@ class StaleReadSchedulesClusterTest {
     @Test
     void aDeposedLeaderServesNoStaleRead() {
         start();
-        TestReplica deposed = group.member("n1");
+        TestVoter deposed = group.member("n1");
         ReadBarrier trusting = deposed.barrier(deposed.member().consensus(), new TrustingPeers(deposed));
 
         group.isolate("n1");
@@ -66,7 +66,7 @@ class StaleReadSchedulesClusterTest {
     @Test
     void aFollowerThatMissedAChangeOfVotersDoesNotCountThem() {
         start("n2");
-        TestReplica behind = group.member("n2");
+        TestVoter behind = group.member("n2");
         CountingPeers countingPeers = new CountingPeers(behind);
         ReadBarrier counting = behind.barrier(behind.member().consensus(), countingPeers);
 
@@ -96,7 +96,7 @@ class StaleReadSchedulesClusterTest {
     @Test
     void aReadThatArrivesDuringARoundWaitsForTheNext() {
         start("n2");
-        TestReplica follower = group.member("n2");
+        TestVoter follower = group.member("n2");
         DelayingPeers held = new DelayingPeers(follower);
         ReadBarrier barrier = follower.barrier(follower.member().consensus(), held);
 
@@ -147,9 +147,9 @@ class StaleReadSchedulesClusterTest {
 
     /** Fake peers that report this node's own term without contacting the other nodes. */
     private final class TrustingPeers extends InProcessPeers {
-        private final TestReplica self;
+        private final TestVoter self;
 
-        TrustingPeers(TestReplica self) {
+        TrustingPeers(TestVoter self) {
             super(self.id(), group);
             this.self = self;
         }
@@ -162,10 +162,10 @@ class StaleReadSchedulesClusterTest {
 
     /** Fake peers that return the leader's commit index, and count the quorum locally among the voters in this node's configuration. */
     private final class CountingPeers extends InProcessPeers {
-        private final TestReplica self;
+        private final TestVoter self;
         private volatile boolean counted;
 
-        CountingPeers(TestReplica self) {
+        CountingPeers(TestVoter self) {
             super(self.id(), group);
             this.self = self;
         }
@@ -189,7 +189,7 @@ class StaleReadSchedulesClusterTest {
         private final AtomicReference<CompletableFuture<ReadIndexResult>> first = new AtomicReference<>();
         private final CompletableFuture<Void> released = new CompletableFuture<>();
 
-        DelayingPeers(TestReplica self) {
+        DelayingPeers(TestVoter self) {
             super(self.id(), group);
         }
 

@@ -23,8 +23,8 @@ import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.replica.ReplicaBugInjector;
-import io.serviceregistry.node.replica.ReplicaState;
+import io.serviceregistry.node.engine.AppliedState;
+import io.serviceregistry.node.engine.EngineBugInjector;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
 import io.serviceregistry.node.replication.Replicator;
@@ -147,8 +147,8 @@ enum SimBug implements SimBugHooks {
     },
     NEW_LEASES_NOT_INDEXED("new leases do not reach the expiry index", "EventualExpiry") {
         @Override
-        public void onReplicaCreated(ReplicaState state) {
-            ReplicaBugInjector.hideChangesFromTheExpirer(state);
+        public void onEngineCreated(AppliedState state) {
+            EngineBugInjector.hideChangesFromTheExpirer(state);
         }
     },
     EXPIRIES_LOST("what the leader decides to expire does not reach the log", "EventualExpiry") {

@@ -7,7 +7,7 @@ import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
-import io.serviceregistry.node.replica.ReplicaState;
+import io.serviceregistry.node.engine.AppliedState;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import java.util.List;
@@ -25,8 +25,8 @@ interface SimBugHooks {
         return snapshot;
     }
 
-    /** Called when a starting node has created its replica. */
-    default void onReplicaCreated(ReplicaState state) {}
+    /** Called when a starting node has created its engine. */
+    default void onEngineCreated(AppliedState state) {}
 
     /** Returns the replicator to which a node proposes entries. */
     default Replicator replicator(SimNode node) {

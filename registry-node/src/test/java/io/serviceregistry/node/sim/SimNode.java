@@ -11,13 +11,13 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.kernel.StateMachineKernel;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.engine.AppliedState;
+import io.serviceregistry.node.engine.EngineSettings;
+import io.serviceregistry.node.engine.EngineThreads;
+import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.lease.RenewalBatcher;
 import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.limits.ClientShedding;
-import io.serviceregistry.node.replica.Replica;
-import io.serviceregistry.node.replica.ReplicaSettings;
-import io.serviceregistry.node.replica.ReplicaState;
-import io.serviceregistry.node.replica.ReplicaThreads;
 import io.serviceregistry.node.replication.EventLoopLookup;
 import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.LogApplier;
@@ -45,7 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated node. It runs the production replica code, with a simulated Raft log, network and clock. */
+/** A simulated node. It runs the production engine code, with a simulated Raft log, network and clock. */
 final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
     private static final Duration READ_INDEX_TIMEOUT = Duration.ofMillis(250);
     private static final int IMAGE_EVERY = 50;
@@ -76,8 +76,8 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
 
     // This field and the following ones are in-memory state, which a crash discards.
     private @Nullable SimState memory;
-    private @Nullable ReplicaState replicaState;
-    private @Nullable Replica replica;
+    private @Nullable AppliedState appliedState;
+    private @Nullable RegistryEngine engine;
     private @Nullable SimReadBarrier reads;
     private @Nullable OverloadTracker overloads;
 
@@ -108,9 +108,9 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
             case 1 -> second;
             default -> null;
         };
-        ReplicaThreads threads =
-                new ReplicaThreads(new ManualScheduler(this), completions, loops, Runnable::run, Runnable::run);
-        ReplicaSettings settings = new ReplicaSettings(
+        EngineThreads threads =
+                new EngineThreads(new ManualScheduler(this), completions, loops, Runnable::run, Runnable::run);
+        EngineSettings settings = new EngineSettings(
                 id,
                 new FeatureLevelSupport(FeatureLevel.NEWEST, false),
                 COMPARE_EVERY,
@@ -119,14 +119,14 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
                 READ_INDEX_TIMEOUT,
                 false,
                 null);
-        ReplicaState state =
-                new ReplicaState(settings, threads, found -> cluster.checker().onDivergenceChange(this, found));
-        replicaState = state;
+        AppliedState state =
+                new AppliedState(settings, threads, found -> cluster.checker().onDivergenceChange(this, found));
+        appliedState = state;
 
-        Replica whole = new Replica(
+        RegistryEngine whole = new RegistryEngine(
                 settings, state, hooks.replicator(this), raft, hooks.peers(cluster.network(), this), this, threads);
-        replica = whole;
-        hooks.onReplicaCreated(state);
+        engine = whole;
+        hooks.onEngineCreated(state);
         reads = hooks.reads(whole.barrier(), this);
         memory = new SimState(this, hooks.alterSnapshot(image));
         state.applier().restore(memory);
@@ -229,7 +229,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
 
     /** Applies a log entry, and passes the results to the invariant checker. */
     void apply(SimLogEntry logged, @Nullable Proposal proposal, boolean more) {
-        LogApplier applier = requireStarted(replicaState).applier();
+        LogApplier applier = requireStarted(appliedState).applier();
         SimState state = requireStarted(memory);
         LogEntry entry = logged.entry();
         StateImage now;
@@ -290,7 +290,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
     }
 
     CompletableFuture<ReadIndexResult> onReadIndex(String callerId, long term) {
-        return requireStarted(replica).readIndexes().readIndex(callerId, term);
+        return requireStarted(engine).readIndexes().readIndex(callerId, term);
     }
 
     /** Performs a linearizable read. */
@@ -314,26 +314,26 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
     }
 
     OptionalLong digestAt(long logIndex) {
-        return requireStarted(replicaState).digests().at(logIndex);
+        return requireStarted(appliedState).digests().at(logIndex);
     }
 
     LocalStateVerifier verifier() {
-        return requireStarted(replicaState).verifier();
+        return requireStarted(appliedState).verifier();
     }
 
     WritePath writes() {
-        return requireStarted(replica).writes();
+        return requireStarted(engine).writes();
     }
 
     /** Queues the renewal of a lease for the next tick. */
     CompletableFuture<CommandResult> renew(long leaseId) {
         return hooks.dropsRenewal(this)
                 ? new CompletableFuture<>()
-                : requireStarted(replica).renewals().renew(new long[] {leaseId});
+                : requireStarted(engine).renewals().renew(new long[] {leaseId});
     }
 
     ViewPublisher views() {
-        return requireStarted(replicaState).views();
+        return requireStarted(appliedState).views();
     }
 
     SimRaft raft() {

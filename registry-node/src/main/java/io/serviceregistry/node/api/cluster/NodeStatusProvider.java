@@ -6,9 +6,9 @@ import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
-import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.ViewPublisher;
@@ -64,7 +64,7 @@ public final class NodeStatusProvider implements ViewFreshness {
             long supportedDataBytes,
             ConsensusView consensus,
             StorageStatus storage,
-            Replica replica,
+            RegistryEngine engine,
             ReadinessPolicy readiness,
             Supplier<NodeTlsStatus> tls,
             AuthServices auth,
@@ -76,11 +76,11 @@ public final class NodeStatusProvider implements ViewFreshness {
         this.supportedDataBytes = supportedDataBytes;
         this.consensus = consensus;
         this.storage = storage;
-        this.state = replica.state().verifier();
-        this.views = replica.state().views();
-        this.barrier = replica.barrier();
+        this.state = engine.state().verifier();
+        this.views = engine.state().views();
+        this.barrier = engine.barrier();
         this.readiness = readiness;
-        this.suspension = replica.writes().suspension();
+        this.suspension = engine.writes().suspension();
         this.tls = tls;
         this.auth = auth;
         this.remoteFailures = remoteFailures;

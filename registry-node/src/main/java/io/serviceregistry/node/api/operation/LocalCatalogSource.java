@@ -14,7 +14,7 @@ import io.serviceregistry.node.watch.WatchHub;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** The catalog of this node's own replica. */
+/** The catalog of this node's own cluster. */
 public final class LocalCatalogSource implements CatalogReadSource {
 
     private final AuthorizedCatalogReader reads;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * The catalog of one cluster, as protocols read it: authorized views, and the changes between them. The local replica implements it, and
+ * The catalog of one cluster, as protocols read it: authorized views, and the changes between them. The local catalog implements it, and
  * a mirror of a remote cluster could. Thread-safe and non-blocking.
  */
 public interface CatalogReadSource {

@@ -1,10 +1,10 @@
 package io.serviceregistry.node.boot.threads;
 
 import io.serviceregistry.internal.PoolSizes;
+import io.serviceregistry.node.engine.EngineThreads;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.net.listener.GrpcTransport;
 import io.serviceregistry.node.protocol.ui.UiDataRoutes;
-import io.serviceregistry.node.replica.ReplicaThreads;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
@@ -155,8 +155,8 @@ public record NodeThreads(
         return List.of(rpc, rpcRenewals, renewal, completions, watchMarks, watchFanout);
     }
 
-    public ReplicaThreads forReplica() {
-        return new ReplicaThreads(timer, completions, GrpcTransport::currentLoop, watchMarks, watchFanout);
+    public EngineThreads forEngine() {
+        return new EngineThreads(timer, completions, GrpcTransport::currentLoop, watchMarks, watchFanout);
     }
 
     public void shutdownNow() {

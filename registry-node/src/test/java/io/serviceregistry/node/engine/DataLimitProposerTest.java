@@ -1,4 +1,4 @@
-package io.serviceregistry.node.replica;
+package io.serviceregistry.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

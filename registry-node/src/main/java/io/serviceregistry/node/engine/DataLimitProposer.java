@@ -1,4 +1,4 @@
-package io.serviceregistry.node.replica;
+package io.serviceregistry.node.engine;
 
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;

@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
 /** A group of real members n1, n2 and so on, which a test can partition and reconfigure. Thread-safe. */
-final class TestReplicaGroup implements AutoCloseable {
+final class TestVoterGroup implements AutoCloseable {
     /** A timeout that is long enough for any expected event, even on a slow machine. */
     static final Duration LONG = Duration.ofSeconds(60);
 
@@ -28,10 +28,10 @@ final class TestReplicaGroup implements AutoCloseable {
     private final Duration electionTimeoutMin;
     private final Duration electionTimeoutMax;
     private final NetworkPartitions links = new NetworkPartitions();
-    private final ConcurrentMap<String, TestReplica> running = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, TestVoter> running = new ConcurrentHashMap<>();
 
     /** Reserves addresses for the given number of members, without starting any. */
-    TestReplicaGroup(Path directory, int members, Duration electionTimeoutMin, Duration electionTimeoutMax) {
+    TestVoterGroup(Path directory, int members, Duration electionTimeoutMin, Duration electionTimeoutMax) {
         this.members = new TestRaftGroupConfig(directory, members);
         this.electionTimeoutMin = electionTimeoutMin;
         this.electionTimeoutMax = electionTimeoutMax;
@@ -72,7 +72,7 @@ final class TestReplicaGroup implements AutoCloseable {
         List<ServerInterceptor> interceptors = List.of(new AppendVoteOrderGuard(), links.interceptor(nodeId));
         RaftSettings settings = members.settings(nodeId, timeoutMin, timeoutMax);
         TestRaftMember member = new TestRaftMember(settings, firstVoters, interceptors);
-        running.put(nodeId, new TestReplica(member, new InProcessPeers(nodeId, this)));
+        running.put(nodeId, new TestVoter(member, new InProcessPeers(nodeId, this)));
     }
 
     /** Stops a member, and removes it from the running ones. */
@@ -93,7 +93,7 @@ final class TestReplicaGroup implements AutoCloseable {
             restartClosed(ids);
             // In the background: a removed leader closes itself under Ratis' lock, which can block a caller forever.
             running()
-                    .map(TestReplica::member)
+                    .map(TestVoter::member)
                     .filter(TestRaftMember::isReadyLeader)
                     .forEach(leader -> leader.background()
                             .execute(() ->
@@ -108,7 +108,7 @@ final class TestReplicaGroup implements AutoCloseable {
     private void restartClosed(Collection<String> ids) {
         List<String> closed = running()
                 .filter(node -> node.member().isClosed())
-                .map(TestReplica::id)
+                .map(TestVoter::id)
                 .filter(ids::contains)
                 .toList();
         for (String nodeId : closed) {
@@ -129,19 +129,19 @@ final class TestReplicaGroup implements AutoCloseable {
     }
 
     /** Returns the running members. */
-    Stream<TestReplica> running() {
+    Stream<TestVoter> running() {
         return running.values().stream();
     }
 
     /** Returns a member, or null if it is not running. */
     @Nullable
-    TestReplica find(String nodeId) {
+    TestVoter find(String nodeId) {
         return running.get(nodeId);
     }
 
     /** Returns a member that must be running. */
-    TestReplica member(String nodeId) {
-        TestReplica found = running.get(nodeId);
+    TestVoter member(String nodeId) {
+        TestVoter found = running.get(nodeId);
         if (found == null) {
             throw new IllegalArgumentException(nodeId + " does not run");
         }
@@ -151,6 +151,6 @@ final class TestReplicaGroup implements AutoCloseable {
     @Override
     public void close() {
         links.heal();
-        Concurrently.forEach(running().toList(), TestReplica::close);
+        Concurrently.forEach(running().toList(), TestVoter::close);
     }
 }

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.replica;
+package io.serviceregistry.node.engine;
 
 import io.serviceregistry.node.core.kv.KeyValueLimits;
 import io.serviceregistry.node.replication.FeatureLevelSupport;
@@ -8,15 +8,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of one replica.
+ * The configuration of one engine.
  *
- * @param levels the feature levels that the replica accepts
+ * @param levels the feature levels that the node accepts
  * @param digestInterval the number of log entries between the state digests recorded for consistency checks
  * @param readIndexTimeout how long another node may take to confirm a read before the request is retried
- * @param enforceAccess true if the replica turns on the enforcement of access control when it is the leader
- * @param keyValueLimits the limits that the replica proposes when it is the leader, or null if its key-value store is disabled
+ * @param enforceAccess true if the node turns on the enforcement of access control when it is the leader
+ * @param keyValueLimits the limits that the node proposes when it is the leader, or null if its key-value store is disabled
  */
-public record ReplicaSettings(
+public record EngineSettings(
         String nodeId,
         FeatureLevelSupport levels,
         int digestInterval,

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.replica;
+package io.serviceregistry.node.engine;
 
 import io.serviceregistry.node.consistency.BootstrapIdProposer;
 import io.serviceregistry.node.consistency.ConsistencyChecker;
@@ -21,13 +21,13 @@ import io.serviceregistry.node.traffic.ShareCorrector;
 import java.util.stream.Stream;
 
 /**
- * One node's replica of the registry: the applied state, the write path, the read barrier and the leader tasks.
+ * The part of a node that needs no disk or network: the applied state, the write path, the read barrier and the leader tasks.
  *
  * <p>It depends only on interfaces, a clock and executors, so nodes, the simulation and tests run the same code. It has no static state, so
- * a process may run several replicas.
+ * a process may run several engines.
  */
-public final class Replica {
-    private final ReplicaState state;
+public final class RegistryEngine {
+    private final AppliedState state;
     private final WritePath writes;
     private final RenewalBatcher renewals;
     private final ReadIndexHandler readIndexes;
@@ -37,16 +37,16 @@ public final class Replica {
      * Creates the write path and the read barrier for {@code state}.
      *
      * @param log the log whose entries are applied to {@code state}
-     * @param otherTasks the leader tasks that need more than the replica
+     * @param otherTasks the leader tasks that need more than the engine
      */
-    public <P extends PeerTransport & PeerFeatureLevels> Replica(
-            ReplicaSettings settings,
-            ReplicaState state,
+    public <P extends PeerTransport & PeerFeatureLevels> RegistryEngine(
+            EngineSettings settings,
+            AppliedState state,
             Replicator log,
             ConsensusView consensus,
             P peers,
             Clock clock,
-            ReplicaThreads threads,
+            EngineThreads threads,
             LeaderTask... otherTasks) {
         this.state = state;
         LeaseExpirer expirer = new LeaseExpirer();
@@ -97,16 +97,16 @@ public final class Replica {
     }
 
     /** Returns the state that results from the log entries applied on this node. */
-    public ReplicaState state() {
+    public AppliedState state() {
         return state;
     }
 
-    /** Returns the write path. The owner of this replica must drive it from one thread. */
+    /** Returns the write path. The owner of this engine must drive it from one thread. */
     public WritePath writes() {
         return writes;
     }
 
-    /** Returns the batcher of lease renewals. The owner of this replica must tick it from one thread. */
+    /** Returns the batcher of lease renewals. The owner of this engine must tick it from one thread. */
     public RenewalBatcher renewals() {
         return renewals;
     }

@@ -1,11 +1,11 @@
-package io.serviceregistry.node.replica;
+package io.serviceregistry.node.engine;
 
 import io.serviceregistry.node.replication.EventLoopLookup;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * The executors to which a replica hands work that must not run on the apply thread.
+ * The executors to which an engine hands work that must not run on the apply thread.
  *
  * @param timer runs timeouts and other short tasks
  * @param completions completes reads and writes, and builds their responses
@@ -13,7 +13,7 @@ import java.util.concurrent.ScheduledExecutorService;
  * @param watchMarks appends changes to the watch history and wakes subscriptions; runs one task at a time
  * @param watchFanout sends events to watchers
  */
-public record ReplicaThreads(
+public record EngineThreads(
         ScheduledExecutorService timer,
         Executor completions,
         EventLoopLookup loops,

@@ -1,15 +1,15 @@
-package io.serviceregistry.node.replica;
+package io.serviceregistry.node.engine;
 
 import io.serviceregistry.node.lease.LeaseExpirer;
 import java.lang.reflect.Field;
 import java.util.List;
 
-/** Injects bugs into the wiring of a replica by reflection, where no interface allows it. */
-public final class ReplicaBugInjector {
-    private ReplicaBugInjector() {}
+/** Injects bugs into the wiring of an engine by reflection, where no interface allows it. */
+public final class EngineBugInjector {
+    private EngineBugInjector() {}
 
     /** Unsubscribes the leader's expirer from the change feed, so that it never learns of new leases. */
-    public static void hideChangesFromTheExpirer(ReplicaState state) {
+    public static void hideChangesFromTheExpirer(AppliedState state) {
         ((List<?>) field(state.feed(), "subscriptions"))
                 .removeIf(each -> field(each, "subscriber") instanceof LeaseExpirer);
     }

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A real Raft member with a node's write path and read barrier, but without protocol servers. Thread-safe. */
-final class TestReplica implements AutoCloseable {
+final class TestVoter implements AutoCloseable {
     private static final Duration ATTEMPT = Duration.ofMillis(500);
 
     private final Clock clock = new SystemClock();
@@ -32,7 +32,7 @@ final class TestReplica implements AutoCloseable {
     private final Thread proposer;
     private volatile boolean stopped;
 
-    TestReplica(TestRaftMember member, PeerTransport peers) {
+    TestVoter(TestRaftMember member, PeerTransport peers) {
         this.member = member;
         this.writes = new WritePath(
                 member.replicator(),

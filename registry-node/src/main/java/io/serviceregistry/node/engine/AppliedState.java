@@ -1,4 +1,4 @@
-package io.serviceregistry.node.replica;
+package io.serviceregistry.node.engine;
 
 import io.serviceregistry.node.consistency.DigestHistory;
 import io.serviceregistry.node.consistency.DigestMismatch;
@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The applied state of one node, and the components that are notified of its changes. The Raft layer feeds its {@link #applier}. */
-public final class ReplicaState {
+public final class AppliedState {
     private final ViewPublisher views;
     private final DigestHistory digests;
     private final LocalStateVerifier verifier;
@@ -31,8 +31,8 @@ public final class ReplicaState {
      *
      * @param onDivergence called on the apply thread when the state diverges, and with empty when it matches again; must not block
      */
-    public ReplicaState(
-            ReplicaSettings settings, ReplicaThreads threads, Consumer<Optional<DigestMismatch>> onDivergence) {
+    public AppliedState(
+            EngineSettings settings, EngineThreads threads, Consumer<Optional<DigestMismatch>> onDivergence) {
         this.views = new ViewPublisher(
                 new CatalogView(new RegistryState(StateImage.empty()).image()), threads.completions());
         this.digests = new DigestHistory(settings.digestInterval());
@@ -78,7 +78,7 @@ public final class ReplicaState {
         return digests;
     }
 
-    /** Returns the hub of all watches on this replica. */
+    /** Returns the hub of all watches on this node. */
     public WatchHub watches() {
         return watches;
     }
