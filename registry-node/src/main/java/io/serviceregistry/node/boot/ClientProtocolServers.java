@@ -65,7 +65,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                 diagnostics,
                 node.admission,
                 node.roster,
-                node.raft.consensus(),
+                node.consensus,
                 node.threads.backups(),
                 node.threads.rpc(),
                 OptionalProtocol::validateImport);
@@ -116,7 +116,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                 operations,
                 node.admission,
                 node.roster,
-                node.raft.consensus(),
+                node.consensus,
                 node.responses,
                 node.quotas.clients().backlog(),
                 calls,

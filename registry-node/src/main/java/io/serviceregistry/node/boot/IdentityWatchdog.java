@@ -17,20 +17,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Stops a running node whose data directory the cluster rejects, and otherwise stores the directory versions. Blocks on disk I/O. */
-record IdentityWatchdog(NodeComponents node) implements Runnable {
+record IdentityWatchdog(VoterComponents voter, NodeComponents node) implements Runnable {
     /** Short enough that a member with an empty directory gets several calls before it would bootstrap on its own. */
     static final Duration PERIOD = Duration.ofMillis(250);
 
     @Override
     public void run() {
-        IdentityMonitor monitor = node.identities;
-        monitor.identity().onConfiguration(node.raft.voters());
+        IdentityMonitor monitor = voter.identities;
+        monitor.identity().onConfiguration(voter.raft.voters());
         List<ClusterMember> members = node.roster.members();
         Set<HostPort> addresses = peerAddresses(members);
         // The log still has the addresses from before a move.
-        Set<HostPort> former = peerAddresses(node.raft.members());
+        Set<HostPort> former = peerAddresses(voter.raft.members());
         former.removeAll(addresses);
-        addresses.addAll(node.formerAddresses.poll(former));
+        addresses.addAll(voter.formerAddresses.poll(former));
         try {
             Optional<Refusal> refusal =
                     monitor.findRefusal(members.stream().map(ClusterMember::id).collect(Collectors.toSet()));
@@ -56,8 +56,8 @@ record IdentityWatchdog(NodeComponents node) implements Runnable {
     }
 
     private Set<String> votersIfReady(NodeStatusReport status) {
-        return status.ready() && node.raft.isInConfiguration()
-                ? node.raft.consensus().committedVoters().orElse(Collections.emptySortedSet())
+        return status.ready() && voter.raft.isInConfiguration()
+                ? voter.raft.consensus().committedVoters().orElse(Collections.emptySortedSet())
                 : Set.of();
     }
 }

@@ -34,6 +34,7 @@ public final class Node {
     private final List<ProtocolServer> servers = new CopyOnWriteArrayList<>();
     private final FutureTask<Optional<String>> stop = new FutureTask<>(this::stopComponents);
     private volatile @Nullable NodeMetrics metrics;
+    private volatile boolean stopping;
 
     Node(NodeComponents components) {
         this.components = components;
@@ -71,9 +72,11 @@ public final class Node {
                 components.clock,
                 threads.renewal());
         CompletableFuture<Void> member = CompletableFuture.runAsync(
-                this::startRaft, NodeThreads.threadPerTask(config.node().id() + "-start"));
+                this::startLog, NodeThreads.threadPerTask(config.node().id() + "-start"));
         try {
-            open(components.peerServer);
+            for (ProtocolServer server : components.role.newServers(components)) {
+                open(server);
+            }
             clientServers().startAll(this::open);
         } finally {
             member.exceptionally(failure -> null).join(); // Ratis must not be closed while it is starting.
@@ -81,10 +84,7 @@ public final class Node {
         member.join();
         components.readiness.onListening();
         publishReadiness();
-        if (config.backup().dir().isPresent()) {
-            new BackupSchedulerWiring(config, components.roster, components.engine)
-                    .start(components.membership, Objects.requireNonNull(metrics), threads.scheduledBackups());
-        }
+        components.role.onListening(Objects.requireNonNull(metrics));
         LOG.info(
                 "Node {} of cluster {} is listening: gRPC {}, HTTP {}, peer {}, Raft {}",
                 config.node().id(),
@@ -112,10 +112,9 @@ public final class Node {
         publishReadiness();
     }
 
-    private void startRaft() {
+    private void startLog() {
         try {
-            components.raft.start();
-            components.directory.markLogCreated();
+            components.role.start(components, () -> stopping);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -156,7 +155,7 @@ public final class Node {
     }
 
     private Optional<String> stopComponents() throws InterruptedException {
-        tasks.onStopping();
+        stopping = true;
         try {
             return new NodeShutdown(components, tasks, servers).run();
         } finally {

@@ -3,7 +3,6 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.cluster.ClusterEventLog;
 import io.serviceregistry.node.api.cluster.NodeStatusProvider;
-import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.OverloadTracker;
 import io.serviceregistry.node.api.cluster.ReadinessPolicy;
 import io.serviceregistry.node.api.cluster.StaleReadPolicy;
@@ -36,231 +35,101 @@ import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
-import io.serviceregistry.node.config.cluster.PortType;
-import io.serviceregistry.node.consistency.DigestMismatch;
-import io.serviceregistry.node.consistency.Quarantine;
 import io.serviceregistry.node.consistency.UpgradeFinalizer;
 import io.serviceregistry.node.datadir.DataDirectory;
-import io.serviceregistry.node.engine.AppliedState;
-import io.serviceregistry.node.engine.DataLimitProposer;
-import io.serviceregistry.node.engine.EngineSettings;
-import io.serviceregistry.node.engine.EngineThreads;
 import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.fault.FaultHandler;
-import io.serviceregistry.node.fault.StartException;
-import io.serviceregistry.node.health.HealthCheckCoordinator;
-import io.serviceregistry.node.identity.FormerAddresses;
-import io.serviceregistry.node.identity.IdentityMonitor;
-import io.serviceregistry.node.membership.DiskReplacementHandler;
-import io.serviceregistry.node.membership.LocalMembership;
-import io.serviceregistry.node.membership.MemberRemovalDetector;
-import io.serviceregistry.node.membership.MembershipChanger;
-import io.serviceregistry.node.membership.MembershipClient;
-import io.serviceregistry.node.membership.RaftTopology;
-import io.serviceregistry.node.membership.address.AddressBook;
-import io.serviceregistry.node.membership.address.AddressGossip;
-import io.serviceregistry.node.membership.address.GossipedTopology;
 import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
-import io.serviceregistry.node.net.listener.ListenerSettings;
-import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.net.tls.NodeTls;
-import io.serviceregistry.node.peer.AddressGossipGrpcClient;
 import io.serviceregistry.node.peer.CoalescedPeerStatus;
-import io.serviceregistry.node.peer.DiskReplacementGrpcService;
-import io.serviceregistry.node.peer.HealthCheckGrpcClient;
-import io.serviceregistry.node.peer.HealthCheckGrpcService;
-import io.serviceregistry.node.peer.IdentityProbeGrpcClient;
-import io.serviceregistry.node.peer.MembershipGrpcClient;
-import io.serviceregistry.node.peer.MembershipGrpcService;
-import io.serviceregistry.node.peer.OriginSource;
-import io.serviceregistry.node.peer.PeerConsumerGrpcService;
 import io.serviceregistry.node.peer.PeerGrpcClient;
-import io.serviceregistry.node.peer.PeerGrpcService;
-import io.serviceregistry.node.peer.PeerServer;
-import io.serviceregistry.node.raft.LogRepairMonitor;
-import io.serviceregistry.node.raft.RaftDependencies;
-import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.raft.ThreadWatchdog;
-import io.serviceregistry.node.raft.storage.SnapshotPreload;
-import io.serviceregistry.node.replication.LeaderReachabilityMonitor;
+import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ViewPublisher;
-import io.serviceregistry.node.storage.disk.DiskMonitor;
 import io.serviceregistry.node.time.Clock;
-import io.serviceregistry.node.time.SystemClock;
 import io.serviceregistry.node.watch.WatchHub;
-import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadPoolExecutor;
 
-/** Creates the components of a node and connects them. Starts none of them, and creates no server for clients. */
+/** Creates the components that every node has, and connects them to those of its role. Starts none of them, and creates no server. */
 final class NodeComponents {
+    final RoleComponents role;
+    final ConsensusView consensus;
     final NodeConfig config;
     final NodeTls tls;
     final AuthServices auth;
     final FaultHandler faults;
     final DataDirectory directory;
     final NodeThreads threads;
-    final RatisNode raft;
-    final LogRepairMonitor repair;
-    final DiskMonitor diskMonitor;
     final ThreadWatchdog stalls;
-    final AddressBook addressBook;
     final ClusterTopology roster;
-    final AddressGossip addresses;
-    final MemberRemovalDetector removal;
     final PeerGrpcClient peers;
-    final LeaderReachabilityMonitor reachability;
     final RegistryEngine engine;
-    final HealthCheckCoordinator checks;
-    final Quarantine quarantine;
     final ReadinessPolicy readiness;
     final NodeStatusProvider self;
     final ClusterEventLog eventLog;
     final OverloadTracker overloads;
     final AdmissionControl admission;
     final ResponseMemoryPool responses;
-    final ProtocolServer peerServer;
     final Clock clock;
     final PortQuotas quotas;
     final ConsistentViewProvider reads;
     final MirrorWiring federation;
     final MirrorSet mirrors;
-    private final MembershipChanger control;
     private final UpgradeFinalizer finalizer;
-    final LocalMembership membership;
-    final IdentityMonitor identities;
-    final FormerAddresses formerAddresses;
 
-    NodeComponents(
-            NodeConfig config,
-            NodeTls tls,
-            AuthServices auth,
-            FaultHandler faults,
-            DataDirectory directory,
-            LocalMembership membership,
-            IdentityMonitor identities,
-            SnapshotPreload preload,
-            NodeTestHooks hooks)
-            throws IOException, StartException {
-        this.config = config;
-        this.tls = tls;
-        this.auth = auth;
-        this.faults = faults;
-        this.directory = directory;
-        this.membership = membership;
-        this.identities = identities;
-        OriginSource origin =
-                new OriginSource(config.cluster().id(), config.node().id(), identities.identity());
-        this.threads = NodeThreads.create(config.node().id(), faults);
-        this.clock = new SystemClock();
-        this.quotas = hooks.quotas(config, clock);
-        EngineSettings settings = ComponentSettingsMapper.engine(config, hooks.supportedLevel());
-        EngineThreads engineThreads = threads.forEngine();
-        AppliedState state = new AppliedState(settings, engineThreads, this::onConsistencyResult);
-        ViewPublisher views = state.views();
-        this.federation = new MirrorWiring(config, tls, directory.mirrors(), views::current, threads, clock);
+    NodeComponents(NodeResources resources, RoleComponents role) {
+        this.role = role;
+        this.consensus = role.consensus();
+        this.roster = role.roster();
+        this.peers = role.peers();
+        this.engine = role.engine();
+        this.config = resources.config;
+        this.tls = resources.tls;
+        this.auth = resources.auth;
+        this.faults = resources.faults;
+        this.directory = resources.directory;
+        this.threads = resources.threads;
+        this.clock = resources.clock;
+        this.quotas = resources.quotas;
+        this.federation = resources.federation;
         this.mirrors = federation.mirrors();
-        state.feed().subscribe(federation, Runnable::run);
-        this.quarantine = new Quarantine(
-                views,
-                divergence -> WatchOperations.onConsistencyCheck(state.watches(), divergence),
-                threads.completions());
-        this.addressBook = new AddressBook(config.node().id(), directory.addresses(threads.snapshot()));
-        addressBook.announce(config.node().id(), config.self().addresses());
-        this.raft = hooks.raft(
-                ComponentSettingsMapper.raft(config, membership, directory.raft()),
-                new RaftDependencies(
-                        state.applier(),
-                        faults,
-                        this::raftAddressOf,
-                        tls,
-                        identities.identity(),
-                        quotas.raft(),
-                        clock,
-                        threads.timer(),
-                        threads.snapshot(),
-                        threads.raftRequests(),
-                        preload));
-        this.diskMonitor = new DiskMonitor(
-                raft.disk(), config.disk().slowAfter(), config.disk().failedAfter(), faults, clock, threads.disk());
-        quarantine.attach(raft.consensus(), raft);
-        ClusterTopology logged = new RaftTopology(config.cluster(), raft::members);
-        this.roster = new GossipedTopology(logged, addressBook);
-        this.addresses = new AddressGossip(
-                config.node().id(),
-                List.of(roster, config.cluster()),
-                addressBook,
-                new AddressGossipGrpcClient(origin, tls, clock),
-                raft::onAddressChange);
-        OriginSource anonymous = OriginSource.unidentified(origin.clusterId(), origin.nodeId());
-        this.formerAddresses = new FormerAddresses(
-                identities.identity(), new IdentityProbeGrpcClient(config.cluster(), anonymous, tls, clock), clock);
-        MembershipClient.Factory dialler = nodes -> new MembershipGrpcClient(origin, nodes, tls, clock);
-        this.removal = new MemberRemovalDetector(config.node().id(), roster, config.cluster(), membership, dialler);
-        this.peers = PeerGrpcClient.of(roster, origin, tls, clock);
-        this.reachability = new LeaderReachabilityMonitor(raft.consensus(), peers, raft::transferLeadership);
-        HomeConfirmationTask homes = new HomeConfirmationTask(federation, roster, clock);
-        long dataBytes = ComponentSettingsMapper.supportedDataBytes(
-                config, Runtime.getRuntime().maxMemory());
-        DataLimitProposer dataLimit =
-                new DataLimitProposer(dataBytes, raft.consensus(), peers::supportedDataBytes, clock);
-        this.engine = new RegistryEngine(
-                settings,
-                state,
-                hooks.replicator(raft, views),
-                raft.consensus(),
-                peers,
-                clock,
-                engineThreads,
-                homes,
-                dataLimit);
-        this.repair = new LogRepairMonitor(raft, engine.writes(), views, threads.snapshot(), faults);
-        this.checks = new HealthCheckCoordinator(
-                config,
-                roster,
-                engine,
-                new HealthCheckGrpcClient(roster, origin, tls, clock),
-                hooks::probeAddressRule,
-                clock,
-                threads.checks());
-        state.feed().subscribe(checks, threads.checks());
+        ViewPublisher views = engine.state().views();
+        RoleConditions log = role.conditions();
+
         ThreadPoolExecutor completions = threads.completions();
-        this.stalls = new ThreadWatchdog(() -> diskMonitor.slowMillis().isPresent())
+        this.stalls = new ThreadWatchdog(() -> log.slowMillis().isPresent())
                 .watch("propose", engine.writes()::rounds, () -> true)
-                .watch("apply", raft.consensus()::appliedIndex, raft::hasEntriesToApply)
+                .watch("apply", consensus::appliedIndex, log::hasEntriesToApply)
                 .watch(
                         "completion",
                         completions::getCompletedTaskCount,
                         () -> !completions.getQueue().isEmpty());
         NodeConditions conditions = new NodeConditions(
-                raft, diskMonitor, stalls, quotas.clients().reconnects().shedding(), engine);
+                log, consensus, stalls, quotas.clients().reconnects().shedding(), engine);
         Duration electionTimeout = config.raft().electionTimeoutMax();
-        StaleReadPolicy staleReads = new StaleReadPolicy(
-                raft.storedEntries(), raft.consensus(), views, electionTimeout, clock, threads.disk());
+        StaleReadPolicy staleReads =
+                new StaleReadPolicy(log.storedEntries(), consensus, views, electionTimeout, clock, threads.disk());
         this.readiness = new ReadinessPolicy(conditions, staleReads, electionTimeout, clock);
         this.self = new NodeStatusProvider(
                 NodeVersion.CURRENT,
                 config.consul().findAddress(config.self()).map(Object::toString).orElse(""),
-                settings.levels(),
-                dataBytes,
-                raft.consensus(),
-                conditions,
+                resources.settings.levels(),
+                resources.supportedDataBytes,
+                consensus,
+                log,
                 engine,
                 readiness,
                 tls::status,
                 auth,
-                homes::failures,
+                log::remoteFailures,
                 clock);
         quotas.clients().backlog().attach(threads.forClientCalls(), readiness::isStarting);
-        this.eventLog = new ClusterEventLog(self::status, this::peerIds, raft::isInContact, peers, clock);
+        this.eventLog = new ClusterEventLog(self::status, this::peerIds, log::isInContact, peers, clock);
         quotas.clients()
                 .reconnects()
                 .attach(
@@ -268,41 +137,13 @@ final class NodeComponents {
                         electionTimeout,
                         conditions::leaderlessSinceNanos,
                         eventLog::othersMayHaveQuorum);
-        this.reads = new ConsistentViewProvider(
-                hooks.readBarrier(raft, views, engine.barrier()), views, self, threads.timer());
-        this.admission = new AdmissionControl(readiness, auth, views, engine.barrier(), hooks::onAdmission);
+        this.reads = new ConsistentViewProvider(role.clientBarrier(), views, self, threads.timer());
+        this.admission = new AdmissionControl(readiness, auth, views, engine.barrier(), resources.hooks::onAdmission);
         this.responses = ComponentSettingsMapper.responseBudget(threads.rpc(), clock);
-        this.control =
-                new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
-        this.finalizer = new UpgradeFinalizer(hooks.supportedLevel(), raft.consensus(), peers, engine.writes(), views);
-        this.overloads = new OverloadTracker(raft.consensus(), eventLog::isReady, engine.writes()::onOverload, clock);
-        this.peerServer = new PeerServer(
-                origin,
-                ListenerSettings.forPeers(config, tls, quotas),
-                reachability::onCall,
-                List.of(
-                        new PeerGrpcService(
-                                roster,
-                                raft.consensus(),
-                                engine.writes()::submitForwarded,
-                                engine.readIndexes()::readIndex,
-                                state.digests()::at,
-                                self::status,
-                                eventLog::onStopping,
-                                overloads::onReport),
-                        new HealthCheckGrpcService(roster, checks),
-                        new PeerConsumerGrpcService(origin, auth.consumers(), threads.rpc()),
-                        new DiskReplacementGrpcService(
-                                roster.id(),
-                                new DiskReplacementHandler(
-                                        control, config.membership().autoReplace())),
-                        new MembershipGrpcService(
-                                origin,
-                                false,
-                                membership,
-                                this::votersIfLeading,
-                                addresses::onRequest,
-                                new MembershipClient.Capabilities(hooks.supportedLevel(), dataBytes))));
+
+        this.finalizer =
+                new UpgradeFinalizer(resources.hooks.supportedLevel(), consensus, peers, engine.writes(), views);
+        this.overloads = new OverloadTracker(consensus, eventLog::isReady, engine.writes()::onOverload, clock);
     }
 
     boolean isReady() {
@@ -331,11 +172,11 @@ final class NodeComponents {
                 new ConsumerLister(roster, config.node().id(), admission, peers::consumersOf, threads.rpc()),
                 new AdminOperations(
                         roster,
-                        raft.consensus(),
+                        consensus,
                         self::status,
-                        new CoalescedPeerStatus(this::statusOf, threads.timer(), threads.rpc()),
+                        new CoalescedPeerStatus(role::statusOf, threads.timer(), threads.rpc()),
                         eventLog,
-                        control,
+                        role.control(),
                         finalizer::finalizeUpgrade,
                         submissions,
                         admission,
@@ -368,29 +209,6 @@ final class NodeComponents {
                         hub,
                         mirrors,
                         clock));
-    }
-
-    /** Returns the status of another member. A rejected node responds to no status request, so its status is only the rejection. */
-    private CompletableFuture<NodeStatusReport> statusOf(String nodeId, Duration timeout) {
-        return identities
-                .findRejectionOf(nodeId)
-                .map(reason -> CompletableFuture.completedFuture(
-                        NodeStatusReport.notJoined(nodeId, "", reason, 0, tls.status())))
-                .orElseGet(() -> peers.statusOf(nodeId, timeout));
-    }
-
-    private Collection<String> votersIfLeading() {
-        return raft.consensus().isLeaderReady()
-                ? raft.consensus().committedVoters().orElse(Collections.emptySortedSet())
-                : List.of();
-    }
-
-    private Optional<String> raftAddressOf(String nodeId) {
-        return addressBook.find(nodeId).map(addresses -> addresses.text(PortType.RAFT));
-    }
-
-    private void onConsistencyResult(Optional<DigestMismatch> divergence) {
-        quarantine.onDivergenceChange(divergence);
     }
 
     List<String> peerIds() {

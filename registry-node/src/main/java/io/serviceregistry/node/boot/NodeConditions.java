@@ -1,29 +1,30 @@
 package io.serviceregistry.node.boot;
 
-import io.serviceregistry.node.api.cluster.NodeStatusProvider;
 import io.serviceregistry.node.api.cluster.ReadinessPolicy;
 import io.serviceregistry.node.consistency.DigestMismatch;
 import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.net.limits.ClientShedding;
-import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.raft.ThreadWatchdog;
-import io.serviceregistry.node.storage.disk.DiskMonitor;
-import java.util.List;
+import io.serviceregistry.node.replication.ConsensusView;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Provides the facts that a node's readiness and status are derived from. */
+/** Provides the facts that a node's readiness is derived from. */
 record NodeConditions(
-        RatisNode raft, DiskMonitor diskMonitor, ThreadWatchdog stalls, ClientShedding shedding, RegistryEngine engine)
-        implements ReadinessPolicy.Conditions, NodeStatusProvider.StorageStatus {
+        RoleConditions role,
+        ConsensusView consensus,
+        ThreadWatchdog stalls,
+        ClientShedding shedding,
+        RegistryEngine engine)
+        implements ReadinessPolicy.Conditions {
     @Override
     public boolean isAlive() {
-        return raft.isAlive();
+        return role.isAlive();
     }
 
     @Override
     public boolean isRepairing() {
-        return raft.isRepairing();
+        return role.isRepairing();
     }
 
     @Override
@@ -54,21 +55,6 @@ record NodeConditions(
     /** Returns the time of the last read barrier if no leader is known, or else empty. */
     OptionalLong leaderlessSinceNanos() {
         OptionalLong barrier = lastBarrierNanos(); // empty until Raft has started
-        return barrier.isPresent() && raft.consensus().leaderId().isEmpty() ? barrier : OptionalLong.empty();
-    }
-
-    @Override
-    public long snapshotIndex() {
-        return raft.snapshotIndex();
-    }
-
-    @Override
-    public OptionalLong slowMillis() {
-        return diskMonitor.slowMillis();
-    }
-
-    @Override
-    public List<String> stalledMembers() {
-        return raft.stalledMembers();
+        return barrier.isPresent() && consensus.leaderId().isEmpty() ? barrier : OptionalLong.empty();
     }
 }

@@ -8,30 +8,24 @@ import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.boot.logging.StandardStreams;
 import io.serviceregistry.node.core.catalog.ChangeReason;
-import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.engine.InstanceChangeCounters;
 import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.feed.TopicWaiters;
-import io.serviceregistry.node.health.HealthCheckCounters;
 import io.serviceregistry.node.lease.RenewalBatcher;
 import io.serviceregistry.node.metrics.MetricDefinition;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.limits.ConnectionQuota;
 import io.serviceregistry.node.net.limits.PortLimitKind;
-import io.serviceregistry.node.net.limits.PortLimits;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.tls.NodeTls;
-import io.serviceregistry.node.raft.RatisNode;
-import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.write.WritePath;
-import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.watch.WatchCounters;
 import io.serviceregistry.node.watch.WatchHub;
@@ -44,7 +38,6 @@ import java.util.function.ToDoubleFunction;
 /** Registers the counters and gauges of a node's components as metrics. */
 final class NodeMetricsBinder {
     private static final double MILLIS = 1_000;
-    private static final double NANOS = 1_000_000_000;
 
     private final NodeMetrics metrics;
 
@@ -55,18 +48,15 @@ final class NodeMetricsBinder {
     void bind(NodeComponents node) {
         ViewPublisher views = node.engine.state().views();
         bindStatus(node.self::status);
-        metrics.gauge(MetricDefinition.REJECTED_NODES, node.identities::rejectedNodes);
+        node.role.bindMetrics(metrics);
         bindTls(node.tls, node.clock);
         bindPorts(node.quotas);
-        bindRaft(node.raft, views);
-        bindRepairs(node.directory.repairs(), node.raft.repairs());
         bindEngine(node.engine);
         metrics.gauge(
                 MetricDefinition.INSTANCES_LOST,
                 () -> LostInstance.listIn(views.current(), node.clock.wallMillis())
                         .size());
         bindLocksAndKeys(() -> views.current().image(), node.engine.state().topicWaiters());
-        bindChecks(node.checks.counts(), PortLimits.filesForProbes(node.config));
         bindReads(node.reads, node.engine.barrier());
         bindAccess(node.auth, node.admission, views);
         bindResponses(node.responses);
@@ -109,16 +99,6 @@ final class NodeMetricsBinder {
         status.gauge(MetricDefinition.SNAPSHOT_INDEX, NodeStatusReport::snapshotIndex);
     }
 
-    private void bindRepairs(StorageRepairRecorder ofDirectory, StorageRepairRecorder ofRaft) {
-        for (StorageRepairRecorder.Kind kind : StorageRepairRecorder.Kind.values()) {
-            metrics.counter(
-                    MetricDefinition.STORAGE_REPAIRS,
-                    () -> ofDirectory.count(kind) + ofRaft.count(kind),
-                    "kind",
-                    kind.label());
-        }
-    }
-
     private void bindTls(NodeTls tls, Clock clock) {
         metrics.gauge(
                 MetricDefinition.CERTIFICATE_EXPIRES,
@@ -154,42 +134,6 @@ final class NodeMetricsBinder {
                         limit.label());
             }
         }
-    }
-
-    private void bindChecks(HealthCheckCounters counts, int probeLimit) {
-        for (CheckStatus status : CheckStatus.values()) {
-            metrics.gauge(MetricDefinition.CHECKS, counts.checks(status)::sum, "status", tag(status));
-        }
-        metrics.gauge(MetricDefinition.CHECKS_OWNED, counts.owned()::sum);
-        metrics.counter(MetricDefinition.CHECK_PROBES, counts.probes().started()::sum);
-        metrics.gauge(MetricDefinition.CHECK_PROBE_LIMIT, () -> probeLimit);
-        metrics.gauge(MetricDefinition.CHECK_PROBES_QUEUED, counts.probes().queued()::sum);
-        metrics.counter(MetricDefinition.CHECK_PROBES_LATE, counts.probes().late()::sum);
-        for (HealthCheckCounters.ConfirmationResult opinion : HealthCheckCounters.ConfirmationResult.values()) {
-            metrics.counter(
-                    MetricDefinition.CHECK_OPINIONS, counts.confirmations(opinion)::sum, "outcome", tag(opinion));
-        }
-    }
-
-    private void bindRaft(RatisNode raft, ViewPublisher views) {
-        ConsensusView consensus = raft.consensus();
-        metrics.gauge(MetricDefinition.RAFT_VOTERS, () -> raft.voters().size());
-        metrics.gauge(
-                MetricDefinition.RAFT_STALLED_MEMBERS,
-                () -> raft.stalledMembers().size());
-        metrics.counter(MetricDefinition.RAFT_STREAM_REPLACEMENTS, raft::replacedStreams);
-        metrics.gauge(MetricDefinition.RAFT_COMMIT_INDEX, consensus::commitIndex);
-        metrics.gauge(MetricDefinition.RAFT_APPLIED_INDEX, consensus::appliedIndex);
-        // Reads the applied index first, so that entries applied between the two reads cannot make the lag negative.
-        metrics.gauge(MetricDefinition.RAFT_APPLY_LAG, () -> {
-            long applied = consensus.appliedIndex();
-            return Math.max(0, consensus.commitIndex() - applied);
-        });
-        metrics.gauge(MetricDefinition.SNAPSHOT_AGE, () -> {
-            long snapshot = raft.snapshotTimeMillis();
-            return Math.max(0, views.current().image().timeMillis() - snapshot) / MILLIS;
-        });
-        metrics.gauge(MetricDefinition.SNAPSHOT_DURATION, () -> raft.snapshotNanos() / NANOS);
     }
 
     private void bindEngine(RegistryEngine engine) {
@@ -291,7 +235,7 @@ final class NodeMetricsBinder {
         return value ? 1 : 0;
     }
 
-    private static String tag(Enum<?> value) {
+    static String tag(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 

@@ -3,7 +3,6 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.boot.threads.ShutdownSequence;
 import io.serviceregistry.node.config.section.ShutdownConfig;
 import io.serviceregistry.node.net.listener.ProtocolServer;
-import io.serviceregistry.node.replication.ConsensusView.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -43,17 +42,18 @@ record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<Protoco
                         "draining requests",
                         timeouts.drain().plus(DISCONNECT_TIMEOUT).plus(SLACK),
                         this::drain)
-                .then("transferring leadership", timeouts.leadership().plus(SLACK), this::transferLeadership)
+                .then(
+                        "transferring leadership",
+                        timeouts.leadership().plus(SLACK),
+                        () -> node.role.transferLeadership(timeouts.leadership()))
                 .then("closing", timeouts.close().plus(SLACK), this::close)
                 .run();
     }
 
-    /** Drains the requests in flight. Meanwhile takes a snapshot, so that the next start has fewer log entries to replay. */
     private void drain() throws InterruptedException {
         Duration timeout = node.config.stop().drain();
-        CompletableFuture<Void> snapshot = node.raft
-                .snapshotBeforeStop(timeout)
-                .completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<Void> prepared =
+                node.role.prepareToStop(timeout).completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
         servers.forEach(
                 ProtocolServer::prepareToStop); // first, so that health watchers are notified before requests fail
         node.admission.stop();
@@ -63,38 +63,19 @@ record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<Protoco
         for (ProtocolServer server : servers) {
             server.drain(timeout);
         }
-        snapshot.join();
+        prepared.join();
         announcements.forEach(CompletableFuture::join);
-    }
-
-    private void transferLeadership() {
-        if (node.raft.consensus().role() != Role.LEADER || node.roster.members().size() == 1) {
-            return;
-        }
-        Duration timeout = node.config.stop().leadership();
-        boolean moved = node.raft
-                .transferLeadership(Optional.empty(), timeout)
-                .handle((done, failure) -> failure == null)
-                .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
-        // If the transfer fails, the other nodes elect a leader after their election timeout.
-        LOG.info("Leadership transfer {}", moved ? "succeeded" : "failed or timed out");
     }
 
     private void close() throws InterruptedException, IOException {
         CompletableFuture<Void> mirrorsSaved = node.federation.close();
         node.engine.writes().stop();
         tasks.stopProposing();
-        node.diskMonitor.stop();
-        node.checks.close();
+        node.role.stopTasks();
         for (ProtocolServer server : servers) {
             server.close(SERVER_CLOSE_TIMEOUT);
         }
-        node.addresses.close();
-        node.formerAddresses.close();
-        node.identities.close();
-        node.peers.close();
-        node.raft.close();
+        node.role.close();
         node.auth.audit().flush();
         // The files are only a cache, so a slow disk does not fail the shutdown.
         mirrorsSaved

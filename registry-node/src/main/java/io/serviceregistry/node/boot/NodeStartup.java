@@ -63,8 +63,9 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
                             .await(directory.addresses(Runnable::run).load(), listenTime);
                 }
                 identities.onRunning();
-                node = new Node(new NodeComponents(
-                        config, tls, auth, faults, directory, membership, identities, preload, hooks));
+                NodeResources resources = new NodeResources(config, tls, auth, faults, directory, hooks);
+                node = new Node(
+                        new NodeComponents(resources, new VoterComponents(resources, membership, identities, preload)));
             } finally {
                 if (node == null && identities != null) {
                     identities.close();

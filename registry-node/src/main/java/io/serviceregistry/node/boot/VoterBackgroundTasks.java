@@ -1,0 +1,51 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.raft.RaftMemberMonitor;
+import io.serviceregistry.node.storage.disk.DiskMonitor;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Schedules the periodic tasks of a voter. They end when the node's executors are shut down.
+ *
+ * @param stopping returns true once a closed Raft member is no longer a fatal error
+ */
+record VoterBackgroundTasks(VoterComponents voter, NodeComponents node, BooleanSupplier stopping) {
+    private static final Duration PERIOD = Duration.ofSeconds(1);
+
+    /** Raft must have started. */
+    void start() {
+        ScheduledExecutorService timer = node.threads.timer();
+        timer.scheduleAtFixedRate(this::tick, 0, PERIOD.toNanos(), TimeUnit.NANOSECONDS);
+        repeat(timer, voter.addresses, Duration.ZERO, PERIOD);
+        repeat(timer, voter.reachability::tick, Duration.ZERO, PERIOD);
+        repeat(timer, voter.diskMonitor::tick, DiskMonitor.TICK, DiskMonitor.TICK);
+        RaftMemberMonitor member = new RaftMemberMonitor(
+                voter.raft, node.stalls, node.peers, node::peerIds, voter.removal::checkRemoved, node.faults, stopping);
+        repeat(node.threads.watchdog(), member, PERIOD, PERIOD);
+        repeat(node.threads.watchdog(), this::checkIdentity, Duration.ZERO, IdentityWatchdog.PERIOD);
+        if (voter.membership.isReplacing()) {
+            new DiskReplacementPoller(node.config, voter.membership, node.consensus, node::isReady, node.threads)
+                    .start(node.tls);
+        }
+    }
+
+    private void tick() {
+        voter.resources.quarantine.enforce();
+        voter.repair.tick();
+        voter.checks.tick();
+    }
+
+    private void checkIdentity() {
+        if (!stopping.getAsBoolean()) {
+            new IdentityWatchdog(voter, node).run();
+        }
+    }
+
+    /** Uses a fixed delay, because a fixed rate would run the missed checks in a burst after a pause of the process. */
+    private static void repeat(ScheduledExecutorService thread, Runnable task, Duration first, Duration period) {
+        thread.scheduleWithFixedDelay(task, first.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+    }
+}
