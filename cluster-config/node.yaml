@@ -23,7 +23,7 @@ cluster:
 
 # This node.
 node:
-  # The id of this node in `cluster.members`.
+  # The id of this node in `cluster.members`, or a unique name for a replica.
   id: n1
   # The directory of the Raft log and the snapshots: on a local disk, and used by this node only. There is no shell
   # expansion: `~` and `$HOME` are rejected.
@@ -34,6 +34,12 @@ node:
   # The availability zone, such as eu-1a. If a health check fails on this node, the node asks a second node to confirm
   # the failure, and prefers a node in another zone.
   zone: ""
+  # A replica (docs/operations/replicas.md) serves clients, but does not vote.
+  role: voter  # voter or replica
+  # The `host:port` of a replica's gRPC API.
+  grpc-address: ""
+  # The `host:port` of a replica's HTTP APIs, if any.
+  http-address: ""
 
 # Membership.
 membership:
@@ -44,6 +50,12 @@ membership:
   # Nodes with empty data directories may create a new cluster (docs/operations/members.md#bootstrap-a-cluster). Set it
   # to false after the first start.
   allow-bootstrap: true  # true or false
+
+# Read replicas.
+replicas:
+  # The number of replicas that the clients need. While fewer are ready, the leader suspends lease expiry
+  # (docs/operations/replicas.md#if-replicas-fail). Set it on every voter.
+  min-ready: 0  # 0 to 100
 
 # Upgrade.
 upgrade:

@@ -69,16 +69,17 @@ class ArchitectureTest {
         feed:        core
         lease:       core feed replication
         traffic:     core replication
-        consistency: core replication
+        consistency: core config replication
         watch:       core feed
         mirror:      core feed
         engine:      core feed replication lease consistency watch traffic
         raft:        core codec config fault identity net replication storage
-        api:         core feed auth config consistency consumer mirror net engine replication watch traffic
+        api:         core feed auth config consistency consumer fault mirror net engine replication watch traffic
         health:      core feed api config consistency net engine replication
         membership:  core api config identity replication
         mapper:      core api config consumer net replication
         peer:        core api codec config consumer fault health identity mapper membership net replication
+        replica:     core api codec config consumer fault identity mapper membership net peer replication
         datadir:     core codec config fault identity membership raft replication storage
         protocol:    core feed api auth codec config consumer mapper metrics mirror net replication watch traffic
         federation:  core api config mapper mirror net protocol.grpc storage

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * An entry of the member list in a node's configuration.
+ * An entry of the member list in a node's configuration, or the addresses of a read replica.
  *
  * @param host the host on which the node listens
  * @param clientHost the host that the node advertises to gRPC clients
@@ -15,6 +15,15 @@ public record MemberAddresses(
     /** Returns a member without HTTP, on the given gRPC, peer and Raft ports. */
     public static MemberAddresses of(String id, String host, List<Integer> ports) {
         return new MemberAddresses(id, host, host, ports.get(0), ports.get(1), ports.get(2), 0);
+    }
+
+    /** Returns a read replica on the given gRPC and HTTP ports. */
+    public static MemberAddresses ofReplica(String id, String host, List<Integer> ports) {
+        return new MemberAddresses(id, host, host, ports.get(0), 0, 0, ports.get(1));
+    }
+
+    public boolean isReplica() {
+        return raftPort == 0;
     }
 
     public MemberAddresses withId(String newId) {
@@ -51,6 +60,9 @@ public record MemberAddresses(
         StringBuilder yaml = new StringBuilder("cluster:\n  id: %s\n  members:\n".formatted(clusterId));
         members.forEach(member -> yaml.append(member.listEntry()));
         yaml.append("node:\n  id: %s\n  data-dir: \"%s\"\n".formatted(id, dataDirectory));
+        if (isReplica()) {
+            yaml.append("  role: replica\n  grpc-address: \"%s\"\n  http-address: \"%s\"\n".formatted(grpc(), http()));
+        }
         return yaml + (clientHost.equals(host) ? "" : "  bind-host: \"%s\"\n".formatted(host));
     }
 

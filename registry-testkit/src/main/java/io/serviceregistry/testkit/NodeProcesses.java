@@ -7,11 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A cluster of node processes, named n1, n2 and so on, on free ports of this machine. Node {@code n1} has the files
@@ -26,6 +28,7 @@ public class NodeProcesses implements AutoCloseable {
     private final NodeJvmCommand java;
     private final NodeEnvironment environment;
     private final List<MemberAddresses> members = new ArrayList<>();
+    private final Map<String, MemberAddresses> replicas = new LinkedHashMap<>();
     private final List<UnaryOperator<String>> settings = new ArrayList<>();
     private final Map<String, ServerProcess> processes = new ConcurrentSkipListMap<>();
     private Function<String, List<MemberAddresses>> memberList = id -> members;
@@ -76,6 +79,17 @@ public class NodeProcesses implements AutoCloseable {
         return id;
     }
 
+    /** Allocates a read replica with HTTP, and returns its name: r1, r2 and so on. Methods that take no id cover only the voters. */
+    public final String addReplica() {
+        String id = "r" + (replicas.size() + 1);
+        replicas.put(id, MemberAddresses.ofReplica(id, environment.host(id), PortAllocator.find(2)));
+        return id;
+    }
+
+    public final List<String> replicaIds() {
+        return List.copyOf(replicas.keySet());
+    }
+
     /** Adds YAML sections to the configuration. The function is called with the node id at each start of a node. */
     public final NodeProcesses withSettings(UnaryOperator<String> sections) {
         settings.add(sections);
@@ -109,7 +123,8 @@ public class NodeProcesses implements AutoCloseable {
     }
 
     public final MemberAddresses member(String id) {
-        return members.get(ids().indexOf(id));
+        MemberAddresses replica = replicas.get(id);
+        return replica != null ? replica : members.get(ids().indexOf(id));
     }
 
     /** Returns the gRPC addresses on which the nodes listen, in the order of {@link #ids}. */
@@ -238,7 +253,7 @@ public class NodeProcesses implements AutoCloseable {
 
     private ServerProcess run(String id, NodeJvmCommand program, String... arguments) {
         List<MemberAddresses> listed = memberList.apply(id);
-        MemberAddresses self = listed.stream()
+        MemberAddresses self = Stream.concat(listed.stream(), replicas.values().stream())
                 .filter(entry -> entry.grpc().equals(address(id)))
                 .findFirst()
                 .orElseThrow();

@@ -57,7 +57,7 @@ final class ComponentSettingsMapper {
                 config.kv().maxWritesPerSecond(),
                 config.kv().maxBytesPerSecond());
         return new EngineSettings(
-                config.node().id(),
+                config.self().id(),
                 new FeatureLevelSupport(supportedLevel, !config.upgrade().autoFinalize()),
                 config.agreement().intervalEntries(),
                 new WatchLimits(watch.historyChanges(), watch.historyBytes(), watch.maxWatches()),

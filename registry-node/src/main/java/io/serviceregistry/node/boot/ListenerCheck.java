@@ -91,7 +91,7 @@ record ListenerCheck(NodeConfig config, List<ListenerSettings> listeners) {
     }
 
     private boolean servesHttp(ListenerSettings listener) {
-        return listener.key().endsWith(".http")
+        return listener.key().contains(".http")
                 || OptionalProtocol.enabledIn(config, OptionalProtocol.OnHttp.class).stream()
                         .anyMatch(protocol -> protocol.api().portKey().equals(listener.key()));
     }

@@ -25,8 +25,10 @@ record MachineCheck(NodeConfig config, long heapBytes, Consumer<String> warnings
     private static final Pattern VOLATILE_OR_REMOTE = Pattern.compile("tmpfs|ramfs|nfs.*|cifs|smb.*");
 
     void run() {
-        checkDataDirectory(config.node().dataDir());
-        config.backup().dir().ifPresent(this::checkBackupDirectory);
+        if (config.node().replica().isEmpty()) {
+            checkDataDirectory(config.node().dataDir());
+            config.backup().dir().ifPresent(this::checkBackupDirectory);
+        }
         checkHostNames();
         checkCapacity();
     }

@@ -37,6 +37,7 @@ final class MirrorWiring implements ChangeSubscriber {
     private static final int HEAP_DIVISOR = 4;
 
     private final NodeConfig config;
+    private final String clusterId;
     private final NodeTls tls;
     private final Path directory;
     private final Supplier<CatalogView> localViews;
@@ -53,12 +54,14 @@ final class MirrorWiring implements ChangeSubscriber {
 
     MirrorWiring(
             NodeConfig config,
+            String clusterId,
             NodeTls tls,
             Path directory,
             Supplier<CatalogView> localViews,
             NodeThreads threads,
             Clock clock) {
         this.config = config;
+        this.clusterId = clusterId;
         this.tls = tls;
         this.directory = directory;
         this.localViews = localViews;
@@ -117,7 +120,7 @@ final class MirrorWiring implements ChangeSubscriber {
             FederationConfig settings = config.federation();
             links = new RemoteLinks(
                     new LinkContext(
-                            config.cluster().id(),
+                            clusterId,
                             () -> localViews.get().bootstrapId(),
                             settings.staleAfter(),
                             tls,

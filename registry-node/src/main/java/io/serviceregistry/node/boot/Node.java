@@ -86,13 +86,10 @@ public final class Node {
         publishReadiness();
         components.role.onListening(Objects.requireNonNull(metrics));
         LOG.info(
-                "Node {} of cluster {} is listening: gRPC {}, HTTP {}, peer {}, Raft {}",
-                config.node().id(),
-                config.cluster().id(),
-                config.self().grpc(),
-                config.self().http().map(Object::toString).orElse("none"),
-                config.self().peer(),
-                config.self().raft());
+                "Node {} of cluster {} is listening: {}",
+                config.self().id(),
+                components.roster.id(),
+                config.self().addresses());
     }
 
     private ClientProtocolServers clientServers() {

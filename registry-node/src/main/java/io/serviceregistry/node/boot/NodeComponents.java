@@ -35,7 +35,6 @@ import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
-import io.serviceregistry.node.consistency.UpgradeFinalizer;
 import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.fault.FaultHandler;
@@ -80,7 +79,6 @@ final class NodeComponents {
     final ConsistentViewProvider reads;
     final MirrorWiring federation;
     final MirrorSet mirrors;
-    private final UpgradeFinalizer finalizer;
 
     NodeComponents(NodeResources resources, RoleComponents role) {
         this.role = role;
@@ -136,14 +134,13 @@ final class NodeComponents {
                         config.self().clientAddresses(),
                         electionTimeout,
                         conditions::leaderlessSinceNanos,
-                        eventLog::othersMayHaveQuorum);
+                        () -> log.othersMayHaveQuorum(eventLog));
         this.reads = new ConsistentViewProvider(role.clientBarrier(), views, self, threads.timer());
         this.admission = new AdmissionControl(readiness, auth, views, engine.barrier(), resources.hooks::onAdmission);
         this.responses = ComponentSettingsMapper.responseBudget(threads.rpc(), clock);
 
-        this.finalizer =
-                new UpgradeFinalizer(resources.hooks.supportedLevel(), consensus, peers, engine.writes(), views);
-        this.overloads = new OverloadTracker(consensus, eventLog::isReady, engine.writes()::onOverload, clock);
+        this.overloads = new OverloadTracker(
+                consensus, eventLog::isReady, () -> log.replicas().readyIds(), engine.writes()::onOverload, clock);
     }
 
     boolean isReady() {
@@ -169,7 +166,7 @@ final class NodeComponents {
                 new RegistrationOperations(submissions, engine.renewals()::renew, admission),
                 discovery,
                 watches,
-                new ConsumerLister(roster, config.node().id(), admission, peers::consumersOf, threads.rpc()),
+                new ConsumerLister(roster, consensus.nodeId(), admission, role.consumers(), threads.rpc()),
                 new AdminOperations(
                         roster,
                         consensus,
@@ -177,7 +174,7 @@ final class NodeComponents {
                         new CoalescedPeerStatus(role::statusOf, threads.timer(), threads.rpc()),
                         eventLog,
                         role.control(),
-                        finalizer::finalizeUpgrade,
+                        role::finalizeUpgrade,
                         submissions,
                         admission,
                         threads.rpc(),
@@ -214,7 +211,7 @@ final class NodeComponents {
     List<String> peerIds() {
         return roster.members().stream()
                 .map(ClusterMember::id)
-                .filter(id -> !id.equals(config.node().id()))
+                .filter(id -> !id.equals(consensus.nodeId()))
                 .toList();
     }
 }

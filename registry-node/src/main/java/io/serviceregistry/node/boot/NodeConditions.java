@@ -52,9 +52,16 @@ record NodeConditions(
         return engine.barrier().succeededAtNanos();
     }
 
-    /** Returns the time of the last read barrier if no leader is known, or else empty. */
+    @Override
+    public Optional<String> logProblem() {
+        return role.logProblem();
+    }
+
+    /** Returns the time since which this node may be isolated if no leader is known, or else empty. */
     OptionalLong leaderlessSinceNanos() {
         OptionalLong barrier = lastBarrierNanos(); // empty until Raft has started
-        return barrier.isPresent() && consensus.leaderId().isEmpty() ? barrier : OptionalLong.empty();
+        return barrier.isPresent() && consensus.leaderId().isEmpty()
+                ? OptionalLong.of(role.isolatedSinceNanos(barrier.getAsLong()))
+                : OptionalLong.empty();
     }
 }

@@ -40,6 +40,7 @@ final class NodeResources {
 
     NodeResources(
             NodeConfig config,
+            String clusterId,
             NodeTls tls,
             AuthServices auth,
             FaultHandler faults,
@@ -57,7 +58,8 @@ final class NodeResources {
         this.supportedDataBytes = ComponentSettingsMapper.supportedDataBytes(
                 config, Runtime.getRuntime().maxMemory());
         this.state = new AppliedState(settings, threads.forEngine(), this::onConsistencyResult);
-        this.federation = new MirrorWiring(config, tls, directory.mirrors(), state.views()::current, threads, clock);
+        this.federation =
+                new MirrorWiring(config, clusterId, tls, directory.mirrors(), state.views()::current, threads, clock);
         state.feed().subscribe(federation, Runnable::run);
         this.quarantine = new Quarantine(
                 state.views(),

@@ -22,6 +22,7 @@ import io.serviceregistry.node.peer.IdentityProbeGrpcClient;
 import io.serviceregistry.node.peer.OriginSource;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
 import io.serviceregistry.node.raft.storage.TermAndVoteFile;
+import io.serviceregistry.node.replica.ClusterIdProbe;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -42,36 +43,9 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
                 config.node().dataDir(), config.cluster().id(), config.node().id());
         Node node = null;
         try {
-            SnapshotPreload preload = SnapshotPreload.start(
-                    directory.raft(),
-                    config.cluster().id(),
-                    NodeThreads.threadPerTask(config.node().id() + "-preload"));
-            // Must follow the creation of the data directory, which may contain the audit log.
-            AuthServices auth = AuthServices.of(config.auth(), config.budget(), config.audit(), new SystemClock());
-            LocalMembership membership = membership(directory);
-            requireFreePorts(tls);
-            WaitingNode waiting = new WaitingNode(config, tls, membership, hooks.supportedLevel());
-            IdentityMonitor identities = null;
-            try {
-                boolean isNew = membership.phase() == NodeMembershipPhase.NEW;
-                if (isNew) {
-                    new ClusterJoiner(config, tls, membership, waiting).await(listenTime);
-                }
-                identities = identityMonitor(directory, membership, tls);
-                if (!isNew || membership.info().record().isRestored()) {
-                    new IdentityStartupCheck(config, identities, rejoin(directory, identities), waiting)
-                            .await(directory.addresses(Runnable::run).load(), listenTime);
-                }
-                identities.onRunning();
-                NodeResources resources = new NodeResources(config, tls, auth, faults, directory, hooks);
-                node = new Node(
-                        new NodeComponents(resources, new VoterComponents(resources, membership, identities, preload)));
-            } finally {
-                if (node == null && identities != null) {
-                    identities.close();
-                }
-                waiting.close();
-            }
+            node = config.node().replica().isPresent()
+                    ? newReplica(tls, directory)
+                    : newVoter(tls, directory, listenTime);
             node.startComponents();
             return node;
         } catch (InterruptedException e) {
@@ -88,6 +62,52 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
             abort(node, directory);
             throw StartFailureMapper.explain(config, e);
         }
+    }
+
+    private Node newVoter(NodeTls tls, DataDirectory directory, Duration listenTime)
+            throws StartException, IOException, PortInUseException, InterruptedException {
+        SnapshotPreload preload = SnapshotPreload.start(
+                directory.raft(),
+                config.cluster().id(),
+                NodeThreads.threadPerTask(config.node().id() + "-preload"));
+        // Must follow the creation of the data directory, which may contain the audit log.
+        AuthServices auth = AuthServices.of(config.auth(), config.budget(), config.audit(), new SystemClock());
+        LocalMembership membership = membership(directory);
+        requireFreePorts(tls);
+        WaitingNode waiting = new WaitingNode(config, tls, membership, hooks.supportedLevel());
+        IdentityMonitor identities = null;
+        Node node = null;
+        try {
+            boolean isNew = membership.phase() == NodeMembershipPhase.NEW;
+            if (isNew) {
+                new ClusterJoiner(config, tls, membership, waiting).await(listenTime);
+            }
+            identities = identityMonitor(directory, membership, tls);
+            if (!isNew || membership.info().record().isRestored()) {
+                new IdentityStartupCheck(config, identities, rejoin(directory, identities), waiting)
+                        .await(directory.addresses(Runnable::run).load(), listenTime);
+            }
+            identities.onRunning();
+            NodeResources resources =
+                    new NodeResources(config, config.cluster().id(), tls, auth, faults, directory, hooks);
+            node = new Node(
+                    new NodeComponents(resources, new VoterComponents(resources, membership, identities, preload)));
+        } finally {
+            if (node == null && identities != null) {
+                identities.close();
+            }
+            waiting.close();
+        }
+        return node;
+    }
+
+    private Node newReplica(NodeTls tls, DataDirectory directory)
+            throws StartException, IOException, PortInUseException {
+        AuthServices auth = AuthServices.of(config.auth(), config.budget(), config.audit(), new SystemClock());
+        requireFreePorts(tls);
+        String clusterId = ClusterIdProbe.find(config, tls, new SystemClock());
+        NodeResources resources = new NodeResources(config, clusterId, tls, auth, faults, directory, hooks);
+        return new Node(new NodeComponents(resources, new ReplicaComponents(resources, clusterId)));
     }
 
     /** Loads the certificates, and logs the warnings about the configuration. */

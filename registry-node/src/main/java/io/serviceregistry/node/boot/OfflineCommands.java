@@ -4,6 +4,7 @@ import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.boot.logging.LoggingConfigurator;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.LoggingConfig;
+import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.datadir.BackupRestore;
 import io.serviceregistry.node.datadir.ClusterRecovery;
 import io.serviceregistry.node.datadir.DataDirectory;
@@ -28,6 +29,12 @@ import org.slf4j.LoggerFactory;
 record OfflineCommands(NodeConfig config, NodeArguments arguments) {
     /** The file name for standard input or output, which is useful in a container that shares no directory with its host. */
     private static final String STREAM = "-";
+
+    OfflineCommands {
+        if (config.node().replica().isPresent() && arguments.mode() != NodeArguments.Mode.CHECK) {
+            throw new ConfigException("node.role", "replica", "voter, because a replica stores no data");
+        }
+    }
 
     /** Validates the settings, and the files and addresses that a start would use. Writes and locks nothing, so the node may be running. */
     void check() throws StartException {

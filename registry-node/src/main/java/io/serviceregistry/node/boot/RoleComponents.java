@@ -2,6 +2,7 @@ package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.api.cluster.ClusterMembershipControl;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.metrics.NodeMetrics;
@@ -34,6 +35,11 @@ interface RoleComponents {
     ClusterMembershipControl control();
 
     RoleConditions conditions();
+
+    ConsumerLister.PeerReports consumers();
+
+    /** Raises the feature level of a cluster whose upgrade is not finalized. */
+    CompletableFuture<Void> finalizeUpgrade();
 
     /** Requests the status of a voter. */
     CompletableFuture<NodeStatusReport> statusOf(String nodeId, Duration timeout);

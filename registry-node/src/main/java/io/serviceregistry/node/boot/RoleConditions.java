@@ -1,9 +1,11 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.api.cluster.ClusterEventLog;
 import io.serviceregistry.node.api.cluster.NodeStatusProvider;
 import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.replication.LocalLogReader;
 import java.util.Map;
+import java.util.Optional;
 
 /** The facts about a node's source of the log. Thread-safe and non-blocking. */
 interface RoleConditions extends NodeStatusProvider.StorageStatus {
@@ -17,6 +19,19 @@ interface RoleConditions extends NodeStatusProvider.StorageStatus {
     boolean isInContact(String nodeId);
 
     LocalLogReader storedEntries();
+
+    /** Returns why the node gets no entries, if it knows more than that it lacks a leader. */
+    default Optional<String> logProblem() {
+        return Optional.empty();
+    }
+
+    /** Returns the time since which other nodes may have served this node's clients better, if it has had no leader since the given one. */
+    default long isolatedSinceNanos(long lastBarrierNanos) {
+        return lastBarrierNanos;
+    }
+
+    /** Returns false if the node knows that the other voters have no quorum. */
+    boolean othersMayHaveQuorum(ClusterEventLog polls);
 
     /** Returns why this node, as the leader of a restored cluster, has failed to query each remote. */
     Map<String, LinkFailure.Kind> remoteFailures();

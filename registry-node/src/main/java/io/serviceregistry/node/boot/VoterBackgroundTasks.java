@@ -1,6 +1,7 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.raft.RaftMemberMonitor;
+import io.serviceregistry.node.replica.source.ReplicaDirectory;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -22,6 +23,7 @@ record VoterBackgroundTasks(VoterComponents voter, NodeComponents node, BooleanS
         repeat(timer, voter.addresses, Duration.ZERO, PERIOD);
         repeat(timer, voter.reachability::tick, Duration.ZERO, PERIOD);
         repeat(timer, voter.diskMonitor::tick, DiskMonitor.TICK, DiskMonitor.TICK);
+        voter.replicas.whenInUse(() -> repeat(timer, voter.replicas::tick, Duration.ZERO, ReplicaDirectory.TICK));
         RaftMemberMonitor member = new RaftMemberMonitor(
                 voter.raft, node.stalls, node.peers, node::peerIds, voter.removal::checkRemoved, node.faults, stopping);
         repeat(node.threads.watchdog(), member, PERIOD, PERIOD);

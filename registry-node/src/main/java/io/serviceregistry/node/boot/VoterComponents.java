@@ -2,10 +2,12 @@ package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.api.cluster.ClusterMembershipControl;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.consistency.UpgradeFinalizer;
 import io.serviceregistry.node.engine.AppliedState;
 import io.serviceregistry.node.engine.DataLimitProposer;
 import io.serviceregistry.node.engine.RegistryEngine;
@@ -42,6 +44,10 @@ import io.serviceregistry.node.raft.LogRepairMonitor;
 import io.serviceregistry.node.raft.RaftDependencies;
 import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
+import io.serviceregistry.node.replica.source.FeedSource;
+import io.serviceregistry.node.replica.source.ReplicaConsumerQueries;
+import io.serviceregistry.node.replica.source.ReplicaDirectory;
+import io.serviceregistry.node.replica.source.ReplicaGrpcService;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.LeaderReachabilityMonitor;
@@ -58,6 +64,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +83,9 @@ final class VoterComponents implements RoleComponents {
     final MemberRemovalDetector removal;
     final LeaderReachabilityMonitor reachability;
     final HealthCheckCoordinator checks;
+    final ReplicaDirectory replicas;
+    private final ReplicaConsumerQueries consumers;
+    private final UpgradeFinalizer finalizer;
     private final OriginSource origin;
     private final AddressBook addressBook;
     private final ClusterTopology roster;
@@ -142,9 +152,12 @@ final class VoterComponents implements RoleComponents {
         this.engine =
                 resources.newEngine(resources.hooks.replicator(raft, views), raft.consensus(), peers, homes, dataLimit);
         this.repair = new LogRepairMonitor(raft, engine.writes(), views, threads.snapshot(), resources.faults);
+        this.replicas = new ReplicaDirectory(config.replicas().minReady(), engine.writes()::onShortage, clock);
+        this.consumers = new ReplicaConsumerQueries(replicas, peers::consumersOf);
         this.checks = new HealthCheckCoordinator(
                 config,
                 roster,
+                replicas::addresses,
                 engine,
                 new HealthCheckGrpcClient(roster, origin, tls, clock),
                 resources.hooks::probeAddressRule,
@@ -153,7 +166,9 @@ final class VoterComponents implements RoleComponents {
         state.feed().subscribe(checks, threads.checks());
         this.control =
                 new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
-        this.conditions = new VoterConditions(raft, diskMonitor, homes);
+        this.conditions = new VoterConditions(raft, diskMonitor, homes, replicas);
+        this.finalizer =
+                new UpgradeFinalizer(resources.hooks.supportedLevel(), raft.consensus(), peers, engine.writes(), views);
     }
 
     @Override
@@ -192,7 +207,25 @@ final class VoterComponents implements RoleComponents {
     }
 
     @Override
+    public ConsumerLister.PeerReports consumers() {
+        return consumers;
+    }
+
+    @Override
+    public CompletableFuture<Void> finalizeUpgrade() {
+        return finalizer.finalizeUpgrade();
+    }
+
+    @Override
     public List<ProtocolServer> newServers(NodeComponents node) {
+        FeedSource feeds = new FeedSource(
+                roster,
+                resources.hooks.bootstrapHash(membership.info().record()),
+                raft.consensus(),
+                raft.committedLog(),
+                engine.state().views(),
+                engine.barrier());
+        Consumer<String> onStopping = node.eventLog::onStopping;
         return List.of(new PeerServer(
                 origin,
                 ListenerSettings.forPeers(node.config, node.tls, node.quotas),
@@ -205,8 +238,9 @@ final class VoterComponents implements RoleComponents {
                                 engine.readIndexes()::readIndex,
                                 engine.state().digests()::at,
                                 node.self::status,
-                                node.eventLog::onStopping,
+                                onStopping.andThen(replicas::onStopping),
                                 node.overloads::onReport),
+                        new ReplicaGrpcService(feeds, replicas, consumers, node.self::status, node.threads.feeds()),
                         new HealthCheckGrpcService(roster, checks),
                         new PeerConsumerGrpcService(origin, node.auth.consumers(), node.threads.rpc()),
                         new DiskReplacementGrpcService(

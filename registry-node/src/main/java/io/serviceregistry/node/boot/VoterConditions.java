@@ -1,7 +1,10 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.api.cluster.ClusterEventLog;
+import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
 import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.raft.RatisNode;
+import io.serviceregistry.node.replica.source.ReplicaDirectory;
 import io.serviceregistry.node.replication.LocalLogReader;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
 import java.util.List;
@@ -9,7 +12,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /** The facts about a voter's Raft member and disk. */
-record VoterConditions(RatisNode raft, DiskMonitor diskMonitor, HomeConfirmationTask homes) implements RoleConditions {
+record VoterConditions(RatisNode raft, DiskMonitor diskMonitor, HomeConfirmationTask homes, ReplicaDirectory directory)
+        implements RoleConditions {
     @Override
     public boolean isAlive() {
         return raft.isAlive();
@@ -53,5 +57,15 @@ record VoterConditions(RatisNode raft, DiskMonitor diskMonitor, HomeConfirmation
     @Override
     public List<String> stalledMembers() {
         return raft.stalledMembers();
+    }
+
+    @Override
+    public ReplicaSetStatus replicas() {
+        return directory.status();
+    }
+
+    @Override
+    public boolean othersMayHaveQuorum(ClusterEventLog polls) {
+        return polls.othersMayHaveQuorum();
     }
 }

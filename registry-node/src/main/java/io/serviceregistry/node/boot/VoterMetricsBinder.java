@@ -19,6 +19,8 @@ record VoterMetricsBinder(NodeMetrics metrics) {
 
     void bind(VoterComponents voter) {
         metrics.gauge(MetricDefinition.REJECTED_NODES, voter.identities::rejectedNodes);
+        metrics.gauge(MetricDefinition.IS_REPLICA, () -> 0);
+        new ReplicaMetrics(metrics, voter.replicas).bind();
         bindRaft(voter.raft, voter.resources.state.views());
         bindRepairs(voter.resources.directory.repairs(), voter.raft.repairs());
         bindChecks(voter.checks.counts(), PortLimits.filesForProbes(voter.resources.config));

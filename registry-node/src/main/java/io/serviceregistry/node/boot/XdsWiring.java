@@ -28,7 +28,7 @@ final class XdsWiring {
                 servers.operations(),
                 node.admission,
                 node.mirrors,
-                node.config.cluster().id(),
+                node.roster.id(),
                 Runtime.getRuntime().maxMemory(),
                 node.clock,
                 node.threads.xds());

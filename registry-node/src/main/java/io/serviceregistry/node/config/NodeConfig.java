@@ -4,6 +4,7 @@ import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.LocalNodeConfig;
 import io.serviceregistry.node.config.cluster.MembershipConfig;
+import io.serviceregistry.node.config.cluster.ReplicasConfig;
 import io.serviceregistry.node.config.cluster.UpgradeConfig;
 import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
@@ -49,6 +50,7 @@ public record NodeConfig(
         ClusterConfig cluster,
         LocalNodeConfig node,
         MembershipConfig membership,
+        ReplicasConfig replicas,
         UpgradeConfig upgrade,
         RaftConfig raft,
         DiskConfig disk,
@@ -78,11 +80,18 @@ public record NodeConfig(
         List<String> inputWarnings) {
     public NodeConfig {
         inputWarnings = List.copyOf(inputWarnings);
-        if (cluster.find(node.id()).isEmpty()) {
+        boolean isReplica = node.replica().isPresent();
+        if (cluster.find(node.id()).isPresent() == isReplica) {
             List<String> ids = cluster.members().stream().map(ClusterMember::id).toList();
-            throw new ConfigException("node.id", node.id(), "one of the cluster.members " + ids);
+            throw new ConfigException(
+                    "node.id",
+                    node.id(),
+                    (isReplica ? "for a replica, none" : "one") + " of the cluster.members " + ids);
         }
-        boolean hasHttp = cluster.find(node.id()).flatMap(ClusterMember::http).isPresent();
+        boolean hasHttp = node.replica()
+                .or(() -> cluster.find(node.id()))
+                .flatMap(ClusterMember::http)
+                .isPresent();
         for (CompatApiConfig protocol : compatApis) {
             if (protocol.enabled() && !protocol.hasOwnPort() && !hasHttp) {
                 throw new ConfigException(protocol.portKey(), 0, "a port, since this node has no address for http");
@@ -102,6 +111,7 @@ public record NodeConfig(
                 cluster.withStoredId(node.dataDir()),
                 node,
                 MembershipConfig.read(values),
+                ReplicasConfig.read(values),
                 UpgradeConfig.read(values),
                 RaftConfig.read(values),
                 DiskConfig.read(values),
@@ -135,9 +145,9 @@ public record NodeConfig(
         return auth.proxies();
     }
 
-    /** Returns this node's entry in the list of cluster members. */
+    /** Returns the id and addresses under which clients and other nodes know this node. */
     public ClusterMember self() {
-        return cluster.find(node.id()).orElseThrow();
+        return node.replica().or(() -> cluster.find(node.id())).orElseThrow();
     }
 
     /** Returns the address to which this node binds for one of its advertised addresses. */

@@ -2,6 +2,7 @@ package io.serviceregistry.node.config;
 
 import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.LocalNodeConfig;
 import io.serviceregistry.node.config.section.CompatApiConfig;
 import io.serviceregistry.node.config.section.TlsConfig;
 import io.serviceregistry.node.config.value.HostPort;
@@ -43,9 +44,11 @@ final class SettingConflicts {
             if (CidrBlock.findAddress(address.host())
                     .filter(InetAddress::isAnyLocalAddress)
                     .isPresent()) {
-                warnings.add(
-                        "cluster.members: other machines cannot connect to the " + port.key() + " address " + address
-                                + " (write this machine's address, and set node.bind-host to listen on all interfaces)");
+                warnings.add((config.node().replica().isPresent()
+                                ? LocalNodeConfig.addressKey(port.key())
+                                : "cluster.members")
+                        + ": other machines cannot connect to the " + port.key() + " address " + address
+                        + " (write this machine's address, and set node.bind-host to listen on all interfaces)");
             }
         });
         List<String> hosts = config.cluster().members().stream()

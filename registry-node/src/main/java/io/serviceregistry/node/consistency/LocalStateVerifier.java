@@ -1,5 +1,6 @@
 package io.serviceregistry.node.consistency;
 
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
 import io.serviceregistry.node.core.state.StateImage;
@@ -80,7 +81,12 @@ public final class LocalStateVerifier implements StateVerifier {
                 setDivergence(
                         new DigestMismatch(comparedIndex, own == null ? reported : own, comparison.majorityDigest()));
             }
-            case OPEN -> {}
+            case OPEN -> {
+                // A replica reports no digest, but is no more trustworthy than voters that disagree.
+                if (ReplicaId.matches(nodeId) && comparison.majorityDigest() == null && comparison.hasMismatch()) {
+                    setDivergence(new DigestMismatch(comparedIndex, own, null));
+                }
+            }
         }
     }
 

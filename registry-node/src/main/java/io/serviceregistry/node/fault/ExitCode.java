@@ -33,7 +33,9 @@ public enum ExitCode {
     /** The cluster or the data directory is at a feature level that this version does not support. */
     NEWER_LEVEL(76),
     /** The running node found that the cluster rejects its data directory. After a restart, it waits and reports the cause. */
-    WRONG_DIRECTORY(77);
+    WRONG_DIRECTORY(77),
+    /** A replica has diverged, its cluster was replaced, or the cluster has too many replicas. A restart discards its state. */
+    REPLICA_REJECTED(78);
 
     private final int number;
 
@@ -52,6 +54,7 @@ public enum ExitCode {
             case REMOVED -> REMOVED;
             case NEWER_LEVEL -> NEWER_LEVEL;
             case WRONG_DIRECTORY -> WRONG_DIRECTORY;
+            case REPLICA_REJECTED -> REPLICA_REJECTED;
         };
     }
 

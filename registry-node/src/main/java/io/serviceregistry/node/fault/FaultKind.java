@@ -17,5 +17,7 @@ public enum FaultKind {
     /** The cluster uses a feature level or a command that this version does not support. */
     NEWER_LEVEL,
     /** The data directory is superseded, is an outdated copy, or belongs to another bootstrap than most members. */
-    WRONG_DIRECTORY
+    WRONG_DIRECTORY,
+    /** A replica has diverged, its cluster was replaced, or the cluster has too many replicas. */
+    REPLICA_REJECTED
 }

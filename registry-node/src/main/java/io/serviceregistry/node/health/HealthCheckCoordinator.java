@@ -7,6 +7,7 @@ import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.cluster.LocalNodeConfig;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.change.ChangeSet;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -67,6 +69,7 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
     public HealthCheckCoordinator(
             NodeConfig config,
             ClusterTopology cluster,
+            Supplier<List<HostPort>> replicaAddresses,
             RegistryEngine engine,
             HealthCheckPeerClient peers,
             UnaryOperator<AddressFilter> ruleDecorator,
@@ -77,7 +80,7 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
         this.peers = peers;
         this.clock = clock;
         this.executor = executor;
-        ProbeAddressFilter rules = new ProbeAddressFilter(config, cluster);
+        ProbeAddressFilter rules = new ProbeAddressFilter(config, cluster, replicaAddresses);
         this.peerCheckers = new HealthCheckerTracker(self.id(), cluster, peers, rules, counts, this::dispatch);
         this.reports = new CheckResultReporter(engine.state().views(), engine.writes(), peerCheckers, executor);
         this.probes = new LazyCheckEngine(config, ruleDecorator.apply(rules), counts.probes());

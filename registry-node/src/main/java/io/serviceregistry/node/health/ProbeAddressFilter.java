@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  * Blocks probes to loopback, link-local and node addresses unless {@code checks.allow} permits them. This prevents server-side request
  * forgery by clients that may register instances. Thread-safe.
  */
-final class ProbeAddressFilter implements AddressFilter {
+public final class ProbeAddressFilter implements AddressFilter {
     /** Cloud metadata addresses outside the link-local ranges, which serve credentials: Alibaba, Azure, and AWS and Google over IPv6. */
     private static final Set<String> METADATA_ADDRESSES = Set.of(
             "100.100.100.200",
@@ -42,13 +43,15 @@ final class ProbeAddressFilter implements AddressFilter {
 
     private final Set<RestrictedTarget> allowed;
     private final ClusterTopology cluster;
+    private final Supplier<List<HostPort>> replicas;
     private final List<Integer> protocolPorts;
     private final Map<String, Set<String>> machines = new ConcurrentHashMap<>();
 
     /** Creates the filter. Assumes that the optional protocols use the same ports on all nodes. */
-    ProbeAddressFilter(NodeConfig config, ClusterTopology cluster) {
+    ProbeAddressFilter(NodeConfig config, ClusterTopology cluster, Supplier<List<HostPort>> replicas) {
         this.allowed = config.checks().allowed();
         this.cluster = cluster;
+        this.replicas = replicas;
         this.protocolPorts = config.compatApis().stream()
                 .filter(CompatApiConfig::enabled)
                 .map(CompatApiConfig::port)
@@ -78,7 +81,7 @@ final class ProbeAddressFilter implements AddressFilter {
     }
 
     /** Returns the IP addresses of this host, in the format that {@link #updateAddresses} expects. */
-    static Set<String> localAddresses() {
+    public static Set<String> localAddresses() {
         try {
             return NetworkInterface.networkInterfaces()
                     .flatMap(NetworkInterface::inetAddresses)
@@ -103,7 +106,9 @@ final class ProbeAddressFilter implements AddressFilter {
     }
 
     private Stream<HostPort> memberAddresses() {
-        return cluster.members().stream().flatMap(member -> member.addresses().byPort().values().stream());
+        return Stream.concat(
+                cluster.members().stream().flatMap(member -> member.addresses().byPort().values().stream()),
+                replicas.get().stream());
     }
 
     /** Returns true for loopback addresses, and for 0.0.0.0 and ::, which also connect to this host. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.identity;
 
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
@@ -85,6 +86,11 @@ public final class MemberIdentity implements IdentityCheck {
 
     @Override
     public Optional<String> findRejection(String sender, String text) {
+        if (ReplicaId.matches(sender)) {
+            return isForeign(text)
+                    ? Optional.of(sender + " does not have the state of this cluster")
+                    : Optional.empty();
+        }
         return check(sender, IdentityHeader.parse(text).orElse(null));
     }
 

@@ -4,7 +4,9 @@ import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
 import io.serviceregistry.node.api.cluster.DataSizeStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
 import io.serviceregistry.node.api.cluster.StateVersion;
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.proto.v1.AccessMode;
@@ -46,6 +48,11 @@ public final class NodeStatusMapper {
                 .setDataSizeBytes(status.dataSize().bytes())
                 .setMaxDataSizeBytes(status.dataSize().maxBytes())
                 .setSupportedDataSizeBytes(status.dataSize().supportedBytes())
+                .setReplica(ReplicaId.matches(status.nodeId()))
+                .addAllReplicas(status.replicas().reports().stream()
+                        .map(ReplicaStatusMapper::toSchema)
+                        .toList())
+                .setMinReadyReplicas(status.replicas().minReady())
                 .setDiskSlowMillis(status.diskSlowMillis())
                 .setFeatureLevel(status.featureLevel())
                 .setSupportedFeatureLevel(status.supportedFeatureLevel())
@@ -100,7 +107,12 @@ public final class NodeStatusMapper {
                 status.getExpirySuspendedReason(),
                 status.getStalledMembersList(),
                 new DataSizeStatus(
-                        status.getDataSizeBytes(), status.getMaxDataSizeBytes(), status.getSupportedDataSizeBytes()));
+                        status.getDataSizeBytes(), status.getMaxDataSizeBytes(), status.getSupportedDataSizeBytes()),
+                new ReplicaSetStatus(
+                        status.getReplicasList().stream()
+                                .map(ReplicaStatusMapper::fromSchema)
+                                .toList(),
+                        status.getMinReadyReplicas()));
     }
 
     public static AccessMode accessMode(boolean closed) {

@@ -70,9 +70,9 @@ public record ResponseHeaderMapper(ClusterTopology cluster, ConsensusView consen
                 .build();
     }
 
-    /** Returns the version of the current member list. */
+    /** Returns the version of the current member list, or 0 if clients get none. */
     public long membersVersion() {
-        return membersVersion(cluster.members());
+        return cluster.advertisesMembers() ? membersVersion(cluster.members()) : 0;
     }
 
     /** Returns a hash of the ids and gRPC addresses, which does not depend on their order and is never 0. */
@@ -105,6 +105,7 @@ public record ResponseHeaderMapper(ClusterTopology cluster, ConsensusView consen
                 .setRole(ProtoEnumMapper.of(ROLES, role))
                 .setLeaderId(leaderId);
         cluster.find(leaderId)
+                .filter(leader -> cluster.advertisesMembers())
                 .ifPresent(leader -> header.setLeaderAddress(leader.grpc().toString()));
         return header;
     }

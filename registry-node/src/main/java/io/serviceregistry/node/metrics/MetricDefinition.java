@@ -97,6 +97,18 @@ public enum MetricDefinition {
             "registry_log_dropped_lines_total", "Log lines dropped because the node's output was not read fast enough"),
     AUDIT_LOST("registry_audit_lost_lines_total", "Audit log lines that could not be written"),
 
+    IS_REPLICA("registry_node_is_replica", "1 if this node is a read replica, 0 if it is a voter"),
+    REPLICAS_READY("registry_replicas_ready", "Ready replicas that report to this voter"),
+    REPLICAS_MIN_READY("registry_replicas_min_ready", "The setting replicas.min-ready"),
+    /** Every voter has these four for each replica in its status. Labels: {@code replica_id}. */
+    REPLICA_READY("registry_replica_ready", "1 if a replica is ready, 0 if it is not or has stopped reporting"),
+    /** Labels: {@code replica_id}. */
+    REPLICA_LAG("registry_replica_lag_entries", "Log entries by which a replica is behind this voter"),
+    /** NaN if unknown. Labels: {@code replica_id}. */
+    REPLICA_AGE("registry_replica_age_seconds", "Upper bound on the age of a replica's data"),
+    /** Labels: {@code replica_id}. */
+    REPLICA_CONNECTIONS("registry_replica_connections", "Client connections of a replica"),
+
     /** See docs/operations/runbooks.md#a-node-runs-on-the-wrong-data-directory. */
     REJECTED_NODES(
             "registry_cluster_rejected_nodes", "Running nodes that are rejected because of their data directory"),

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Converts address book entries to and from the peer schema, which has a field {@code <port>_address} for each type of port. */
-final class AddressEntryMapper {
+public final class AddressEntryMapper {
     private AddressEntryMapper() {}
 
-    static List<AddressEntry> toSchema(Collection<AddressBookEntry> entries) {
+    public static List<AddressEntry> toSchema(Collection<AddressBookEntry> entries) {
         return entries.stream().map(AddressEntryMapper::toSchema).toList();
     }
 
@@ -26,7 +26,7 @@ final class AddressEntryMapper {
     }
 
     /** Converts received address entries, and skips invalid ones. */
-    static List<AddressBookEntry> fromSchema(List<AddressEntry> entries) {
+    public static List<AddressBookEntry> fromSchema(List<AddressEntry> entries) {
         return entries.stream()
                 .map(AddressEntryMapper::fromSchema)
                 .flatMap(Optional::stream)

@@ -1,11 +1,8 @@
 package io.serviceregistry.node.peer;
 
 import io.grpc.stub.StreamObserver;
-import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.consumer.ConsumerRange;
 import io.serviceregistry.node.consumer.ConsumerTracker;
-import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.mapper.ConsumerProtoMapper;
 import io.serviceregistry.proto.peer.v1.LocalConsumersRequest;
 import io.serviceregistry.proto.peer.v1.LocalConsumersResponse;
 import io.serviceregistry.proto.peer.v1.PeerConsumerServiceGrpc;
@@ -30,19 +27,10 @@ public final class PeerConsumerGrpcService extends PeerConsumerServiceGrpc.PeerC
         if (PeerResponses.rejectIfOtherCluster(self.clusterId(), request.getOrigin(), observer)) {
             return;
         }
-        ConsumerRange range = new ConsumerRange(
-                new ServiceKey(request.getNamespace(), request.getService()),
-                request.getAfter(),
-                Math.min(request.getMaxConsumers(), PageSize.MAX + 1),
-                request.getByReportedService());
+        ConsumerRange range = PeerConsumerMapper.fromSchema(request);
         PeerResponses.sendWhenDone(
                 observer,
                 CompletableFuture.supplyAsync(() -> consumers.report(self.nodeId(), range), scans),
-                report -> LocalConsumersResponse.newBuilder()
-                        .setNode(ConsumerProtoMapper.node(report))
-                        .addAllConsumers(report.consumers().stream()
-                                .map(ConsumerProtoMapper::consumer)
-                                .toList())
-                        .build());
+                PeerConsumerMapper::toSchema);
     }
 }

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.peer;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
@@ -10,7 +12,6 @@ import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.consumer.ConsumerRange;
 import io.serviceregistry.node.consumer.NodeConsumerReport;
 import io.serviceregistry.node.consumer.NodeConsumerReport.Coverage;
-import io.serviceregistry.node.mapper.ConsumerProtoMapper;
 import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.replication.FeatureLevelSupport;
@@ -122,16 +123,10 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
 
     /** Requests the consumers that a member has recorded. The future fails if it does not respond, but not if its release records none. */
     public CompletableFuture<NodeConsumerReport> consumersOf(String nodeId, ConsumerRange range, Duration timeout) {
-        LocalConsumersRequest request = LocalConsumersRequest.newBuilder()
-                .setOrigin(origin.to(nodeId))
-                .setNamespace(range.service().namespace())
-                .setService(range.service().service())
-                .setAfter(range.after())
-                .setByReportedService(range.byReportedService())
-                .setMaxConsumers(range.limit())
-                .build();
+        LocalConsumersRequest request =
+                PeerConsumerMapper.toSchema(range).setOrigin(origin.to(nodeId)).build();
         return call(nodeId, PeerConsumerServiceGrpc.getLocalConsumersMethod(), request, timeout)
-                .thenApply(response -> ConsumerProtoMapper.report(response.getNode(), response.getConsumersList()))
+                .thenApply(PeerConsumerMapper::fromSchema)
                 .exceptionallyCompose(failure -> Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
                         ? CompletableFuture.completedFuture(NodeConsumerReport.missing(nodeId, Coverage.UNSUPPORTED))
                         : CompletableFuture.failedFuture(failure));
@@ -162,11 +157,16 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
         links.values().forEach(link -> link.channel().close());
     }
 
-    Origin origin(String recipient) {
+    public Origin origin(String recipient) {
         return origin.to(recipient);
     }
 
-    <Q, R> CompletableFuture<R> call(String nodeId, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+    /** Creates a streaming call without a deadline, or returns empty if the node's address is unknown. */
+    public <Q, R> Optional<ClientCall<Q, R>> newStream(String nodeId, MethodDescriptor<Q, R> method) {
+        return addresses.apply(nodeId).map(address -> link(nodeId, address).newCall(method, CallOptions.DEFAULT));
+    }
+
+    public <Q, R> CompletableFuture<R> call(String nodeId, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
         return withLink(nodeId, link -> link.call(method, request, timeout));
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Completes or rejects the calls that the gRPC services of the peer port receive. */
-final class PeerResponses {
+public final class PeerResponses {
     /** The gRPC trailer that carries this node's cluster id when a call from another cluster is rejected. */
     static final Metadata.Key<String> CLUSTER_ID =
             Metadata.Key.of("registry-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
@@ -17,7 +17,7 @@ final class PeerResponses {
     private PeerResponses() {}
 
     /** Rejects the call if it comes from another cluster, and returns true in that case. */
-    static boolean rejectIfOtherCluster(String clusterId, Origin origin, StreamObserver<?> observer) {
+    public static boolean rejectIfOtherCluster(String clusterId, Origin origin, StreamObserver<?> observer) {
         if (origin.getClusterId().equals(clusterId)) {
             return false;
         }
@@ -30,7 +30,8 @@ final class PeerResponses {
     }
 
     /** Sends the result of {@code work}, or UNAVAILABLE if it fails. Cancels the work if the call is cancelled. */
-    static <T, R> void sendWhenDone(StreamObserver<R> observer, CompletableFuture<T> work, Function<T, R> toSchema) {
+    public static <T, R> void sendWhenDone(
+            StreamObserver<R> observer, CompletableFuture<T> work, Function<T, R> toSchema) {
         ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> work.cancel(false));
         var unused = work.whenComplete((result, failure) -> {
             if (failure == null) {
@@ -42,7 +43,7 @@ final class PeerResponses {
     }
 
     /** Sends the only response of a call, and completes the call. */
-    static <R> void send(StreamObserver<R> observer, R response) {
+    public static <R> void send(StreamObserver<R> observer, R response) {
         observer.onNext(response);
         observer.onCompleted();
     }

@@ -9,12 +9,20 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.proto.peer.v1.ExchangeRequest;
+import io.serviceregistry.proto.peer.v1.FollowRequest;
 import io.serviceregistry.proto.peer.v1.IntroduceRequest;
+import io.serviceregistry.proto.peer.v1.LocalConsumersRequest;
 import io.serviceregistry.proto.peer.v1.Origin;
+import io.serviceregistry.proto.peer.v1.PeerStatusRequest;
+import io.serviceregistry.proto.peer.v1.RelayConsumersRequest;
 import io.serviceregistry.proto.peer.v1.ReplaceRequest;
+import io.serviceregistry.proto.peer.v1.ReplicaReportRequest;
+import io.serviceregistry.proto.peer.v1.SubmitConsumersRequest;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +33,14 @@ import org.jspecify.annotations.Nullable;
  */
 record SenderIdentityInterceptor(NodeTls tls, OriginSource self, Consumer<String> onAccepted)
         implements ServerInterceptor {
+    private static final Set<Class<?>> REQUESTS_OF_REPLICAS = Set.of(
+            ExchangeRequest.class,
+            PeerStatusRequest.class,
+            LocalConsumersRequest.class,
+            ReplicaReportRequest.class,
+            FollowRequest.class,
+            SubmitConsumersRequest.class,
+            RelayConsumersRequest.class);
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -64,9 +80,14 @@ record SenderIdentityInterceptor(NodeTls tls, OriginSource self, Consumer<String
         if (forgery.isPresent() || !origin.getClusterId().equals(self.clusterId())) {
             return forgery.map(Status.PERMISSION_DENIED::withDescription); // the services reject another cluster id
         }
+        if (ReplicaId.matches(origin.getNodeId()) && !REQUESTS_OF_REPLICAS.contains(request.getClass())) {
+            return Optional.of(Status.PERMISSION_DENIED.withDescription("only a voter may send this request"));
+        }
         // Any node may request an identity, which is how it finds out about a conflict. The leader queries a node
         // before it replaces it.
-        boolean isExempt = request instanceof IntroduceRequest || request instanceof ReplaceRequest;
+        boolean isExempt = request instanceof IntroduceRequest
+                || request instanceof ReplaceRequest
+                || request instanceof ReplicaReportRequest;
         return self.identity()
                 .findRejection(origin.getNodeId(), origin.getIdentity())
                 .filter(reason -> !isExempt)

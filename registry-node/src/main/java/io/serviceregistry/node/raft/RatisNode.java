@@ -30,6 +30,7 @@ import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import io.serviceregistry.node.raft.workaround.election.ElectionEligibility;
 import io.serviceregistry.node.raft.workaround.election.FastElectionTrigger;
 import io.serviceregistry.node.raft.workaround.election.LeaderQuorumCheck;
+import io.serviceregistry.node.replication.CommittedLog;
 import io.serviceregistry.node.replication.ConsensusControl;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.LocalLogReader;
@@ -243,6 +244,10 @@ public final class RatisNode implements ConsensusControl {
     /** Returns the log entries on this node's disk, which are readable after {@link #start}. */
     public LocalLogReader storedEntries() {
         return retained;
+    }
+
+    public CommittedLog committedLog() {
+        return new RatisCommittedLog(division);
     }
 
     public ConsensusView consensus() {

@@ -69,7 +69,7 @@ public final class ThreadWatchdog {
     }
 
     /** Performs one check, and returns whether a thread is stalled. */
-    boolean check() {
+    public boolean check() {
         boolean counts = !isDiskSlow.getAsBoolean();
         threads.forEach(thread -> thread.check(counts));
         Watched worst = Collections.max(threads, Comparator.comparingInt(thread -> thread.checksWithoutProgress));

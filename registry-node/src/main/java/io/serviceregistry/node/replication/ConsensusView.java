@@ -24,6 +24,11 @@ public interface ConsensusView {
         return term();
     }
 
+    /** Returns how much longer than a follower this node waits before it does background work that any node can do. */
+    default long standbyNanos() {
+        return 0;
+    }
+
     /** Returns the current Raft role of this node. */
     Role role();
 

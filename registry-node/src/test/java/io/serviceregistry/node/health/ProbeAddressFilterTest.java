@@ -8,6 +8,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -69,7 +70,7 @@ class ProbeAddressFilterTest {
                 node: {id: n1, data-dir: data}
                 consul: {enabled: true, port: 8500}
                 """, Map.of("REGISTRY_CHECKS_ALLOW", allow));
-        ProbeAddressFilter rules = new ProbeAddressFilter(config, config.cluster());
+        ProbeAddressFilter rules = new ProbeAddressFilter(config, config.cluster(), List::of);
         rules.updateAddresses("n1", Set.of("198.51.100.1"));
         return rules;
     }

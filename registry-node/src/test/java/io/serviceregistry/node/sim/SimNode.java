@@ -142,6 +142,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
         overloads = new OverloadTracker(
                 raft,
                 id -> other(id).isRunning() && cluster.network().connects(this, other(id)),
+                List::of,
                 writes()::onOverload,
                 this);
         ClientBacklog backlog = new ClientBacklog(this);

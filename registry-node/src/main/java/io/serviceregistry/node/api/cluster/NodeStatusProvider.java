@@ -54,6 +54,9 @@ public final class NodeStatusProvider implements ViewFreshness {
 
         /** Returns the voters that acknowledge none of this node's entries, sorted. Empty if it is not the leader. */
         List<String> stalledMembers();
+
+        /** Returns the read replicas that report to this node. */
+        ReplicaSetStatus replicas();
     }
 
     /** Creates the status provider. The node's uptime is measured from this call. */
@@ -136,7 +139,8 @@ public final class NodeStatusProvider implements ViewFreshness {
                         leader.equals(consensus.nodeId()) ? remoteFailures.get() : Map.of()),
                 suspension.reason(),
                 storage.stalledMembers(),
-                new DataSizeStatus(image.quotas().bytes(), image.quotas().maxBytes(), supportedDataBytes));
+                new DataSizeStatus(image.quotas().bytes(), image.quotas().maxBytes(), supportedDataBytes),
+                storage.replicas());
     }
 
     private ConsistencyCheckStatus consistencyStatus(DigestComparison compared) {

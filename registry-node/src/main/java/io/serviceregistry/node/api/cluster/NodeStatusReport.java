@@ -57,7 +57,8 @@ public record NodeStatusReport(
         String locksSuspendedReason,
         String expirySuspendedReason,
         List<String> stalledMembers,
-        DataSizeStatus dataSize) {
+        DataSizeStatus dataSize,
+        ReplicaSetStatus replicas) {
     /** Maximum number of services in self-preservation that a status lists. More would not help, as so many share one cause. */
     public static final int MAX_HELD = 100;
 
@@ -103,7 +104,8 @@ public record NodeStatusReport(
                 "",
                 "",
                 List.of(),
-                DataSizeStatus.UNKNOWN);
+                DataSizeStatus.UNKNOWN,
+                ReplicaSetStatus.NONE);
     }
 
     public NodeStatusReport {
@@ -142,6 +144,7 @@ public record NodeStatusReport(
                 locksSuspendedReason,
                 expirySuspendedReason,
                 stalledMembers,
-                dataSize);
+                dataSize,
+                replicas);
     }
 }

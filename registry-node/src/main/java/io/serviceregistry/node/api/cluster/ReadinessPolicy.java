@@ -44,6 +44,11 @@ public final class ReadinessPolicy implements NodeReadiness {
 
         /** Returns the monotonic time at which the last read barrier succeeded, or empty if none has since this node started. */
         OptionalLong lastBarrierNanos();
+
+        /** Returns why this node gets no log entries, if it knows more than that it lacks a leader. */
+        default Optional<String> logProblem() {
+            return Optional.empty();
+        }
     }
 
     /** @param reason for operators; empty if the node is ready */
@@ -92,7 +97,7 @@ public final class ReadinessPolicy implements NodeReadiness {
             return Optional.of("the node is repairing its damaged log from the leader");
         }
         if (!hasCaughtUp()) {
-            return Optional.of("the node has not caught up with a majority since it started");
+            return Optional.of("the node has not caught up with a majority since it started" + detail());
         }
         return node.isRestoring()
                 ? Optional.of("the restored cluster has not advanced its revisions yet")
@@ -123,13 +128,18 @@ public final class ReadinessPolicy implements NodeReadiness {
                     : new Verdict(Availability.ELECTING, "no leader is known yet: an election is in progress");
         }
         return notReady(leader.map(id -> "no read barrier has succeeded for " + readyPeriod.toSeconds()
-                        + " s (check the load, and the peer ports of the leader " + id + " and its followers)")
-                .orElse("no leader is known"));
+                                + " s (check the load, and the peer ports of the leader " + id + " and its followers)")
+                        .orElse("no leader is known")
+                + detail());
     }
 
     /** Returns true once a read barrier has succeeded, because the view then contains every write acknowledged before that barrier. */
     private boolean hasCaughtUp() {
         return node.lastBarrierNanos().isPresent();
+    }
+
+    private String detail() {
+        return node.logProblem().map(problem -> ": " + problem).orElse("");
     }
 
     private static Verdict notReady(String reason) {

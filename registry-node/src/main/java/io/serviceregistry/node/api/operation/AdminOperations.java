@@ -128,10 +128,11 @@ public final class AdminOperations {
         return authorizeStatusRead(caller).thenCompose(this::queryMembers);
     }
 
-    /** Returns the members sorted by id, without contacting them. */
+    /** Returns the members that clients may use, sorted by id, without contacting them. */
     public CompletableFuture<List<MemberReport>> membersWithoutStatus(ApiCaller caller) {
         return authorizeStatusRead(caller)
                 .thenApply(visible -> cluster.members().stream()
+                        .filter(member -> cluster.advertisesMembers())
                         .sorted(Comparator.comparing(ClusterMember::id))
                         .map(member -> new MemberReport(member, isVoter(member), Optional.empty()))
                         .toList());

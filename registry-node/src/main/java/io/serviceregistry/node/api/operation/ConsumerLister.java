@@ -6,7 +6,6 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
-import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.consumer.ConsumerRange;
 import io.serviceregistry.node.consumer.ConsumerTracker;
@@ -18,6 +17,7 @@ import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
-/** Lists the consumers of a service by merging the records of all members. Needs no quorum. Thread-safe and non-blocking. */
+/** Lists the consumers of a service by merging the records of all nodes. Needs no quorum. Thread-safe and non-blocking. */
 public final class ConsumerLister {
     /** Maximum number of listings in progress. Each uses a stream of the connections that also carry forwarded writes. */
     static final int MAX_CONCURRENT = 32;
@@ -33,10 +33,15 @@ public final class ConsumerLister {
     /** Maximum time to wait for a member. At most half of the caller's timeout is used, so that the response still arrives. */
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Fetches the records of another member. Thread-safe and non-blocking. */
+    /** Fetches the records of another node. Thread-safe and non-blocking. */
     public interface PeerReports {
         /** Requests a report. The future fails if the node does not respond within the timeout. */
         CompletableFuture<NodeConsumerReport> fetch(String nodeId, ConsumerRange range, Duration timeout);
+
+        /** Returns the replicas, whose records are merged too. */
+        default List<String> replicaIds() {
+            return List.of();
+        }
     }
 
     /**
@@ -108,8 +113,9 @@ public final class ConsumerLister {
         Duration timeout =
                 ticket.caller().timeoutAtMost(PEER_TIMEOUT.multipliedBy(2)).dividedBy(2);
         Map<String, CompletableFuture<NodeConsumerReport>> reports = new TreeMap<>();
-        for (ClusterMember member : cluster.members()) {
-            String id = member.id();
+        List<String> ids = new ArrayList<>(peers.replicaIds());
+        cluster.members().forEach(member -> ids.add(member.id()));
+        for (String id : ids) {
             if (!id.equals(nodeId)) {
                 reports.put(
                         id,

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.boot.threads;
 
 import io.serviceregistry.internal.PoolSizes;
+import io.serviceregistry.node.config.cluster.ReplicasConfig;
 import io.serviceregistry.node.engine.EngineThreads;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.net.listener.GrpcTransport;
@@ -35,6 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param scrapes builds responses for scrapers, one at a time; rejects tasks if its queue is full
  * @param searches scans the catalog for the web UI, one query at a time; rejects tasks if its queue is full
  * @param backups streams up to two backups, each as fast as its client reads; rejects a third
+ * @param feeds sends the log to replicas, with one thread for each; rejects tasks beyond their limit
  * @param scheduledBackups writes to {@code backup.dir}, which may hang; its thread starts only if that is set
  * @param certificates reloads the TLS and operator files, whose volume may hang
  * @param issuer fetches the signing keys of the JWT issuer
@@ -59,6 +61,7 @@ public record NodeThreads(
         ExecutorService scrapes,
         ExecutorService searches,
         ExecutorService backups,
+        ExecutorService feeds,
         ScheduledThreadPoolExecutor scheduledBackups,
         ScheduledThreadPoolExecutor certificates,
         ScheduledThreadPoolExecutor issuer,
@@ -96,7 +99,8 @@ public record NodeThreads(
                 singleThread(named(nodeId + "-requests"), MAX_WAITING_REQUESTS),
                 singleThread(named(nodeId + "-pages"), MAX_WAITING_SCRAPES),
                 singleThread(named(nodeId + "-search"), UiDataRoutes.MAX_WAITING_SCANS),
-                backups(named(nodeId + "-backup")),
+                onDemand(named(nodeId + "-backup"), MAX_BACKUPS),
+                onDemand(named(nodeId + "-feed"), 2 * ReplicasConfig.MAX_REPLICAS),
                 scheduler(nodeId + "-scheduled-backup", faults),
                 scheduler(nodeId + "-certificates", faults),
                 scheduler(nodeId + "-issuer", faults),
@@ -132,8 +136,8 @@ public record NodeThreads(
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    private static ExecutorService backups(ThreadFactory factory) {
-        return new ThreadPoolExecutor(0, MAX_BACKUPS, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+    private static ExecutorService onDemand(ThreadFactory factory, int maxThreads) {
+        return new ThreadPoolExecutor(0, maxThreads, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     }
 
     public static ThreadFactory named(String name) {
@@ -174,6 +178,7 @@ public record NodeThreads(
         raftRequests.shutdownNow();
         scrapes.shutdownNow();
         searches.shutdownNow();
+        feeds.shutdownNow();
         backups.shutdownNow();
         scheduledBackups.shutdownNow();
         certificates.shutdownNow();

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A voting member of the cluster, with its addresses. */
+/** A node with its addresses. A replica has no peer or Raft address. */
 public record ClusterMember(String id, NodeAddresses addresses) {
     public HostPort grpc() {
         return address(PortType.GRPC);

@@ -18,6 +18,11 @@ public interface ClusterTopology {
     /** Returns the voting members, ordered by id. During a membership change, the previous voters are included. */
     List<ClusterMember> members();
 
+    /** Returns false if responses must not contain the members' gRPC addresses, because released clients would move there. */
+    default boolean advertisesMembers() {
+        return true;
+    }
+
     default Optional<ClusterMember> find(String memberId) {
         for (ClusterMember member : members()) {
             if (member.id().equals(memberId)) {

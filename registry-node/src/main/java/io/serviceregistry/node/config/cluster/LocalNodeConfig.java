@@ -2,14 +2,28 @@ package io.serviceregistry.node.config.cluster;
 
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.ConfigKeys;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.Setting;
 import io.serviceregistry.node.config.value.SettingsSection;
 import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/** Settings that are specific to this node: the configuration section {@code node}. */
-public record LocalNodeConfig(String id, Path dataDir, String bindHost, String zone) {
+/**
+ * Settings that are specific to this node: the configuration section {@code node}.
+ *
+ * @param replica the id and addresses of this node if it is a read replica
+ */
+public record LocalNodeConfig(String id, Path dataDir, String bindHost, String zone, Optional<ClusterMember> replica) {
     public static final String ZONE = "node.zone";
+
+    private enum Kind {
+        VOTER,
+        REPLICA
+    }
 
     public LocalNodeConfig {
         bindHost = bindHost.replaceFirst("^\\[(.*:.*)]$", "$1"); // strips the brackets of an IPv6 address
@@ -23,7 +37,10 @@ public record LocalNodeConfig(String id, Path dataDir, String bindHost, String z
 
     public static LocalNodeConfig read(TypedConfigReader values) {
         SettingsSection section = values.section("node", "This node", "");
-        section.required("node.id", Setting.Type.TEXT, "The id of this node in `cluster.members`.");
+        section.required(
+                "node.id",
+                Setting.Type.TEXT,
+                "The id of this node in `cluster.members`, or a unique name for a replica.");
         section.required("node.data-dir", Setting.Type.TEXT, """
                 The directory of the Raft log and the snapshots: on a local disk, and used by this node only. There is no shell expansion:
                 `~` and `$HOME` are rejected.""");
@@ -36,6 +53,41 @@ public record LocalNodeConfig(String id, Path dataDir, String bindHost, String z
                         for all interfaces, as in a container."""),
                 section.text(ZONE, "", """
                         The availability zone, such as eu-1a. If a health check fails on this node, the node asks a second node to confirm
-                        the failure, and prefers a node in another zone."""));
+                        the failure, and prefers a node in another zone."""),
+                readReplica(section, values.text("node.id")));
+    }
+
+    /** Returns the key of one of a replica's addresses. */
+    public static String addressKey(String portName) {
+        return "node." + portName + "-address";
+    }
+
+    private static Optional<ClusterMember> readReplica(SettingsSection section, String id) {
+        Kind role = section.choice(
+                "node.role", Kind.VOTER, "A [replica](../operations/replicas.md) serves clients, but does not vote.");
+        SortedMap<PortType, HostPort> addresses = new TreeMap<>();
+        for (PortType port : List.of(PortType.GRPC, PortType.HTTP)) {
+            String key = addressKey(port.key());
+            String text = section.text(
+                    key,
+                    "",
+                    "The `host:port` of a replica's " + (port == PortType.GRPC ? "gRPC API." : "HTTP APIs, if any."));
+            if (!text.isEmpty() && role == Kind.VOTER) {
+                throw new ConfigException(
+                        key, key + " needs node.role: replica; a voter has its addresses in cluster.members");
+            }
+            if (!text.isEmpty()) {
+                addresses.put(port, HostPort.parse(key, text));
+            } else if (role == Kind.REPLICA && port.isRequired()) {
+                throw TypedConfigReader.missing(key);
+            }
+        }
+        if (role == Kind.VOTER) {
+            return Optional.empty();
+        }
+        if (!ClusterConfig.isValidId(id)) {
+            throw new ConfigException("node.id", id, ClusterConfig.ID_RULE);
+        }
+        return Optional.of(new ClusterMember(ReplicaId.of(id), new NodeAddresses(addresses)));
     }
 }

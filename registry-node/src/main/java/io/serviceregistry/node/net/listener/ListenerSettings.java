@@ -2,6 +2,9 @@ package io.serviceregistry.node.net.listener;
 
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.LocalNodeConfig;
+import io.serviceregistry.node.config.cluster.NodeAddresses;
+import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.section.CompatApiConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.TrustedProxies;
@@ -59,7 +62,8 @@ public record ListenerSettings(
     /** Returns the listeners of all TCP ports of a node. */
     public static List<ListenerSettings> all(NodeConfig config, NodeTls tls, PortQuotas quotas) {
         List<ListenerSettings> all = new ArrayList<>();
-        all.add(forPeers(config, tls, quotas));
+        NodeAddresses own = config.self().addresses();
+        own.find(PortType.PEER).ifPresent(peer -> all.add(forPeers(config, tls, quotas)));
         all.add(forClients(config, tls, quotas));
         forHttp(config, tls, quotas).ifPresent(all::add);
         for (CompatApiConfig protocol : config.compatApis()) {
@@ -67,7 +71,7 @@ public record ListenerSettings(
                 all.add(forProtocol(config, protocol, tls, quotas));
             }
         }
-        all.add(of(config, tls, quotas.raft(), "raft", config.self().raft()));
+        own.find(PortType.RAFT).ifPresent(raft -> all.add(of(config, tls, quotas.raft(), "raft", raft)));
         return all;
     }
 
@@ -79,7 +83,8 @@ public record ListenerSettings(
                 .indexOf(config.node().id());
         HostPort bound = config.bind(advertised);
         var address = new InetSocketAddress(bound.host(), bound.port());
-        return new ListenerSettings("cluster.members[" + index + "]." + name, address, tls, quota, config.proxies());
+        String key = index < 0 ? LocalNodeConfig.addressKey(name) : "cluster.members[" + index + "]." + name;
+        return new ListenerSettings(key, address, tls, quota, config.proxies());
     }
 
     public interface ServerStarter {

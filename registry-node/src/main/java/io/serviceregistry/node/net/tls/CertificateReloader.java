@@ -1,6 +1,7 @@
 package io.serviceregistry.node.net.tls;
 
 import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.config.section.TlsConfig;
 import io.serviceregistry.node.time.Clock;
 import org.slf4j.Logger;
@@ -75,6 +76,9 @@ final class CertificateReloader {
 
     private void check(TlsFiles found) throws InvalidTlsFileException {
         found.check(names, self.id());
+        if (ReplicaId.matches(self.id())) {
+            return; // Clients verify the name of the load balancer, which is unknown here.
+        }
         for (String host : found.missingHosts(self)) {
             LOG.warn(
                     "tls.cert does not name {}, this node's host in cluster.members: clients that verify this host reject the node"

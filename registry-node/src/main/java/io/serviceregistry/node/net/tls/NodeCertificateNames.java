@@ -2,6 +2,7 @@ package io.serviceregistry.node.net.tls;
 
 import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import java.net.InetAddress;
 import java.security.cert.CertificateParsingException;
@@ -13,7 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Maps between node ids and certificates. The certificate of a node has exactly one URI, {@code spiffe://CLUSTER/node/NODE}. A URI cannot
- * be mistaken for the host name of a workload, so the same CA may issue certificates for both.
+ * be mistaken for the host name of a workload, so the same CA may issue certificates for both. All replicas share
+ * {@code spiffe://CLUSTER/replica}.
  */
 record NodeCertificateNames(String clusterId) {
     /** The type number of a URI in the subject alternative names (RFC 5280, 4.2.1.6). */
@@ -23,9 +25,14 @@ record NodeCertificateNames(String clusterId) {
     private static final Integer IP_ADDRESS = 7;
 
     String uriOf(String nodeId) {
-        return "spiffe://" + clusterId + "/node/" + nodeId;
+        return "spiffe://" + clusterId + (ReplicaId.matches(nodeId) ? "/replica" : "/node/" + nodeId);
     }
 
+    boolean isIssuedTo(X509Certificate certificate, String nodeId) {
+        return uris(certificate).equals(List.of(uriOf(nodeId)));
+    }
+
+    /** Returns the voter that a certificate names. */
     Optional<String> findNode(X509Certificate certificate) {
         List<String> uris = uris(certificate);
         String prefix = uriOf("");

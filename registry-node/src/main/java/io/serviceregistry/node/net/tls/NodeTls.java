@@ -124,11 +124,15 @@ public final class NodeTls {
         if (session == null && mode().acceptsPlaintext()) {
             return Optional.empty();
         }
-        Optional<String> certified = Optional.ofNullable(session).flatMap(this::findNode);
-        return certified.equals(Optional.of(sender))
-                ? Optional.empty()
-                : Optional.of("the certificate belongs to " + certified.orElse("no node") + ", but the message is from "
-                        + MessageEscaper.quote(sender));
+        Optional<X509Certificate> certificate = Optional.ofNullable(session).flatMap(NodeTls::findCertificate);
+        if (certificate.filter(leaf -> names.isIssuedTo(leaf, sender)).isPresent()) {
+            return Optional.empty();
+        }
+        String owner = certificate
+                .map(leaf -> names.findNode(leaf).orElse("the replicas"))
+                .orElse("no node");
+        return Optional.of(
+                "the certificate belongs to " + owner + ", but the message is from " + MessageEscaper.quote(sender));
     }
 
     /** Reloads the certificate files if they have changed and are valid. Must be called by one thread at a time. */
@@ -145,9 +149,9 @@ public final class NodeTls {
         return new NodeTlsStatus(mode(), expiresAtMillis, plaintextBeyondLoopback);
     }
 
-    private Optional<String> findNode(SSLSession session) {
+    private static Optional<X509Certificate> findCertificate(SSLSession session) {
         try {
-            return names.findNode((X509Certificate) session.getPeerCertificates()[0]);
+            return Optional.of((X509Certificate) session.getPeerCertificates()[0]);
         } catch (SSLPeerUnverifiedException e) {
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.net.tls;
 
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -29,7 +30,9 @@ final class NodeTrustVerifier extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
         roots.checkClientTrusted(chain, type);
-        requireNode(chain[0], NodeTls.ANY_NODE);
+        if (!names.isIssuedTo(chain[0], ReplicaId.PREFIX)) {
+            requireNode(chain[0], NodeTls.ANY_NODE);
+        }
     }
 
     @Override

@@ -44,7 +44,7 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
     /** Validates the node's certificate, and throws if other nodes with the same trusted roots would reject it. */
     void check(NodeCertificateNames names, String nodeId) throws InvalidTlsFileException {
         X509Certificate[] chain = chain();
-        if (!names.findNode(chain[0]).equals(Optional.of(nodeId))) {
+        if (!names.isIssuedTo(chain[0], nodeId)) {
             throw cert.unusable("is issued for " + NodeCertificateNames.describe(chain[0])
                     + " (expected: exactly one URI, " + names.uriOf(nodeId) + ", in the first certificate)");
         }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft.transport;
 
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.identity.VoterId;
 import io.serviceregistry.node.net.tls.NodeTls;
 import java.util.Optional;
@@ -18,9 +19,11 @@ final class RaftSenderGuard extends RaftHeaderGuard {
 
     @Override
     Optional<Status> findRejection(RaftRpcRequestProto header, Attributes connection) {
-        return tls.findSenderMismatch(
-                        connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION),
-                        VoterId.nodeIdOf(header.getRequestorId().toStringUtf8()))
+        String sender = VoterId.nodeIdOf(header.getRequestorId().toStringUtf8());
+        if (ReplicaId.matches(sender)) {
+            return Optional.of(Status.PERMISSION_DENIED.withDescription("a replica takes no part in Raft"));
+        }
+        return tls.findSenderMismatch(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION), sender)
                 .map(Status.PERMISSION_DENIED::withDescription);
     }
 }

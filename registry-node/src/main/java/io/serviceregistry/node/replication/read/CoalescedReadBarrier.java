@@ -65,6 +65,9 @@ public final class CoalescedReadBarrier implements ReadBarrier {
     private final Object lock = new Object();
     private @Nullable Round nextRound;
     private boolean running;
+    private long minIntervalNanos;
+    private long nextStartNanos;
+    private boolean startScheduled;
     private volatile long confirmedAtNanos;
     private volatile long completedAtNanos;
     private volatile boolean confirmed;
@@ -93,6 +96,14 @@ public final class CoalescedReadBarrier implements ReadBarrier {
         this.loops = loops;
         this.deadlines = new DeadlineTracker(clock, timer);
         this.attemptTimeout = attemptTimeout;
+    }
+
+    /** Starts at most one round per interval from now on. */
+    public void limitRate(Duration minInterval) {
+        synchronized (lock) {
+            minIntervalNanos = minInterval.toNanos();
+            nextStartNanos = clock.monotonicNanos();
+        }
     }
 
     @Override
@@ -148,7 +159,7 @@ public final class CoalescedReadBarrier implements ReadBarrier {
     private void startNext() {
         Round round;
         synchronized (lock) {
-            if (running || nextRound == null) {
+            if (running || nextRound == null || (minIntervalNanos > 0 && postponeStart())) {
                 return;
             }
             round = nextRound;
@@ -157,6 +168,21 @@ public final class CoalescedReadBarrier implements ReadBarrier {
         }
         // The round is sealed: later reads join the next round.
         round.start();
+    }
+
+    /** Returns true if it is too early for the next round, which a timer then starts. The caller must hold the lock. */
+    private boolean postponeStart() {
+        long nowNanos = clock.monotonicNanos();
+        if (nowNanos - nextStartNanos >= 0) {
+            nextStartNanos = nowNanos + minIntervalNanos;
+            startScheduled = false;
+            return false;
+        }
+        if (!startScheduled) {
+            startScheduled = true;
+            var unused = timer.schedule(this::startNext, nextStartNanos - nowNanos, TimeUnit.NANOSECONDS);
+        }
+        return true;
     }
 
     /** A group of linearizable reads that share one read index. */

@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
  * the clock delays all deadlines alike, so it needs no command, and does not split a mass expiry.
  *
  * <p>A suspension lasts for one grace period after its cause. The total is limited for each cause, and that allowance is restored at a tenth
- * of the speed at which it is used. A cause that never ends therefore slows registry time by at most a tenth. Thread-safe.
+ * of the speed at which it is used. A cause that never ends therefore slows registry time by at most a tenth. Only an outage of all replicas
+ * has no limit. Thread-safe.
  */
 public final class ExpirySuspension {
 
@@ -34,6 +35,7 @@ public final class ExpirySuspension {
     private final Cause stall;
     private final Cause overload;
     private final Cause minorityOverload;
+    private final Cause outage = new Cause(Long.MAX_VALUE);
 
     /** A cause uses up its allowance only for the time that no earlier one covers. */
     private final List<Cause> causes;
@@ -46,12 +48,21 @@ public final class ExpirySuspension {
         this.stall = new Cause(MAX_GRACE_PERIODS * graceNanos);
         this.overload = new Cause(MAX_FOR_OVERLOAD.toNanos());
         this.minorityOverload = new Cause(MAX_GRACE_PERIODS * graceNanos);
-        this.causes = List.of(overload, stall, minorityOverload);
+        this.causes = List.of(outage, overload, stall, minorityOverload);
     }
 
     /** Records that members are behind with their client connections. */
     synchronized void onOverload(MemberOverload members) {
         (members.minority() ? minorityOverload : overload).start(members.describe());
+    }
+
+    synchronized void onShortage(ReplicaShortage shortage) {
+        Cause cause = switch (shortage.severity()) {
+            case BRIEF -> minorityOverload;
+            case LASTING -> overload;
+            case OUTAGE -> outage;
+        };
+        cause.start(shortage.describe());
     }
 
     /** Records that the leader commits again after a stall. */

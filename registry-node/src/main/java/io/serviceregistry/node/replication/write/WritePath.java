@@ -106,6 +106,13 @@ public final class WritePath implements CommandSubmitter {
         }
     }
 
+    /** Suspends lease expiry if this node is the leader, because too few replicas are ready. */
+    public void onShortage(ReplicaShortage shortage) {
+        if (consensus.isLeaderReady()) {
+            proposer.suspension().onShortage(shortage);
+        }
+    }
+
     public ExpirySuspension suspension() {
         return proposer.suspension();
     }

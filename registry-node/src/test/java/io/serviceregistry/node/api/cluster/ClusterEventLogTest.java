@@ -245,6 +245,7 @@ class ClusterEventLogTest {
                 "",
                 "",
                 List.of(),
-                DataSizeStatus.UNKNOWN);
+                DataSizeStatus.UNKNOWN,
+                ReplicaSetStatus.NONE);
     }
 }

@@ -16,7 +16,8 @@ class OverloadTrackerTest {
     private final ManualClock clock = new ManualClock();
     private final ManualConsensus consensus = new ManualConsensus("n1", "n1", "n2", "n3").becomeLeader(1);
     private final List<MemberOverload> suspensions = new ArrayList<>();
-    private final OverloadTracker tracker = new OverloadTracker(consensus, id -> true, suspensions::add, clock);
+    private final OverloadTracker tracker =
+            new OverloadTracker(consensus, id -> true, List::of, suspensions::add, clock);
 
     @ParameterizedTest
     @CsvSource({
@@ -36,7 +37,8 @@ class OverloadTrackerTest {
     void anOverloadIsOfAMinorityIfTheLeaderAndAMajorityKeepUp(
             String voters, String behind, String down, boolean minority) {
         ManualConsensus leader = new ManualConsensus("n1", voters.split(" ")).becomeLeader(1);
-        OverloadTracker members = new OverloadTracker(leader, id -> !down.contains(id), suspensions::add, clock);
+        OverloadTracker members =
+                new OverloadTracker(leader, id -> !down.contains(id), List::of, suspensions::add, clock);
         List<String> reporters = List.of(behind.split(" "));
 
         assertThat(reporters.stream().map(members::onReport).toList()).endsWith(minority);

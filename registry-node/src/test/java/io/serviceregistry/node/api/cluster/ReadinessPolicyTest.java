@@ -148,7 +148,8 @@ class ReadinessPolicyTest {
                 "",
                 "",
                 List.of(),
-                DataSizeStatus.UNKNOWN);
+                DataSizeStatus.UNKNOWN,
+                ReplicaSetStatus.NONE);
 
         assertThat(status.ready()).isEqualTo(ready);
         assertThat(status.acceptsTraffic()).isEqualTo(acceptsTraffic);

@@ -13,6 +13,7 @@ import io.serviceregistry.node.api.cluster.ClusterEventLog;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
 import io.serviceregistry.node.api.cluster.DataSizeStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.federation.FederationOperations;
 import io.serviceregistry.node.api.operation.AdminOperations;
@@ -436,7 +437,8 @@ public final class GrpcApiFixture implements AutoCloseable {
                 "",
                 "",
                 List.of(),
-                DataSizeStatus.UNKNOWN);
+                DataSizeStatus.UNKNOWN,
+                ReplicaSetStatus.NONE);
     }
 
     /** A fake read barrier that returns the current view, once the {@code barrier} future of the test has completed. */

@@ -8,6 +8,7 @@ import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
 import io.serviceregistry.node.api.cluster.DataSizeStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
@@ -138,7 +139,8 @@ public final class HttpServerFixture implements AutoCloseable {
                 "",
                 "",
                 List.of(),
-                DataSizeStatus.UNKNOWN);
+                DataSizeStatus.UNKNOWN,
+                ReplicaSetStatus.NONE);
     }
 
     public int port() {

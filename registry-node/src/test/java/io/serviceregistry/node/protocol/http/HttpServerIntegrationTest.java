@@ -11,6 +11,7 @@ import io.serviceregistry.node.api.cluster.Availability;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
 import io.serviceregistry.node.api.cluster.DataSizeStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.config.section.LimitsConfig;
@@ -257,6 +258,7 @@ class HttpServerIntegrationTest {
                 "",
                 "",
                 List.of(),
-                DataSizeStatus.UNKNOWN);
+                DataSizeStatus.UNKNOWN,
+                ReplicaSetStatus.NONE);
     }
 }

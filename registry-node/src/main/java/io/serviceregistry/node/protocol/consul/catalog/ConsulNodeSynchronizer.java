@@ -97,7 +97,8 @@ public final class ConsulNodeSynchronizer {
         pending = !catalog.unsynced().isEmpty()
                 || endedMaintenance(catalog).findAny().isPresent();
         if (pending
-                && (consensus.isLeaderReady() || nowNanos - lastSyncedNanos >= FOLLOWER_DELAY_NANOS)
+                && (consensus.isLeaderReady()
+                        || nowNanos - lastSyncedNanos >= FOLLOWER_DELAY_NANOS + consensus.standbyNanos())
                 && nowNanos - retryAtNanos >= 0
                 && running.compareAndSet(false, true)) {
             var unused = syncAll().whenComplete((done, failure) -> {

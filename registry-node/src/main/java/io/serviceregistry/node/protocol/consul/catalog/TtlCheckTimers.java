@@ -101,7 +101,9 @@ final class TtlCheckTimers {
                 .flatMap(instance -> instance.since().entrySet().stream())
                 .filter(timer ->
                         !isOverdue(timer.getKey().ttlMillis(), timer.getValue().nanos(), lastTickNanos))
-                .mapToLong(timer -> Math.max(timer.getValue().nanos() - nowNanos, leaderSinceNanos - nowNanos)
+                .mapToLong(timer -> Math.max(
+                                timer.getValue().nanos() + consensus.standbyNanos() - nowNanos,
+                                leaderSinceNanos - nowNanos)
                         + TimeUnit.MILLISECONDS.toNanos(timer.getKey().ttlMillis() + 1))
                 .reduce(maxNanos, Math::min);
     }
@@ -143,7 +145,7 @@ final class TtlCheckTimers {
     }
 
     private boolean isOverdue(long ttlMillis, long sinceNanos, long nowNanos) {
-        return TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos) > ttlMillis
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos - consensus.standbyNanos()) > ttlMillis
                 && TimeUnit.NANOSECONDS.toMillis(nowNanos - leaderSinceNanos) > Math.min(ttlMillis, MAX_GRACE_MILLIS);
     }
 

@@ -129,7 +129,7 @@ final class ConsulSessionInvalidator {
             LOG.info("Invalidating session {} of Consul node {}: {}", id, MessageEscaper.quote(session.node()), reason);
             enqueue(id);
         } else {
-            schedule(() -> enqueueIfOpen(id), RETRY_NANOS);
+            schedule(() -> enqueueIfOpen(id), RETRY_NANOS + consensus.standbyNanos());
         }
     }
 

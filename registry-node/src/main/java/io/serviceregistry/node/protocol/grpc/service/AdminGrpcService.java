@@ -354,7 +354,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         var member = report.member();
         Member.Builder mapped = Member.newBuilder()
                 .setNodeId(member.id())
-                .setGrpcAddress(member.grpc().toString())
+                .setGrpcAddress(cluster.advertisesMembers() ? member.grpc().toString() : "")
                 .setPeerAddress(member.peer().toString())
                 .setRaftAddress(member.raft().toString())
                 .setHttpAddress(member.http().map(HostPort::toString).orElse(""))

@@ -1,22 +1,21 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.serviceregistry.node.api.error.BackupRejectedException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.net.listener.BlockingResponseStream;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.BackupResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +33,13 @@ final class BackupStream {
 
     private final ServerCallStreamObserver<BackupResponse> caller;
     private final Duration readTimeout;
+    private final BlockingResponseStream<BackupResponse> responses;
     private @Nullable ResponseHeader header;
-
-    private boolean woken; // guarded by this
 
     private BackupStream(ServerCallStreamObserver<BackupResponse> caller, Duration readTimeout) {
         this.caller = caller;
         this.readTimeout = readTimeout;
+        this.responses = new BlockingResponseStream<>(caller, readTimeout);
     }
 
     /** Creates a backup stream for the call. Must be called from the gRPC service method, before it returns. */
@@ -49,15 +48,7 @@ final class BackupStream {
     }
 
     static BackupStream create(ServerCallStreamObserver<BackupResponse> caller, Duration readTimeout) {
-        BackupStream stream = new BackupStream(caller, readTimeout);
-        caller.setOnReadyHandler(stream::wake);
-        caller.setOnCancelHandler(stream::wake);
-        return stream;
-    }
-
-    private synchronized void wake() {
-        woken = true;
-        notifyAll();
+        return new BackupStream(caller, readTimeout);
     }
 
     /** Writes the whole backup and closes the call. Blocks for as long as the client takes to read it. */
@@ -65,11 +56,16 @@ final class BackupStream {
         header = from;
         try {
             // Not closed on failure, so that a partial backup cannot be mistaken for a complete one.
-            OutputStream parts = new BufferedOutputStream(new ChunkOutputStream(), CHUNK_BYTES);
+            OutputStream parts = responses.chunks(CHUNK_BYTES, this::response);
             BackupFile.write(view, origin, parts);
             parts.flush();
             caller.onCompleted();
-        } catch (CallCancelledException e) {
+        } catch (BlockingResponseStream.NotReadingException e) {
+            fail(new BackupRejectedException(
+                    "the backup was cancelled: the client read nothing for " + readTimeout.toSeconds() + " s"));
+        } catch (InterruptedIOException e) {
+            fail(new NotServingException(NotServingException.Reason.STOPPING, "the node is stopping"));
+        } catch (BlockingResponseStream.CancelledException e) {
             return; // the client cancelled, so no error is sent
         } catch (IOException | RuntimeException e) {
             fail(e);
@@ -81,56 +77,12 @@ final class BackupStream {
         caller.onError(UnaryResponder.error(failure, CallKind.READ));
     }
 
-    private synchronized void awaitReady() throws IOException {
-        long left = readTimeout.toMillis();
-        while (!caller.isReady()) {
-            if (caller.isCancelled()) {
-                throw new CallCancelledException();
-            }
-            if (left <= 0) {
-                throw new BackupRejectedException(
-                        "the backup was cancelled: the client read nothing for " + readTimeout.toSeconds() + " s");
-            }
-            long step = Math.min(left, 1_000);
-            woken = false;
-            try {
-                wait(step);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new NotServingException(NotServingException.Reason.STOPPING, "the node is stopping");
-            }
-            left -= woken ? 0 : step; // gRPC may deliver a notification late, when the call is no longer ready
+    private BackupResponse response(ByteString content) {
+        BackupResponse.Builder response = BackupResponse.newBuilder().setContent(content);
+        if (header != null) {
+            response.setHeader(header);
+            header = null;
         }
-    }
-
-    /** Thrown if the client has cancelled the backup call. */
-    private static final class CallCancelledException extends IOException {
-        private static final long serialVersionUID = 1L;
-    }
-
-    /** Sends each chunk of the backup as one response message. */
-    private final class ChunkOutputStream extends OutputStream {
-        @Override
-        public void write(int one) throws IOException {
-            write(new byte[] {(byte) one}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            for (int from = offset; from < offset + length; from += CHUNK_BYTES) {
-                send(Arrays.copyOfRange(bytes, from, Math.min(from + CHUNK_BYTES, offset + length)));
-            }
-        }
-
-        private void send(byte[] part) throws IOException {
-            awaitReady();
-            ByteString content = UnsafeByteOperations.unsafeWrap(part); // safe: the array is already a copy
-            BackupResponse.Builder response = BackupResponse.newBuilder().setContent(content);
-            if (header != null) {
-                response.setHeader(header);
-                header = null;
-            }
-            caller.onNext(response.build());
-        }
+        return response.build();
     }
 }

@@ -1,0 +1,61 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.api.cluster.ReplicaReport;
+import io.serviceregistry.node.metrics.MetricDefinition;
+import io.serviceregistry.node.metrics.NodeMetrics;
+import io.serviceregistry.node.replica.source.ReplicaDirectory;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToDoubleFunction;
+
+/** Keeps one series of each replica metric for every replica that a voter knows. Thread-safe. */
+final class ReplicaMetrics {
+    /** Not {@code replica}, by which Thanos and others tell Prometheus servers apart. */
+    private static final String LABEL = "replica_id";
+
+    private static final Map<MetricDefinition, ToDoubleFunction<ReplicaReport>> GAUGES = Map.of(
+            MetricDefinition.REPLICA_READY,
+            replica -> replica.ready() ? 1 : 0,
+            MetricDefinition.REPLICA_LAG,
+            ReplicaReport::lagEntries,
+            MetricDefinition.REPLICA_AGE,
+            replica -> replica.ageMillis().isPresent() ? replica.ageMillis().getAsLong() / 1e3 : Double.NaN,
+            MetricDefinition.REPLICA_CONNECTIONS,
+            ReplicaReport::connections);
+
+    private final NodeMetrics metrics;
+    private final ReplicaDirectory directory;
+    private final Map<String, ReplicaReport> latest = new ConcurrentHashMap<>();
+
+    ReplicaMetrics(NodeMetrics metrics, ReplicaDirectory directory) {
+        this.metrics = metrics;
+        this.directory = directory;
+    }
+
+    void bind() {
+        metrics.gauge(
+                MetricDefinition.REPLICAS_READY,
+                () -> directory.status().readyIds().size());
+        metrics.gauge(
+                MetricDefinition.REPLICAS_MIN_READY, () -> directory.status().minReady());
+        metrics.beforeEachScrape(this::refresh);
+    }
+
+    private synchronized void refresh() {
+        Set<String> gone = new HashSet<>(latest.keySet());
+        for (ReplicaReport replica : directory.status().reports()) {
+            String id = replica.nodeId();
+            latest.put(id, replica);
+            if (!gone.remove(id)) {
+                GAUGES.forEach((metric, value) ->
+                        metrics.gauge(metric, () -> value.applyAsDouble(latest.getOrDefault(id, replica)), LABEL, id));
+            }
+        }
+        for (String id : gone) {
+            latest.remove(id);
+            GAUGES.keySet().forEach(metric -> metrics.remove(metric, LABEL, id));
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package io.serviceregistry.node.replica;
+
+import io.grpc.Status;
+import io.serviceregistry.node.config.cluster.ClusterConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.fault.Causes;
+import io.serviceregistry.node.fault.FaultHandler;
+import io.serviceregistry.node.fault.FaultKind;
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.proto.peer.v1.ReplicaReportResponse;
+import io.serviceregistry.proto.v1.NodeRole;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** What a replica knows about each voter from the responses to its reports, and the decisions that follow. Thread-safe and non-blocking. */
+public final class VoterTracker {
+    /** How long other voters are preferred to one whose feed has failed. */
+    static final Duration AVOIDANCE = Duration.ofSeconds(10);
+
+    /** How long no voter of this cluster must have been ready before another cluster counts as its replacement. */
+    static final Duration REPLACEMENT_DELAY = Duration.ofSeconds(3);
+
+    private static final class Voter {
+        /** The last response, or null if the last report failed or reached another cluster. */
+        private @Nullable ReplicaReportResponse response;
+
+        private String problem = "has not responded yet";
+        private boolean current;
+        private boolean outsideQuorum;
+        private boolean timedOut;
+        private OptionalLong feedFailedNanos = OptionalLong.empty();
+    }
+
+    private final FollowedCluster cluster;
+    private final FaultHandler faults;
+    private final Clock clock;
+    private final Map<String, Voter> voters = new HashMap<>();
+    private long highestIndex;
+    private long quorumSeenNanos;
+    private long noQuorumSeenNanos;
+
+    public VoterTracker(FollowedCluster cluster, FaultHandler faults, Clock clock) {
+        this.cluster = cluster;
+        this.faults = faults;
+        this.clock = clock;
+        this.quorumSeenNanos = clock.monotonicNanos();
+        this.noQuorumSeenNanos = quorumSeenNanos;
+    }
+
+    /** @param expectedIndex an index that the voter has applied unless it lags */
+    synchronized void onResponse(String id, ReplicaReportResponse response, long expectedIndex) {
+        checkQuorum();
+        Voter voter = voter(id);
+        voter.timedOut = false;
+        voter.outsideQuorum = !response.getHasLeader();
+        voter.response = cluster.accepts(response) ? response : null;
+        voter.current = response.getReady() && response.getLogIndex() >= expectedIndex;
+        voter.problem = response.getReady() ? "" : "is not ready";
+        if (voter.response != null) {
+            highestIndex = Math.max(highestIndex, response.getLogIndex());
+            quorumSeenNanos = response.getReady() ? clock.monotonicNanos() : quorumSeenNanos;
+        } else if (response.getReady()) {
+            onOtherCluster(id, response.getClusterId());
+        }
+    }
+
+    /**
+     * Records a failed report. A voter that refuses connections is down, unless a timeout came first, as with a new firewall rule. It then
+     * counts as down until it responds, because a starting voter is slow.
+     */
+    synchronized void onFailure(String id, Throwable failure) {
+        Status status = Status.fromThrowable(failure);
+        Voter voter = voter(id);
+        voter.response = null;
+        voter.timedOut |= status.getCode() == Status.Code.DEADLINE_EXCEEDED;
+        voter.outsideQuorum |= !voter.timedOut && Causes.isConnectionRefused(failure);
+        voter.problem = describe(status, failure);
+        if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && !cluster.isIdentified()) {
+            faults.onFault(FaultKind.REPLICA_REJECTED, id + " rejects this replica: " + status.getDescription(), null);
+        }
+        checkQuorum();
+    }
+
+    synchronized void onFeedFailure(String id) {
+        voter(id).feedFailedNanos = OptionalLong.of(clock.monotonicNanos());
+    }
+
+    synchronized long highestIndex() {
+        return highestIndex;
+    }
+
+    /** Returns true if the voter has responded to the last report. */
+    public synchronized boolean isInContact(String id) {
+        return voter(id).response != null;
+    }
+
+    /** Returns true if the voter responds, and has not denied that it leads the term. */
+    synchronized boolean mayLead(String id, long term) {
+        ReplicaReportResponse response = voter(id).response;
+        return response != null
+                && (response.getTerm() < term
+                        || (response.getTerm() == term && response.getRole() != NodeRole.NODE_ROLE_FOLLOWER));
+    }
+
+    /** Returns the best voters to follow: the followers that are up to date, or else the leader, or else all that respond. */
+    synchronized List<String> sources() {
+        TreeMap<Integer, List<String>> byRank = cluster.contactIds().stream()
+                .filter(this::isInContact)
+                .collect(Collectors.groupingBy(id -> rank(voter(id)), TreeMap::new, Collectors.toList()));
+        return byRank.isEmpty() ? List.of() : byRank.firstEntry().getValue();
+    }
+
+    /** Returns true if a better voter than this one can be followed. */
+    synchronized boolean prefersOtherThan(String id) {
+        List<String> best = sources();
+        return !best.isEmpty() && !best.contains(id);
+    }
+
+    synchronized List<String> replicaIds() {
+        return voters.values().stream()
+                .flatMap(voter -> Stream.ofNullable(voter.response))
+                .flatMap(response -> response.getReplicaIdsList().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns false if most voters are down or know no leader. A voter that is silent may be part of a quorum. */
+    public synchronized boolean mayHaveQuorum() {
+        List<ClusterMember> members = cluster.members();
+        return 2
+                        * members.stream()
+                                .filter(member -> !voter(member.id()).outsideQuorum)
+                                .count()
+                > members.size();
+    }
+
+    /** Returns the last monotonic time at which the voters were known to have no quorum, or the time of this replica's start. */
+    public synchronized long noQuorumSeenNanos() {
+        return noQuorumSeenNanos;
+    }
+
+    /** Describes each voter that this replica cannot use. */
+    public synchronized List<String> problems() {
+        return cluster.members().stream()
+                .map(ClusterMember::id)
+                .filter(id -> !voter(id).problem.isEmpty())
+                .map(id -> id + ' ' + voter(id).problem)
+                .toList();
+    }
+
+    private void onOtherCluster(String id, String clusterId) {
+        voter(id).problem = clusterId.equals(cluster.id())
+                ? "belongs to a new cluster with the same id"
+                : "has the cluster.id " + clusterId + " (expected: " + cluster.id() + ')';
+        boolean restartHelps =
+                cluster.isIdentified() || ClusterConfig.isSameOrRecovered(cluster.configuredId(), clusterId);
+        if (restartHelps && clock.monotonicNanos() - quorumSeenNanos >= REPLACEMENT_DELAY.toNanos()) {
+            faults.onFault(
+                    FaultKind.REPLICA_REJECTED, "the cluster was replaced: " + id + ' ' + voter(id).problem, null);
+        }
+    }
+
+    private void checkQuorum() {
+        voters.keySet().retainAll(cluster.contactIds());
+        if (!mayHaveQuorum()) {
+            noQuorumSeenNanos = clock.monotonicNanos();
+        }
+    }
+
+    private int rank(Voter voter) {
+        ReplicaReportResponse response = Objects.requireNonNull(voter.response);
+        if (!voter.current) {
+            return response.getHasLeader() ? 3 : 4;
+        }
+        if (voter.feedFailedNanos.stream().anyMatch(nanos -> clock.monotonicNanos() - nanos < AVOIDANCE.toNanos())) {
+            return 2;
+        }
+        return response.getRole() == NodeRole.NODE_ROLE_LEADER ? 1 : 0;
+    }
+
+    private Voter voter(String id) {
+        return voters.computeIfAbsent(id, unknown -> new Voter());
+    }
+
+    private static String describe(Status status, Throwable failure) {
+        if (Causes.of(failure).anyMatch(SSLException.class::isInstance)) {
+            return "fails the TLS handshake (check the certificates, and that it runs 1.2.0 or later)";
+        }
+        return switch (status.getCode()) {
+            case UNIMPLEMENTED -> "runs a release before 1.2.0, or is waiting to join its cluster";
+            case DEADLINE_EXCEEDED -> "does not respond";
+            default -> "cannot be reached (" + Causes.root(failure).getMessage() + ')';
+        };
+    }
+}

@@ -1,0 +1,148 @@
+package io.serviceregistry.node.replica.source;
+
+import io.serviceregistry.node.api.cluster.ReplicaReport;
+import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
+import io.serviceregistry.node.config.cluster.ReplicasConfig;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.mapper.ReplicaStatusMapper;
+import io.serviceregistry.node.replication.write.ReplicaShortage;
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.proto.v1.ReplicaStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replicas that report to this voter. Every replica reports to every voter, so a new leader knows them at once. Nothing is stored.
+ * Thread-safe and non-blocking.
+ */
+public final class ReplicaDirectory {
+    public static final Duration TICK = Duration.ofMillis(100);
+
+    /** Three report intervals. Registry time runs for this long after all replicas are lost. */
+    static final Duration MAX_SILENCE = Duration.ofMillis(1_500);
+
+    /** How long a silent replica stays listed, and how long clients are assumed to wait for the last one. */
+    static final Duration RETENTION = Duration.ofMinutes(5);
+
+    /** The time after which a shortage is more than a pause. */
+    static final Duration BRIEF_SHORTAGE = Duration.ofSeconds(5);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
+
+    private record Known(ReplicaStatus status, List<HostPort> addresses, long atNanos) {}
+
+    private final int minReady;
+    private final Consumer<ReplicaShortage> onShortage;
+    private final Clock clock;
+    private final SortedMap<String, Known> replicas = new TreeMap<>();
+    private final CompletableFuture<Void> inUse = new CompletableFuture<>();
+    private volatile ReplicaSetStatus status;
+    private volatile List<HostPort> addresses = List.of();
+    private long neededUntilNanos;
+    private long sufficientAtNanos;
+
+    /** @param onShortage called at each tick at which too few replicas are ready */
+    public ReplicaDirectory(int minReady, Consumer<ReplicaShortage> onShortage, Clock clock) {
+        this.minReady = minReady;
+        this.onShortage = onShortage;
+        this.clock = clock;
+        this.status = new ReplicaSetStatus(List.of(), minReady);
+        this.neededUntilNanos = clock.monotonicNanos();
+        this.sufficientAtNanos = neededUntilNanos;
+        if (minReady > 0) {
+            inUse.complete(null);
+        }
+    }
+
+    /** Runs an action once, as soon as {@link #tick} must be called every {@link #TICK}. */
+    public void whenInUse(Runnable action) {
+        var unused = inUse.thenRun(action);
+    }
+
+    /** Returns the replicas as of the last tick. */
+    public ReplicaSetStatus status() {
+        return status;
+    }
+
+    /** Returns the addresses at which the running replicas may serve clients. */
+    public List<HostPort> addresses() {
+        return addresses;
+    }
+
+    /** Records a report. Returns false if there are too many replicas to add this one. */
+    synchronized boolean onReport(ReplicaStatus report, List<HostPort> listening) {
+        if (!replicas.containsKey(report.getNodeId())) {
+            if (replicas.size() >= ReplicasConfig.MAX_REPLICAS
+                    && !replicas.values().removeIf(this::isSilent)) {
+                return false;
+            }
+            LOG.info("{} at {} has connected", report.getNodeId(), report.getGrpcAddress());
+        }
+        long nowNanos = clock.monotonicNanos();
+        replicas.put(report.getNodeId(), new Known(report, listening, nowNanos));
+        if (report.hasAgeMillis()) { // A replica that has never caught up has no clients.
+            neededUntilNanos = nowNanos + RETENTION.toNanos();
+        }
+        inUse.complete(null);
+        return true;
+    }
+
+    /** Forgets a replica that has announced its shutdown. */
+    public synchronized void onStopping(String nodeId) {
+        replicas.remove(nodeId);
+    }
+
+    synchronized boolean isReporting(String nodeId) {
+        Known replica = replicas.get(nodeId);
+        return replica != null && !isSilent(replica);
+    }
+
+    /** Updates the status, and reports a shortage. */
+    public synchronized void tick() {
+        long nowNanos = clock.monotonicNanos();
+        replicas.values().removeIf(replica -> nowNanos - replica.atNanos() > RETENTION.toNanos());
+        status = new ReplicaSetStatus(
+                replicas.values().stream().map(this::describe).toList(), minReady);
+        addresses = replicas.values().stream()
+                .filter(replica -> !isSilent(replica))
+                .flatMap(replica -> replica.addresses().stream())
+                .toList();
+        int ready = status.readyIds().size();
+        int needed = Math.max(minReady, nowNanos - neededUntilNanos < 0 ? 1 : 0);
+        if (ready >= needed) {
+            sufficientAtNanos = nowNanos;
+        } else {
+            onShortage.accept(new ReplicaShortage(ready, needed, severity(ready, nowNanos - sufficientAtNanos)));
+        }
+    }
+
+    private ReplicaShortage.Severity severity(int ready, long lastedNanos) {
+        if (lastedNanos < BRIEF_SHORTAGE.toNanos()) {
+            return ReplicaShortage.Severity.BRIEF;
+        }
+        return ready == 0 && minReady > 0 ? ReplicaShortage.Severity.OUTAGE : ReplicaShortage.Severity.LASTING;
+    }
+
+    private ReplicaReport describe(Known replica) {
+        if (!isSilent(replica)) {
+            return ReplicaStatusMapper.fromSchema(replica.status());
+        }
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(clock.monotonicNanos() - replica.atNanos());
+        return ReplicaStatusMapper.fromSchema(replica.status().toBuilder()
+                .setNotReadyReason("no report for " + seconds + " s")
+                .clearSourceId()
+                .clearAgeMillis()
+                .build());
+    }
+
+    private boolean isSilent(Known replica) {
+        return clock.monotonicNanos() - replica.atNanos() > MAX_SILENCE.toNanos();
+    }
+}
