@@ -68,4 +68,19 @@ public final class NodeDetails<T> {
     public long supportedDataSizeBytes() {
         return status.getSupportedDataSizeBytes();
     }
+
+    /** Returns true if the node is a read replica. Its role is then {@link NodeRole#FOLLOWER}, although it is not a member. */
+    public boolean isReplica() {
+        return status.getReplica();
+    }
+
+    /** Returns the read replicas that have reported to this voter in the last five minutes and have not shut down, sorted by id. */
+    public List<ReadReplica> replicas() {
+        return status.getReplicasList().stream().map(ReadReplica::new).toList();
+    }
+
+    /** Returns the voter's setting {@code replicas.min-ready}. */
+    public int minReadyReplicas() {
+        return status.getMinReadyReplicas();
+    }
 }
