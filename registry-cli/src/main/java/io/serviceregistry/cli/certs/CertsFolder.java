@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * <pre>
  * ca.pem, ca.key                      the CA; distribute ca.pem to clients
  * n1/node.pem, n1/node.key, n1/ca.pem all files that node n1 needs, to be copied or mounted
+ * replica/node.pem, node.key, ca.pem  the same for all read replicas
  * pay/client.pem, client.key, ca.pem  the same for the client pay
  * </pre>
  *

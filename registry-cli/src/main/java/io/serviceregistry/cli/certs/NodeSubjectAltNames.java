@@ -17,16 +17,18 @@ import java.util.stream.Stream;
  * The identity and host names in a node certificate.
  *
  * @param clusterId the node's {@code cluster.id}
- * @param nodeId the node's {@code node.id}
+ * @param nodeId the node's {@code node.id}; it also names the certificate's folder
  * @param hosts the DNS names and IP addresses that clients use to reach the node; at least one
+ * @param forReplicas whether this is the certificate that all read replicas share, whose identity has no node id
  */
-public record NodeSubjectAltNames(String clusterId, String nodeId, List<String> hosts) {
+public record NodeSubjectAltNames(String clusterId, String nodeId, List<String> hosts, boolean forReplicas) {
+    private static final String REPLICA = "replica";
     private static final int DNS_NAME = 2; // GeneralName tags in RFC 5280
     static final int URI = 6;
     private static final int IP_ADDRESS = 7;
 
     private static final Pattern ID = Pattern.compile("(?!\\.+$)[\\w.-]{1,64}");
-    private static final Pattern IDENTITY = Pattern.compile("spiffe://([^/]+)/node/([^/]+)");
+    private static final Pattern IDENTITY = Pattern.compile("spiffe://([^/]+)/(?:node/([^/]+)|replica)");
     private static final Pattern NAME =
             Pattern.compile("(?=.{1,253}$)(?![\\d.]+$)(\\*\\.)?[\\w-]{1,63}(\\.[\\w-]{1,63})*");
     private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
@@ -42,6 +44,16 @@ public record NodeSubjectAltNames(String clusterId, String nodeId, List<String> 
         }
     }
 
+    /** Describes the certificate of a voter. */
+    public NodeSubjectAltNames(String clusterId, String nodeId, List<String> hosts) {
+        this(clusterId, nodeId, hosts, false);
+    }
+
+    /** Describes the certificate that all read replicas of a cluster share. */
+    public static NodeSubjectAltNames ofReplicas(String clusterId, List<String> hosts) {
+        return new NodeSubjectAltNames(clusterId, REPLICA, hosts, true);
+    }
+
     /** Reads the node's identity and hosts from the subject alternative names of a certificate. */
     static NodeSubjectAltNames of(X509Certificate certificate) throws CertificateException {
         Matcher identity = IDENTITY.matcher(String.join(" ", names(certificate, Set.of(URI))));
@@ -50,8 +62,10 @@ public record NodeSubjectAltNames(String clusterId, String nodeId, List<String> 
                     + certificate.getSubjectX500Principal());
         }
         try {
-            return new NodeSubjectAltNames(
-                    identity.group(1), identity.group(2), names(certificate, Set.of(DNS_NAME, IP_ADDRESS)));
+            List<String> hosts = names(certificate, Set.of(DNS_NAME, IP_ADDRESS));
+            return identity.group(2) == null
+                    ? ofReplicas(identity.group(1), hosts)
+                    : new NodeSubjectAltNames(identity.group(1), identity.group(2), hosts);
         } catch (IllegalArgumentException e) {
             throw new CertificateException(
                     "the certificate of " + certificate.getSubjectX500Principal() + ": " + e.getMessage(), e);
@@ -59,13 +73,14 @@ public record NodeSubjectAltNames(String clusterId, String nodeId, List<String> 
     }
 
     public NodeSubjectAltNames inCluster(String otherId) {
-        return new NodeSubjectAltNames(otherId, nodeId, hosts);
+        return new NodeSubjectAltNames(otherId, nodeId, hosts, forReplicas);
     }
 
     /** Returns the names as the DER value of the subject alternative name extension. */
     byte[] encoded() {
         List<byte[]> names = new ArrayList<>();
-        names.add(DerEncoder.implicit(URI, DerEncoder.ascii("spiffe://" + clusterId + "/node/" + nodeId)));
+        names.add(DerEncoder.implicit(
+                URI, DerEncoder.ascii("spiffe://" + clusterId + (forReplicas ? "/replica" : "/node/" + nodeId))));
         for (String host : hosts) {
             names.add(
                     NAME.matcher(host).matches()

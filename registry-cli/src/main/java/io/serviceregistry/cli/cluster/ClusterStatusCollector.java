@@ -100,7 +100,10 @@ public final class ClusterStatusCollector {
                             member, status, position, denials.containsKey(member.id()), stalled.contains(member.id()));
                 })
                 .toList();
-        return new ClusterStatusReport(members, common.isEmpty() ? DigestComparison.NOT_COMPARED : agreement(common));
+        return new ClusterStatusReport(
+                members,
+                common.isEmpty() ? DigestComparison.NOT_COMPARED : agreement(common),
+                ReplicaSetReport.select(statuses.values()));
     }
 
     private Map<String, Response> queryAll(
@@ -108,7 +111,7 @@ public final class ClusterStatusCollector {
         Map<String, CompletableFuture<Optional<Response>>> queried = new LinkedHashMap<>();
         for (MemberDescriptor member : descriptors) {
             if (member.mayRespond()) {
-                queried.put(member.id(), CompletableFuture.supplyAsync(() -> source.fetch(member.grpc()), executor));
+                queried.put(member.id(), CompletableFuture.supplyAsync(() -> source.fetch(member), executor));
             }
         }
         Map<String, Response> statuses = new LinkedHashMap<>();

@@ -10,10 +10,22 @@ import java.util.Optional;
  *
  * @param members the members, sorted by id
  * @param comparison whether the responding members have the same state
+ * @param replicas the read replicas, which do not count toward the health of the cluster
  */
-public record ClusterStatusReport(List<MemberStatusReport> members, DigestComparison comparison) {
+public record ClusterStatusReport(
+        List<MemberStatusReport> members, DigestComparison comparison, ReplicaSetReport replicas) {
     public ClusterStatusReport {
         members = List.copyOf(members);
+    }
+
+    /** Creates the report of a cluster without read replicas. */
+    public ClusterStatusReport(List<MemberStatusReport> members, DigestComparison comparison) {
+        this(members, comparison, ReplicaSetReport.NONE);
+    }
+
+    /** Returns a copy that also has the process states of a local cluster's replicas. */
+    public ClusterStatusReport withLocalReplicas(List<MemberDescriptor> local) {
+        return new ClusterStatusReport(members, comparison, replicas.withProcesses(local));
     }
 
     /** The result of comparing the state digests of the responding nodes. */

@@ -5,9 +5,9 @@ import io.serviceregistry.cli.local.SupervisorState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The id, addresses and process state of one cluster member.
+ * The id, addresses and process state of one cluster member or read replica.
  *
- * @param grpc the gRPC address for clients
+ * @param grpc the gRPC address for clients, or empty if a read replica has listed the member
  * @param http the HTTP address for clients, or null if the member has none
  * @param peer the address for other nodes
  * @param process the state of the member's process, or null if it is unknown, as in a remote cluster

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.cluster;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.Member;
+import io.serviceregistry.client.NodeDetails;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import java.util.ArrayList;
@@ -15,16 +16,17 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The responses of all cluster members to one request.
+ * The responses of all cluster members and read replicas to one request.
  *
  * @param byNode the response of each member that responded, sorted by node id
  * @param failedNodes the error for each member that did not respond, sorted by node id
  */
 public record MemberResponses<T>(Map<String, T> byNode, Map<String, String> failedNodes) {
     /**
-     * Queries all members. Tries {@code addresses} first, because advertised addresses may be unreachable, as from outside a container
+     * Queries all nodes. Tries {@code addresses} first, because advertised addresses may be unreachable, as from outside a container
      * network.
      *
      * @param request sends the request to the node with the given address
@@ -35,31 +37,45 @@ public record MemberResponses<T>(Map<String, T> byNode, Map<String, String> fail
             List<String> addresses,
             Function<String, CompletableFuture<T>> request,
             Function<T, AnswerHeader> header) {
-        List<Member> members = client.listMembers().members();
+        Map<String, String> nodes = advertisedAddresses(client);
         Map<String, T> byNode = new TreeMap<>();
         Map<String, RegistryException> failures = new LinkedHashMap<>();
         queryAll(addresses, request, failures)
                 .forEach(response -> byNode.put(header.apply(response).nodeId(), response));
-        List<String> advertised = members.stream()
-                .filter(member -> !byNode.containsKey(member.nodeId()))
-                .map(Member::grpcAddress)
-                .filter(address -> !addresses.contains(address))
+        List<String> advertised = nodes.entrySet().stream()
+                .filter(node -> !byNode.containsKey(node.getKey()))
+                .map(Map.Entry::getValue)
+                .filter(address -> !address.isEmpty() && !addresses.contains(address))
                 .toList();
         queryAll(advertised, request, failures)
                 .forEach(response -> byNode.put(header.apply(response).nodeId(), response));
         Map<String, String> failedNodes = new TreeMap<>();
-        for (Member member : members) {
-            if (!byNode.containsKey(member.nodeId())) {
-                RegistryException failure = failures.get(member.grpcAddress());
-                failedNodes.put(
-                        member.nodeId(),
-                        failure == null ? "another node has its address" : String.valueOf(failure.getMessage()));
+        nodes.forEach((id, address) -> {
+            if (!byNode.containsKey(id)) {
+                failedNodes.put(id, describeFailure(address, failures.get(address)));
             }
-        }
+        });
         if (byNode.isEmpty()) {
             throw Collections.max(failures.values(), Comparator.comparing(AccessRefusedException.class::isInstance));
         }
         return new MemberResponses<>(byNode, failedNodes);
+    }
+
+    /** Returns the gRPC addresses by node id. Those of the members are empty if a replica responds. */
+    private static Map<String, String> advertisedAddresses(RegistryClient client) {
+        Map<String, String> addresses = new TreeMap<>();
+        for (NodeDetails<Member> member : client.listMemberDetails()) {
+            addresses.put(member.value().nodeId(), member.value().grpcAddress());
+            member.replicas().forEach(replica -> addresses.put(replica.nodeId(), replica.grpcAddress()));
+        }
+        return addresses;
+    }
+
+    private static String describeFailure(String address, @Nullable RegistryException failure) {
+        if (address.isEmpty()) {
+            return "a read replica does not reveal its address: pass the voters as --address";
+        }
+        return failure == null ? "another node has its address" : String.valueOf(failure.getMessage());
     }
 
     /** Calls the nodes concurrently, so that the timeouts of unresponsive nodes do not add up. */

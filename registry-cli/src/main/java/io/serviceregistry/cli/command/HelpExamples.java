@@ -77,6 +77,7 @@ final class HelpExamples {
         backup restore registry.backup --config node.yaml
         certs init certs --cluster prod n1=host1 n2=host2 n3=host3
         certs add certs n4=host4,10.0.0.4
+        certs replica certs registry.example.com
         certs client certs payments
         certs renew certs
         certs rotate-ca certs prepare

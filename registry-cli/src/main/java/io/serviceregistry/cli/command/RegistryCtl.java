@@ -210,6 +210,7 @@ public final class RegistryCtl extends CommandGroup {
                         new CertsCommand(),
                         new CertsCommand.Init(),
                         new CertsCommand.Add(),
+                        new CertsCommand.ForReplicas(),
                         new CertsCommand.Client(),
                         new CertsCommand.RenewAll(),
                         new CertsCommand.RotateCa()),

@@ -18,8 +18,9 @@ final class LocalCertificates {
         if (!plan.tls()) {
             return;
         }
-        List<NodeSubjectAltNames> all = plan.nodes().stream()
-                .map(node -> new NodeSubjectAltNames(plan.clusterId(), node.id(), HOSTS))
+        List<NodeSubjectAltNames> all = plan.allNodes().stream()
+                .map(node -> namesOf(plan, node))
+                .distinct()
                 .toList();
         if (!certs.hasCa()) {
             certs.init(all, now);
@@ -33,5 +34,11 @@ final class LocalCertificates {
         if (plan.secure()) {
             new LocalOperatorToken(certs).ensure();
         }
+    }
+
+    static NodeSubjectAltNames namesOf(LocalClusterSpec plan, LocalNode node) {
+        return node.isReplica()
+                ? NodeSubjectAltNames.ofReplicas(plan.clusterId(), HOSTS)
+                : new NodeSubjectAltNames(plan.clusterId(), node.id(), HOSTS);
     }
 }

@@ -44,7 +44,8 @@ public final class LocalCluster {
     }
 
     /**
-     * Returns the local cluster in the folder, creating it if necessary. Once it has data, only its security settings and APIs may change.
+     * Returns the local cluster in the folder, creating it if necessary. Once it has data, only its security settings, APIs and
+     * replicas may change. Stops and deletes the replicas that are no longer wanted.
      */
     public static LocalCluster findOrCreate(LocalClusterFolder folder, LocalClusterSpec wanted, CliClock clock) {
         try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
@@ -53,16 +54,20 @@ public final class LocalCluster {
             if (existing == null) {
                 folder.create(wanted);
             } else if (!existing.withAllApis(false)
+                    .withReplicas(wanted.replicaCount())
                     .secured()
                     .equals(wanted.withAllApis(false).secured())) {
                 throw new LocalClusterException("the cluster in " + folder.root() + " has " + existing.nodeCount()
                         + " nodes and port offset " + existing.portOffset()
                         + "; use another --dir, or delete it with 'cluster down --delete-data'");
-            } else if (!existing.equals(wanted)) {
+            } else if (!existing.withReplicas(0).equals(wanted.withReplicas(0))) {
                 new LocalCluster(folder, existing, clock)
                         .requireStopped(
                                 "to change TLS or --all-apis, or to enable access control, run 'cluster down' first: the"
                                         + " data is kept");
+                folder.create(wanted);
+            } else if (existing.replicaCount() != wanted.replicaCount()) {
+                new LocalCluster(folder, existing, clock).stopLocked(folder.replicasRemovedBy(wanted));
                 folder.create(wanted);
             }
             return new LocalCluster(folder, wanted, clock);
@@ -102,7 +107,7 @@ public final class LocalCluster {
     }
 
     /**
-     * Runs an offline command of the node program once for each node, until one fails. All nodes must be stopped.
+     * Runs an offline command of the node program once for each voter, until one fails. All nodes must be stopped.
      *
      * @param steps receives progress messages
      * @return the results by node id
@@ -163,7 +168,7 @@ public final class LocalCluster {
 
     /** Returns the processes of all nodes, sorted by node id. */
     public List<LocalNodeProcess> processes() {
-        return spec.nodes().stream().map(this::process).toList();
+        return spec.allNodes().stream().map(this::process).toList();
     }
 
     public LocalNodeProcess process(LocalNode node) {
@@ -231,22 +236,25 @@ public final class LocalCluster {
 
     /** Stops all nodes gracefully and concurrently, and kills any that do not stop in time. */
     public StopReport stopAll() {
-        return stop(spec.nodes());
+        return stop(spec.allNodes());
     }
 
     /** Stops the given nodes gracefully and concurrently, and kills any that do not stop in time. They are not restarted. */
     public StopReport stop(List<LocalNode> nodes) {
         try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
-            List<LocalNode> running = nodes.stream()
-                    .filter(node -> !process(node).isFullyStopped())
-                    .toList();
-            List<LocalNode> timedOut = signalAndAwait(running, LocalCluster::requestStop, STOP_TIMEOUT);
-            List<LocalNode> survivors = signalAndAwait(timedOut, StartedProcessHandle::kill, SIGNAL_TIMEOUT);
-            if (!survivors.isEmpty()) {
-                throw new LocalClusterException("still running after SIGKILL: " + String.join(", ", ids(survivors)));
-            }
-            return new StopReport(ids(running), ids(timedOut));
+            return stopLocked(nodes);
         }
+    }
+
+    private StopReport stopLocked(List<LocalNode> nodes) {
+        List<LocalNode> running =
+                nodes.stream().filter(node -> !process(node).isFullyStopped()).toList();
+        List<LocalNode> timedOut = signalAndAwait(running, LocalCluster::requestStop, STOP_TIMEOUT);
+        List<LocalNode> survivors = signalAndAwait(timedOut, StartedProcessHandle::kill, SIGNAL_TIMEOUT);
+        if (!survivors.isEmpty()) {
+            throw new LocalClusterException("still running after SIGKILL: " + String.join(", ", ids(survivors)));
+        }
+        return new StopReport(ids(running), ids(timedOut));
     }
 
     /** Deletes every file of the cluster. All nodes must be stopped. */

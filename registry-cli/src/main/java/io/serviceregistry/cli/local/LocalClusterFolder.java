@@ -26,6 +26,7 @@ public record LocalClusterFolder(Path root) {
     private static final String TLS = "tls";
     private static final String SECURE = "secure";
     private static final String ALL_APIS = "all-apis";
+    private static final String REPLICAS = "replicas";
     static final String CERTS = "certs";
 
     public LocalClusterFolder {
@@ -47,7 +48,8 @@ public record LocalClusterFolder(Path root) {
                     properties.getProperty(CLUSTER_ID, LocalClusterSpec.DEFAULT_CLUSTER_ID),
                     Boolean.parseBoolean(properties.getProperty(TLS)),
                     Boolean.parseBoolean(properties.getProperty(SECURE)),
-                    Boolean.parseBoolean(properties.getProperty(ALL_APIS))));
+                    Boolean.parseBoolean(properties.getProperty(ALL_APIS)),
+                    properties.containsKey(REPLICAS) ? number(properties, REPLICAS) : 0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (IllegalArgumentException e) {
@@ -60,7 +62,7 @@ public record LocalClusterFolder(Path root) {
         return new CertsFolder(root.resolve(CERTS));
     }
 
-    /** Creates the folder if necessary and saves the cluster's spec. Deletes the certificates if the spec turns TLS off. */
+    /** Creates the folder if necessary and saves the cluster's spec. Deletes the certificates and replicas that the spec no longer has. */
     void create(LocalClusterSpec spec) {
         boolean hadTls = findSpec().map(LocalClusterSpec::tls).orElse(false);
         if (spec.tls() && !hadTls && Files.exists(certs().root())) {
@@ -74,8 +76,12 @@ public record LocalClusterFolder(Path root) {
         properties.setProperty(TLS, Boolean.toString(spec.tls()));
         properties.setProperty(SECURE, Boolean.toString(spec.secure()));
         properties.setProperty(ALL_APIS, Boolean.toString(spec.allApis()));
+        properties.setProperty(REPLICAS, Integer.toString(spec.replicaCount()));
         try {
             Files.createDirectories(root);
+            for (LocalNode replica : replicasRemovedBy(spec)) {
+                deleteTree(of(replica).root());
+            }
             if (hadTls && !spec.tls()) {
                 deleteTree(certs().root());
             }
@@ -85,6 +91,14 @@ public record LocalClusterFolder(Path root) {
         } catch (IOException e) {
             throw new LocalClusterException("cannot write to " + root + ": " + e.getMessage());
         }
+    }
+
+    /** Returns the replicas of the saved spec that the given one lacks. */
+    List<LocalNode> replicasRemovedBy(LocalClusterSpec spec) {
+        return findSpec().stream()
+                .flatMap(saved -> saved.replicas().stream())
+                .skip(spec.replicaCount())
+                .toList();
     }
 
     /** Returns true if any node of the cluster has ever been started. */
@@ -103,7 +117,7 @@ public record LocalClusterFolder(Path root) {
      */
     void delete(LocalClusterSpec spec) {
         try {
-            for (LocalNode node : spec.nodes()) {
+            for (LocalNode node : spec.allNodes()) {
                 deleteTree(of(node).root());
             }
             if (spec.tls()) {

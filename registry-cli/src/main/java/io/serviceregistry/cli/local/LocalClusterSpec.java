@@ -3,6 +3,7 @@ package io.serviceregistry.cli.local;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The size, ports and security settings of a local cluster. The size is fixed once the cluster exists, because every node stores the member
@@ -14,9 +15,16 @@ import java.util.stream.IntStream;
  * @param tls whether the nodes require TLS; can change while all nodes are stopped
  * @param secure whether access control is enforced; cannot be turned off, because it is recorded in the replicated state
  * @param allApis whether the nodes serve every {@link OptionalNodeApi}; can change while all nodes are stopped
+ * @param replicaCount the number of read replicas, 0 to 5; can change at any time
  */
 public record LocalClusterSpec(
-        int nodeCount, int portOffset, String clusterId, boolean tls, boolean secure, boolean allApis) {
+        int nodeCount,
+        int portOffset,
+        String clusterId,
+        boolean tls,
+        boolean secure,
+        boolean allApis,
+        int replicaCount) {
     /** The cluster id of a local cluster that was not restored from a backup. */
     public static final String DEFAULT_CLUSTER_ID = "local";
 
@@ -25,7 +33,7 @@ public record LocalClusterSpec(
 
     /** Describes a new, empty cluster with the default cluster id. */
     public LocalClusterSpec(int nodeCount, int portOffset) {
-        this(nodeCount, portOffset, DEFAULT_CLUSTER_ID, false, false, false);
+        this(nodeCount, portOffset, DEFAULT_CLUSTER_ID, false, false, false, 0);
     }
 
     public LocalClusterSpec {
@@ -39,7 +47,13 @@ public record LocalClusterSpec(
             throw new IllegalArgumentException(
                     "port offset: " + portOffset + " (expected: 0.." + MAX_PORT_OFFSET + ')');
         }
-        int excess = OptionalNodeApi.EUREKA.port(new LocalNode(nodeCount, portOffset)) - OptionalNodeApi.MAX_PORT;
+        if (replicaCount < 0 || replicaCount > MAX_NODES) {
+            throw new IllegalArgumentException("replicas: " + replicaCount + " (expected: 0.." + MAX_NODES + ')');
+        }
+        LocalNode last = replicaCount == 0
+                ? new LocalNode(nodeCount, portOffset)
+                : new LocalNode(replicaCount, portOffset, true);
+        int excess = OptionalNodeApi.EUREKA.port(last) - OptionalNodeApi.MAX_PORT;
         if (allApis && excess > 0) {
             throw new IllegalArgumentException(
                     "port offset: " + portOffset + " (expected with --all-apis: 0.." + (portOffset - excess) + ')');
@@ -47,35 +61,57 @@ public record LocalClusterSpec(
     }
 
     public LocalClusterSpec withClusterId(String otherId) {
-        return new LocalClusterSpec(nodeCount, portOffset, otherId, tls, secure, allApis);
+        return new LocalClusterSpec(nodeCount, portOffset, otherId, tls, secure, allApis, replicaCount);
     }
 
     public LocalClusterSpec withPortOffset(int otherPortOffset) {
-        return new LocalClusterSpec(nodeCount, otherPortOffset, clusterId, tls, secure, allApis);
+        return new LocalClusterSpec(nodeCount, otherPortOffset, clusterId, tls, secure, allApis, replicaCount);
     }
 
     /** Returns a copy with TLS required and access control enforced. */
     public LocalClusterSpec secured() {
-        return new LocalClusterSpec(nodeCount, portOffset, clusterId, true, true, allApis);
+        return new LocalClusterSpec(nodeCount, portOffset, clusterId, true, true, allApis, replicaCount);
     }
 
     public LocalClusterSpec withAllApis(boolean enabled) {
-        return new LocalClusterSpec(nodeCount, portOffset, clusterId, tls, secure, enabled);
+        return new LocalClusterSpec(nodeCount, portOffset, clusterId, tls, secure, enabled, replicaCount);
     }
 
-    /** Returns the nodes, sorted by id. */
+    public LocalClusterSpec withReplicas(int count) {
+        return new LocalClusterSpec(nodeCount, portOffset, clusterId, tls, secure, allApis, count);
+    }
+
+    /** Returns the voters, sorted by id. */
     public List<LocalNode> nodes() {
         return IntStream.rangeClosed(1, nodeCount)
                 .mapToObj(number -> new LocalNode(number, portOffset))
                 .toList();
     }
 
-    /** Returns the gRPC addresses of the nodes, sorted by node id. */
+    /** Returns the read replicas, sorted by id. */
+    public List<LocalNode> replicas() {
+        return IntStream.rangeClosed(1, replicaCount)
+                .mapToObj(number -> new LocalNode(number, portOffset, true))
+                .toList();
+    }
+
+    /** Returns the voters, and then the replicas. */
+    public List<LocalNode> allNodes() {
+        return Stream.concat(nodes().stream(), replicas().stream()).toList();
+    }
+
+    public List<String> allGrpcAddresses() {
+        return allNodes().stream().map(LocalNode::grpcAddress).toList();
+    }
+
+    /** Returns the gRPC addresses of the voters, sorted by node id. */
     public List<String> grpcAddresses() {
         return nodes().stream().map(LocalNode::grpcAddress).toList();
     }
 
     public Optional<LocalNode> findNode(String id) {
-        return nodes().stream().filter(node -> node.id().equals(id)).findFirst();
+        return allNodes().stream()
+                .filter(node -> node.id().equals(id) || node.reportedId().equals(id))
+                .findFirst();
     }
 }

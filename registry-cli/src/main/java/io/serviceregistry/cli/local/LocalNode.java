@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.local;
 
+import io.serviceregistry.client.ReadReplica;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -8,8 +9,9 @@ import java.util.Map;
  *
  * @param number the node's number, 1 to 5
  * @param portOffset the number added to every port, so that several clusters can run on one machine
+ * @param isReplica whether the node is a read replica; replicas are numbered separately
  */
-public record LocalNode(int number, int portOffset) {
+public record LocalNode(int number, int portOffset, boolean isReplica) {
     /** The address on which every local node listens. */
     public static final String HOST = "127.0.0.1";
 
@@ -20,9 +22,19 @@ public record LocalNode(int number, int portOffset) {
         }
     }
 
-    /** Returns the node id, n1 to n5. */
+    /** Describes a voter. */
+    public LocalNode(int number, int portOffset) {
+        this(number, portOffset, false);
+    }
+
+    /** Returns the node id: n1 to n5, or r1 to r5 for a replica. */
     public String id() {
-        return "n" + number;
+        return (isReplica ? "r" : "n") + number;
+    }
+
+    /** Returns the id under which the node appears in a status. */
+    public String reportedId() {
+        return isReplica ? ReadReplica.ID_PREFIX + id() : id();
     }
 
     public String grpcAddress() {
@@ -47,9 +59,16 @@ public record LocalNode(int number, int portOffset) {
         Map<String, Integer> ports = new LinkedHashMap<>();
         ports.put("gRPC", port(7400));
         ports.put("HTTP", port(7500));
-        ports.put("node to node", port(7700));
-        ports.put("Raft", port(7600));
+        if (!isReplica) {
+            ports.put("node to node", port(7700));
+            ports.put("Raft", port(7600));
+        }
         return ports;
+    }
+
+    /** Returns the distance of the node's ports from the base ports. It is at most 10, so clusters can be ten ports apart. */
+    int portIndex() {
+        return isReplica ? LocalClusterSpec.MAX_NODES + number : number;
     }
 
     private String address(int base) {
@@ -57,6 +76,6 @@ public record LocalNode(int number, int portOffset) {
     }
 
     private int port(int base) {
-        return base + portOffset + number;
+        return base + portOffset + portIndex();
     }
 }

@@ -14,7 +14,9 @@ final class NodeConfigFile {
     /** Writes a node's configuration file, replacing any existing one. */
     static void write(LocalClusterSpec plan, LocalNode node, LocalNodePaths folder) throws IOException {
         Files.createDirectories(folder.root());
-        String tls = plan.tls() ? tls(folder.certs(), node) : "";
+        String tls = plan.tls()
+                ? tls(folder.certs(), LocalCertificates.namesOf(plan, node).nodeId())
+                : "";
         Path operators = new LocalOperatorToken(folder.certs()).operators();
         String auth = plan.secure() ? "auth:\n  mode: closed\n  operators: " + quoted(operators.toString()) + '\n' : "";
         String checks = "checks:\n  allow: loopback\n"; // a local cluster's services run on loopback too
@@ -47,15 +49,20 @@ final class NodeConfigFile {
             yaml.append(", raft: ").append(quoted(member.raftAddress())).append("}\n");
         }
         yaml.append("node:\n  id: ").append(node.id());
+        if (node.isReplica()) {
+            yaml.append("\n  role: replica");
+            yaml.append("\n  grpc-address: ").append(quoted(node.grpcAddress()));
+            yaml.append("\n  http-address: ").append(quoted(node.httpAddress()));
+        }
         yaml.append("\n  data-dir: ").append(quoted(data.toString())).append('\n');
         return yaml.toString();
     }
 
-    private static String tls(CertsFolder certs, LocalNode node) {
+    private static String tls(CertsFolder certs, String owner) {
         return "tls:\n  mode: required"
-                + "\n  cert: " + quoted(certs.certificateOf(node.id()).toString())
-                + "\n  key: " + quoted(certs.keyOf(node.id()).toString())
-                + "\n  ca: " + quoted(certs.rootsOf(node.id()).toString()) + '\n';
+                + "\n  cert: " + quoted(certs.certificateOf(owner).toString())
+                + "\n  key: " + quoted(certs.keyOf(owner).toString())
+                + "\n  ca: " + quoted(certs.rootsOf(owner).toString()) + '\n';
     }
 
     private static String quoted(String value) {

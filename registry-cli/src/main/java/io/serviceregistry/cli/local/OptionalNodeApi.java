@@ -37,11 +37,11 @@ public enum OptionalNodeApi {
             return port(node);
         }
         int port = Integer.parseInt(first);
-        return port == 0 ? 0 : port + node.number() - 1;
+        return port == 0 ? 0 : port + node.portIndex() - 1;
     }
 
     int port(LocalNode node) {
-        return basePort + node.portOffset() + node.number();
+        return basePort + node.portOffset() + node.portIndex();
     }
 
     /**

@@ -51,6 +51,25 @@ class CertsFolderTest {
     }
 
     @Test
+    void theReplicasCertificateKeepsItsIdentityInARenewal() throws Exception {
+        certs.issue(List.of(NodeSubjectAltNames.ofReplicas("prod_1", List.of("balancer"))), NOW);
+        certs.issue(List.of(certs.read("replica").names().inCluster("copy")), NOW);
+
+        X509Certificate shared =
+                PemCodec.certificates(certs.certificateOf("replica")).get(0);
+        assertThat(shared.getSubjectAlternativeNames())
+                .map(name -> name.get(1).toString())
+                .containsExactly("spiffe://copy/replica", "balancer");
+        assertThat(shared.getExtendedKeyUsage()).isEqualTo(verified().getExtendedKeyUsage());
+    }
+
+    @Test
+    void aVoterNamedReplicaStaysAVoter() {
+        certs.issue(List.of(new NodeSubjectAltNames("prod_1", "replica", List.of("h"))), NOW);
+        assertThat(certs.read("replica").names().forReplicas()).isFalse();
+    }
+
+    @Test
     void keysAreReadableOnlyByTheirOwner() throws Exception {
         for (Path key : List.of(certs.caKey(), certs.keyOf("n1"))) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))

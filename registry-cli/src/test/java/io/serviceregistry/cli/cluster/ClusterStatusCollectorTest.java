@@ -35,7 +35,7 @@ class ClusterStatusCollectorTest {
     private final List<String> queried = new ArrayList<>();
     private final ManualClock clock = new ManualClock();
     private final ClusterStatusCollector check =
-            new ClusterStatusCollector(this::fetch, Runnable::run, clock, Duration.ofSeconds(10));
+            new ClusterStatusCollector(member -> fetch(member.grpc()), Runnable::run, clock, Duration.ofSeconds(10));
     private Duration responseDelay = Duration.ZERO;
 
     @Test
@@ -197,7 +197,8 @@ class ClusterStatusCollectorTest {
         clock.sleep(responseDelay);
         Deque<NodeStatus> lines = script.getOrDefault(address, new ArrayDeque<>());
         return Optional.ofNullable(lines.size() > 1 ? lines.removeFirst() : lines.peekFirst())
-                .map(status -> new NodeStatusSource.Response(status, stalled.getOrDefault(address, List.of())));
+                .map(status -> new NodeStatusSource.Response(
+                        status, stalled.getOrDefault(address, List.of()), ReplicaSetReport.NONE));
     }
 
     private static NodeStatus leader(long logIndex, String digest) {

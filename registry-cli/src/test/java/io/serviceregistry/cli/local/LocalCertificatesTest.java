@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LocalCertificatesTest {
     private static final LocalClusterSpec SPEC =
-            new LocalClusterSpec(3, 10_000, LocalClusterSpec.DEFAULT_CLUSTER_ID, true, false, false);
+            new LocalClusterSpec(3, 10_000, LocalClusterSpec.DEFAULT_CLUSTER_ID, true, false, false, 0);
     private static final LocalClusterSpec PLAINTEXT = new LocalClusterSpec(3, 10_000);
 
     private final ManualClock clock = new ManualClock();

@@ -139,6 +139,25 @@ class LocalClusterTest {
     }
 
     @Test
+    void replicasAreAddedAndRemovedWhileTheVotersRun() {
+        start(cluster());
+        LocalClusterSpec two = cluster().spec().withReplicas(2);
+        LocalCluster grown = LocalCluster.findOrCreate(folder, two, clock);
+        List<LocalNodeProcess> added = grown.start(two.allNodes(), jvm("waiting"), distribution, NOT_SUPERVISED);
+        assertThat(added).map(process -> process.node().id()).containsExactly("r1", "r2");
+        assertThat(folder.of(added.get(0).node()).config())
+                .content()
+                .contains("role: replica", ":" + (7_406 + PORT_OFFSET));
+
+        LocalCluster shrunk = LocalCluster.findOrCreate(folder, two.withReplicas(1), clock);
+        assertThat(folder.findSpec()).contains(two.withReplicas(1));
+        assertThat(folder.of(added.get(1).node()).root()).doesNotExist();
+        assertThat(shrunk.stopAll().stopped()).containsExactly("n1", "n2", "n3", "r1");
+        shrunk.delete();
+        assertThat(folder.root()).doesNotExist();
+    }
+
+    @Test
     void lockExcludesASecondCommand() {
         LocalCluster cluster = cluster();
         try (LocalClusterFileLock held = LocalClusterFileLock.acquire(folder)) {

@@ -16,6 +16,7 @@ import io.serviceregistry.cli.output.json.CertsJson;
 import io.serviceregistry.cli.output.text.CertificateFormatter;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -90,6 +91,50 @@ public final class CertsCommand extends CommandGroup {
                         folder.root() + " has nodes of " + ids.size() + " clusters: select one with --cluster");
             }
             return ids.get(0);
+        }
+    }
+
+    @Command(
+            name = "replica",
+            description = {
+                "Issue the certificate that all read replicas share.",
+                "The certificate has the identity spiffe://CLUSTER/replica, and is written to DIR/replica."
+                        + " Protect its key like a voter's: it permits any write."
+            })
+    public static final class ForReplicas extends CliCommand {
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
+        private Path dir = Path.of("");
+
+        @Parameters(
+                index = "1..*",
+                arity = "1..*",
+                split = ",",
+                paramLabel = "HOST",
+                description = "DNS names and IP addresses of the load balancer. Add those of the replicas, which"
+                        + " 'debug', 'access check' and 'federation status' connect to.")
+        private List<String> hosts = new ArrayList<>();
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "ID",
+                description = "The cluster.id of the replicas. Default: the cluster of the nodes in DIR.")
+        private @Nullable String clusterId;
+
+        @Option(
+                names = "--force",
+                description = "Overwrite an existing certificate, for example after a change of hosts.")
+        private boolean force;
+
+        @Override
+        protected void execute() {
+            CertsFolder folder = requireCa(new CertsFolder(dir));
+            NodeSubjectAltNames names =
+                    NodeSubjectAltNames.ofReplicas(clusterId == null ? Add.clusterOf(folder) : clusterId, hosts);
+            AtomicOutputFile.requireReplaceable(folder.certificateOf(names.nodeId()), force);
+            List<NodeCertificate> issued =
+                    folder.issue(List.of(names), session.clock().now());
+            printIssued(session, folder, issued, List.of(), CertificateFormatter.howToUse(folder, issued.get(0)));
         }
     }
 

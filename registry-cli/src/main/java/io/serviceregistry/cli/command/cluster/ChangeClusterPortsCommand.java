@@ -7,6 +7,7 @@ import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalClusterSpec;
 import io.serviceregistry.cli.output.json.NodeStatusJson;
 import io.serviceregistry.cli.output.text.ClusterStatusFormatter;
+import io.serviceregistry.cli.output.text.ReplicaStatusFormatter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,7 +39,10 @@ public final class ChangeClusterPortsCommand extends CliCommand {
         LocalClusterSpec plan = previous.spec().withPortOffset(portOffset);
         previous.stopAll();
         LocalCluster cluster = previous.moved(plan);
-        ClusterStatusReport report = new LocalNodeStarter(session, cluster).run(plan.nodes(), restart);
-        session.print(NodeStatusJson.of(report), ClusterStatusFormatter.table(report));
+        ClusterStatusReport report = new LocalNodeStarter(session, cluster).run(plan.allNodes(), restart);
+        session.print(NodeStatusJson.of(report), () -> {
+            session.terminal().print(ClusterStatusFormatter.table(report));
+            ReplicaStatusFormatter.print(report.replicas(), session.terminal());
+        });
     }
 }

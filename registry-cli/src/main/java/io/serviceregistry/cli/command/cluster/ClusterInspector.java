@@ -7,6 +7,7 @@ import io.serviceregistry.cli.cluster.NodeStatusSource;
 import io.serviceregistry.cli.command.common.CliCredentials;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.local.LocalCluster;
+import io.serviceregistry.cli.local.LocalNode;
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.Member;
@@ -29,47 +30,52 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Queries the status of every node of a cluster. Owns the client and the threads for these queries until it is closed. */
 final class ClusterInspector implements AutoCloseable {
     private final RegistryClient client;
+    private final Duration timeout;
     private final ExecutorService executor;
     private final ClusterStatusCollector check;
     private final Supplier<List<MemberDescriptor>> targets;
+    private final Supplier<List<MemberDescriptor>> localReplicas;
+
+    /** Fetches the status of the members through a read replica, which does not reveal their addresses. */
+    private final @Nullable RegistryClient relay;
+
     private final Map<String, String> handshakeFailures = new ConcurrentSkipListMap<>();
 
     private ClusterInspector(
             CliInvocationContext session,
             List<String> addresses,
             CliCredentials credentials,
-            Supplier<List<MemberDescriptor>> targets) {
-        Duration timeout = session.options().timeout(); // on a busy machine even a status request can take seconds
+            Supplier<List<MemberDescriptor>> targets,
+            Supplier<List<MemberDescriptor>> localReplicas,
+            @Nullable RegistryClient relay) {
+        this.timeout = session.options().timeout(); // on a busy machine even a status request can take seconds
         this.client = session.connectToEach(addresses, credentials);
         this.executor = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "probe");
             thread.setDaemon(true);
             return thread;
         });
-        this.check = new ClusterStatusCollector(probe(client, timeout), executor, session.clock(), timeout);
+        this.check = new ClusterStatusCollector(this::fetch, executor, session.clock(), timeout);
         this.targets = targets;
+        this.localReplicas = localReplicas;
+        this.relay = relay;
     }
 
     /** Returns an inspector of the local cluster, which also rechecks the state of the node processes on every poll. */
     static ClusterInspector of(CliInvocationContext session, LocalCluster cluster) {
-        Supplier<List<MemberDescriptor>> targets = () -> cluster.processes().stream()
-                .map(process -> new MemberDescriptor(
-                        process.node().id(),
-                        process.node().grpcAddress(),
-                        process.node().httpAddress(),
-                        process.node().peerAddress(),
-                        process.state(),
-                        process.findSupervisorState().orElse(null)))
-                .toList();
+
         return new ClusterInspector(
                 session,
                 cluster.spec().grpcAddresses(),
                 session.credentialsResolver().of(cluster),
-                targets);
+                () -> describe(cluster, cluster.spec().nodes()),
+                () -> describe(cluster, cluster.spec().replicas()),
+                null);
     }
 
     /** Returns an inspector of any cluster. The member list is fetched from one of the given nodes. */
@@ -79,8 +85,15 @@ final class ClusterInspector implements AutoCloseable {
             RejectedMembers.printReasons(session, members);
             List<MemberDescriptor> targets =
                     members.stream().map(ClusterInspector::target).toList();
+            boolean fromReplica =
+                    members.stream().anyMatch(member -> member.grpcAddress().isEmpty());
             return new ClusterInspector(
-                    session, addresses, session.credentialsResolver().of(addresses), () -> targets);
+                    session,
+                    addresses,
+                    session.credentialsResolver().of(addresses),
+                    () -> targets,
+                    List::of,
+                    fromReplica ? session.connect(addresses) : null);
         }
     }
 
@@ -92,7 +105,21 @@ final class ClusterInspector implements AutoCloseable {
                 session,
                 List.copyOf(addresses.values()),
                 session.credentialsResolver().explicit(),
-                () -> targets);
+                () -> targets,
+                List::of,
+                null);
+    }
+
+    private static List<MemberDescriptor> describe(LocalCluster cluster, List<LocalNode> nodes) {
+        return nodes.stream()
+                .map(node -> new MemberDescriptor(
+                        node.reportedId(),
+                        node.grpcAddress(),
+                        node.httpAddress(),
+                        node.isReplica() ? "" : node.peerAddress(),
+                        cluster.process(node).state(),
+                        cluster.process(node).findSupervisorState().orElse(null)))
+                .toList();
     }
 
     private static MemberDescriptor target(Member member) {
@@ -101,11 +128,16 @@ final class ClusterInspector implements AutoCloseable {
     }
 
     ClusterStatusReport poll() {
-        return check.collect(targets.get());
+        return check.collect(targets.get()).withLocalReplicas(localReplicas.get());
     }
 
     ClusterStatusReport compare() {
-        return check.compare(targets.get());
+        return check.compare(targets.get()).withLocalReplicas(localReplicas.get());
+    }
+
+    /** Returns true if the node at this address reports that it is ready. */
+    boolean isReady(String address) {
+        return probe(address).filter(response -> response.status().ready()).isPresent();
     }
 
     /** Returns the TLS errors of nodes that accepted a connection but were unreachable in the last poll. */
@@ -117,27 +149,45 @@ final class ClusterInspector implements AutoCloseable {
     public void close() {
         executor.shutdownNow();
         client.close();
+        if (relay != null) {
+            relay.close();
+        }
     }
 
-    private NodeStatusSource probe(RegistryClient client, Duration timeout) {
-        return address -> {
-            handshakeFailures.remove(address);
-            if (!isListening(address, timeout)) {
-                return Optional.empty(); // fail fast; the client would keep retrying
+    private Optional<NodeStatusSource.Response> fetch(MemberDescriptor member) {
+        if (relay == null) {
+            return probe(member.grpc());
+        }
+        try {
+            return relay.listMemberDetails().stream()
+                    .filter(listed -> listed.value().nodeId().equals(member.id()))
+                    .filter(listed -> RejectedMembers.findReason(listed.value()).isEmpty())
+                    .findAny()
+                    .flatMap(NodeStatusSource.Response::ofListed);
+        } catch (AccessRefusedException e) {
+            throw e;
+        } catch (RegistryException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<NodeStatusSource.Response> probe(String address) {
+        handshakeFailures.remove(address);
+        if (!isListening(address, timeout)) {
+            return Optional.empty(); // fail fast; the client would keep retrying
+        }
+        try {
+            NodeDetails<NodeStatus> details = client.statusDetails(address);
+            return Optional.of(NodeStatusSource.Response.of(details.value(), details));
+        } catch (AccessRefusedException e) {
+            throw e;
+        } catch (RegistryException e) {
+            if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .anyMatch(SSLException.class::isInstance)) {
+                handshakeFailures.put(address, CliErrorReport.of(e).line());
             }
-            try {
-                NodeDetails<NodeStatus> details = client.statusDetails(address);
-                return Optional.of(new NodeStatusSource.Response(details.value(), details.stalledMembers()));
-            } catch (AccessRefusedException e) {
-                throw e;
-            } catch (RegistryException e) {
-                if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-                        .anyMatch(SSLException.class::isInstance)) {
-                    handshakeFailures.put(address, CliErrorReport.of(e).line());
-                }
-                return Optional.empty();
-            }
-        };
+            return Optional.empty();
+        }
     }
 
     static boolean isListening(String address, Duration timeout) {

@@ -7,6 +7,7 @@ import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.output.json.NodeStatusJson;
 import io.serviceregistry.cli.output.text.AccessControlFormatter;
 import io.serviceregistry.cli.output.text.ClusterStatusFormatter;
+import io.serviceregistry.cli.output.text.ReplicaStatusFormatter;
 import io.serviceregistry.cli.output.text.TlsStatusFormatter;
 import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.client.RegistryException;
@@ -22,7 +23,8 @@ import picocli.CommandLine.Option;
         description = {
             "Show the role, health and state digest of every member.",
             "Exits with 0 if all members are healthy, there is one leader, and all digests match at"
-                    + " the same log index. Otherwise exits with 1."
+                    + " the same log index. Otherwise exits with 1.",
+            "Also lists the read replicas, which do not affect the exit code."
         })
 public final class ClusterStatusCommand extends CliCommand {
     private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -57,6 +59,7 @@ public final class ClusterStatusCommand extends CliCommand {
         Terminal terminal = session.terminal();
         session.print(NodeStatusJson.of(report), () -> {
             terminal.print(ClusterStatusFormatter.table(report));
+            ReplicaStatusFormatter.print(report.replicas(), terminal);
             ClusterStatusFormatter.restarts(report).forEach(terminal::print);
             terminal.print(TlsStatusFormatter.lines(report, session.clock().now(), session.style()));
             AccessControlFormatter.findModes(report).ifPresent(terminal::print);
@@ -74,7 +77,7 @@ public final class ClusterStatusCommand extends CliCommand {
         }
         Duration timeout = session.options().timeout();
         return session.findLocalCluster()
-                .filter(cluster -> cluster.spec().grpcAddresses().containsAll(explicit.get()))
+                .filter(cluster -> cluster.spec().allGrpcAddresses().containsAll(explicit.get()))
                 .filter(cluster -> cluster.isRunning()
                         || explicit.get().stream().noneMatch(address -> ClusterInspector.isListening(address, timeout)))
                 .map(cluster -> ClusterInspector.of(session, cluster))

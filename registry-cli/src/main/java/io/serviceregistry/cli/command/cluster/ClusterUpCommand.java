@@ -20,6 +20,7 @@ import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.output.TerminalColorRole;
 import io.serviceregistry.cli.output.json.NodeStatusJson;
 import io.serviceregistry.cli.output.text.ClusterStatusFormatter;
+import io.serviceregistry.cli.output.text.ReplicaStatusFormatter;
 import io.serviceregistry.cli.text.ShellQuoting;
 import io.serviceregistry.client.AccessRefusedException;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,6 +54,13 @@ public final class ClusterUpCommand extends CliCommand {
             paramLabel = "3|5",
             description = "Number of nodes. Default: the current number, or 3 for a new cluster.")
     private @Nullable Integer nodes;
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            description = "Number of read replicas, up to 5. Can change while the cluster runs. Default: the current"
+                    + " number, or 0 for a new cluster.")
+    private @Nullable Integer replicas;
 
     @Option(
             names = "--port-offset",
@@ -111,7 +120,13 @@ public final class ClusterUpCommand extends CliCommand {
             throw new CliException(
                     CliExitCode.USAGE, "USAGE", restoreArguments.forNode().get(0) + " requires --restore or --recover");
         }
+        boolean ranWithReplicas = session.findLocalCluster()
+                .filter(previous -> previous.spec().replicaCount() > 0 && previous.isRunning())
+                .isPresent();
         LocalCluster cluster = LocalCluster.findOrCreate(session.stateFolder(), plan(), session.clock());
+        if (ranWithReplicas && cluster.spec().replicaCount() == 0) {
+            session.noticeUnlessJson("Removed the last replica: lease expiry is suspended for up to five minutes");
+        }
         try {
             start(cluster);
         } catch (AccessRefusedException e) {
@@ -127,7 +142,7 @@ public final class ClusterUpCommand extends CliCommand {
 
     private void start(LocalCluster cluster) {
         ClusterStatusReport report =
-                new LocalNodeStarter(session, cluster).run(cluster.spec().nodes(), restart);
+                new LocalNodeStarter(session, cluster).run(cluster.spec().allNodes(), restart);
         ObjectNode json = NodeStatusJson.of(report);
         if (cluster.spec().allApis()) {
             ObjectNode apis = json.putObject("apis");
@@ -139,7 +154,7 @@ public final class ClusterUpCommand extends CliCommand {
     }
 
     private static List<String> addresses(LocalCluster cluster, OptionalNodeApi api) {
-        return cluster.spec().nodes().stream()
+        return cluster.spec().allNodes().stream()
                 .map(node -> {
                     int port = api.port(node, System.getenv());
                     return port == 0 ? node.httpAddress() : LocalNode.HOST + ':' + port;
@@ -196,7 +211,8 @@ public final class ClusterUpCommand extends CliCommand {
                 current.clusterId(),
                 Objects.requireNonNullElse(tls, secure || current.tls()),
                 secure || current.secure(),
-                Objects.requireNonNullElse(allApis, current.allApis()));
+                Objects.requireNonNullElse(allApis, current.allApis()),
+                Objects.requireNonNullElse(replicas, current.replicaCount()));
     }
 
     private void print(LocalCluster cluster, ClusterStatusReport report) {
@@ -204,9 +220,16 @@ public final class ClusterUpCommand extends CliCommand {
         ColorMode style = terminal.style();
         String leader = report.leader().orElse("unknown");
         terminal.print(ClusterStatusFormatter.table(report));
+        ReplicaStatusFormatter.print(report.replicas(), terminal);
         terminal.print("");
         terminal.print(style.paint(TerminalColorRole.GOOD, "The cluster is up") + ": the leader is " + leader
                 + ". Files are in " + cluster.root() + ".");
+        List<LocalNode> readReplicas = cluster.spec().replicas();
+        if (!readReplicas.isEmpty()) {
+            terminal.print("Replicas: --address "
+                    + readReplicas.stream().map(LocalNode::grpcAddress).collect(Collectors.joining(",")) + "; HTTP on "
+                    + readReplicas.stream().map(LocalNode::httpAddress).collect(Collectors.joining(", ")));
+        }
         if (cluster.spec().allApis()) {
             for (OptionalNodeApi api : OptionalNodeApi.values()) {
                 terminal.print(api.title() + ": " + String.join(", ", addresses(cluster, api)));

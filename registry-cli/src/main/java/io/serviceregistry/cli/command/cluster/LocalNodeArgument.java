@@ -7,6 +7,7 @@ import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Parameters;
 
 /** The command-line argument that selects a node of the local cluster, by id or as {@code leader}. */
@@ -17,7 +18,7 @@ final class LocalNodeArgument {
             index = "0",
             paramLabel = "NODE",
             completionCandidates = Candidates.class,
-            description = "Node id (n1 to n5), or 'leader' for the current leader.")
+            description = "Node id (n1 to n5, or r1 to r5 for a replica), or 'leader' for the current leader.")
     private String node = "";
 
     LocalNode of(CliInvocationContext session, LocalCluster cluster) {
@@ -28,13 +29,17 @@ final class LocalNodeArgument {
                         CliExitCode.NOT_FOUND,
                         "NO_SUCH_NODE",
                         "no node " + id + " in the local cluster (expected: n1 to n"
-                                + cluster.spec().nodeCount() + ", or leader)"));
+                                + cluster.spec().nodeCount()
+                                + cluster.spec().replicas().stream()
+                                        .map(replica -> ", " + replica.id())
+                                        .collect(Collectors.joining())
+                                + ", or leader)"));
     }
 
     /** The values that shell completion offers. */
     private static final class Candidates extends ArrayList<String> {
         Candidates() {
-            super(List.of("leader", "n1", "n2", "n3", "n4", "n5"));
+            super(List.of("leader", "n1", "n2", "n3", "n4", "n5", "r1", "r2", "r3", "r4", "r5"));
         }
     }
 

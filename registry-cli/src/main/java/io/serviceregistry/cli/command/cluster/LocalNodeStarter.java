@@ -52,7 +52,7 @@ final class LocalNodeStarter {
 
     /** Waits until the whole cluster is ready, without starting any node. */
     ClusterStatusReport awaitServing() {
-        Set<String> all = cluster.spec().nodes().stream().map(LocalNode::id).collect(Collectors.toSet());
+        Set<String> all = cluster.spec().allNodes().stream().map(LocalNode::id).collect(Collectors.toSet());
         printed.addAll(all);
         return await(all, List.of());
     }
@@ -69,19 +69,41 @@ final class LocalNodeStarter {
                 printProgress(report, awaited);
                 printRestarts(started);
                 throwIfAnyExited(started);
-                if (areServing(report, awaited)) {
+                if (areServing(report, awaited) && areReplicasReady(report, awaited, inspection)) {
                     return inspection.compare();
                 }
-                if (isStarting(report, started)) { // JVM startup does not count against --timeout
+                if (isStarting(report, started)
+                        || isReplicaStarting(started)) { // JVM startup does not count against --timeout
                     running = PollingDeadline.of(session.clock(), timeout, INTERVAL);
                 }
             } while (!running.remaining().isNegative() && overall.pause());
             throw new CliException(
                     CliExitCode.UNAVAILABLE,
                     "NOT_HEALTHY",
-                    "after " + overall.elapsed().toSeconds() + " s " + report.problem() + "; see the logs in "
+                    "after " + overall.elapsed().toSeconds() + " s " + problem(report) + "; see the logs in "
                             + cluster.root());
         }
+    }
+
+    private static String problem(ClusterStatusReport report) {
+        return report.replicas()
+                .findProblem()
+                .filter(problem -> report.isServing())
+                .orElseGet(report::problem);
+    }
+
+    /** Also queries each replica itself, because the leader's last report may be from its previous process. */
+    private boolean areReplicasReady(ClusterStatusReport report, Set<String> awaited, ClusterInspector inspection) {
+        return cluster.spec().replicas().stream()
+                .filter(replica -> awaited.contains(replica.id()))
+                .allMatch(replica ->
+                        report.replicas().isReady(replica.reportedId()) && inspection.isReady(replica.grpcAddress()));
+    }
+
+    private static boolean isReplicaStarting(List<LocalNodeProcess> started) {
+        return started.stream()
+                .map(LocalNodeProcess::node)
+                .anyMatch(node -> node.isReplica() && !ClusterInspector.isListening(node.grpcAddress(), INTERVAL));
     }
 
     private static boolean isStarting(ClusterStatusReport report, List<LocalNodeProcess> started) {
@@ -94,7 +116,7 @@ final class LocalNodeStarter {
 
     /** Returns whether the awaited nodes are healthy and there is a leader. If all nodes are awaited, the whole cluster must be ready. */
     private boolean areServing(ClusterStatusReport report, Set<String> awaited) {
-        if (awaited.size() == report.members().size()) {
+        if (report.members().stream().map(MemberStatusReport::id).allMatch(awaited::contains)) {
             return report.isServing() && (!cluster.spec().secure() || supportsGrants(report));
         }
         return report.leader().isPresent()

@@ -44,7 +44,7 @@ public final class MembersCliCommand extends CommandGroup {
                 table.row(
                         member.nodeId(),
                         member.voter() ? "yes" : "no",
-                        member.grpcAddress(),
+                        member.grpcAddress().isEmpty() ? "-" : member.grpcAddress(),
                         member.httpAddress().isEmpty() ? "-" : member.httpAddress(),
                         member.peerAddress(),
                         member.raftAddress(),

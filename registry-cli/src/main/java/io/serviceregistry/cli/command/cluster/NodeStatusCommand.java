@@ -82,7 +82,9 @@ public final class NodeStatusCommand extends CliCommand {
                     }
                     stalled.addAll(details.stalledMembers());
                     NodeStatus status = details.value();
-                    if (details.holdsFeatureLevel() && status.featureLevel() < status.supportedFeatureLevel()) {
+                    if (!details.isReplica()
+                            && details.holdsFeatureLevel()
+                            && status.featureLevel() < status.supportedFeatureLevel()) {
                         holders.add(status.header().nodeId());
                     }
                     if (details.maxDataSizeBytes() > 0) {
@@ -110,8 +112,10 @@ public final class NodeStatusCommand extends CliCommand {
         expirySuspensions.forEach(reason -> json.put("expiry_suspended_reason", reason));
         stalled.forEach(node -> json.withArrayProperty("stalled_members").add(node));
         holders.forEach(node -> json.withArrayProperty("feature_level_held_by").add(node));
-        Optional<NodeDetails<NodeStatus>> smallest =
-                limited.stream().min(Comparator.comparingLong(NodeDetails::supportedDataSizeBytes));
+        // Only the voters determine the limit.
+        Optional<NodeDetails<NodeStatus>> smallest = limited.stream()
+                .min(Comparator.comparing(NodeDetails<NodeStatus>::isReplica)
+                        .thenComparingLong(NodeDetails::supportedDataSizeBytes));
         smallest.ifPresent(node ->
                 json.put("data_size_bytes", node.dataSizeBytes()).put("max_data_size_bytes", node.maxDataSizeBytes()));
         session.print(json, () -> {
@@ -137,9 +141,11 @@ public final class NodeStatusCommand extends CliCommand {
 
     private String describeNearlyFull(NodeDetails<NodeStatus> smallest) {
         return "The data takes " + SizeSyntax.describe(smallest.dataSizeBytes()) + " of its limit of "
-                + SizeSyntax.describe(smallest.maxDataSizeBytes()) + ". "
-                + smallest.value().header().nodeId()
-                + " allows " + SizeSyntax.describe(smallest.supportedDataSizeBytes())
+                + SizeSyntax.describe(smallest.maxDataSizeBytes())
+                + (smallest.isReplica()
+                        ? ""
+                        : ". " + smallest.value().header().nodeId() + " allows "
+                                + SizeSyntax.describe(smallest.supportedDataSizeBytes()))
                 + ". To see the largest users, run: "
                 + session.suggest("quota list");
     }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
         description = {
             "Gracefully restart the nodes one at a time, the leader last.",
             "Waits until the whole cluster is healthy before it stops the next node. Restarted nodes"
-                    + " load the current jars, so this also rolls out a new version.",
+                    + " load the current jars, so this also rolls out a new version. Read replicas restart first.",
             "With --compose, restarts a Docker Compose cluster like the one in docker-compose.yml."
                     + " Uses the project in the working directory by default."
         })
@@ -67,7 +67,8 @@ public final class RollingRestartCommand extends CliCommand {
         // Wait until all nodes are healthy: stopping one while another is down could lose the quorum.
         String leader =
                 new LocalNodeStarter(session, cluster).awaitServing().leader().orElse("");
-        List<LocalNode> nodes = new ArrayList<>(cluster.spec().nodes());
+        List<LocalNode> nodes = new ArrayList<>(cluster.spec().replicas());
+        nodes.addAll(cluster.spec().nodes());
         nodes.sort(Comparator.comparing(node -> node.id().equals(leader)));
         return nodes;
     }

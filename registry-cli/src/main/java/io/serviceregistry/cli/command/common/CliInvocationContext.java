@@ -3,6 +3,7 @@ package io.serviceregistry.cli.command.common;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalClusterFolder;
+import io.serviceregistry.cli.local.LocalNode;
 import io.serviceregistry.cli.local.LocalNodeProcess;
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.cli.outcome.CliException;
@@ -184,9 +185,9 @@ public final class CliInvocationContext {
     }
 
     private List<String> runningNodes(LocalCluster cluster) {
-        List<String> running = cluster.processes().stream()
+        List<LocalNode> running = cluster.processes().stream()
                 .filter(process -> process.state() == LocalNodeProcess.State.RUNNING)
-                .map(process -> process.node().grpcAddress())
+                .map(LocalNodeProcess::node)
                 .toList();
         if (running.isEmpty()) {
             throw new CliException(
@@ -195,7 +196,12 @@ public final class CliInvocationContext {
                     "no node of the local cluster in " + cluster.root() + " is running: start it with '"
                             + suggest("cluster up") + "'");
         }
-        return running;
+        // Replicas reject membership changes, so they are used only if no voter runs.
+        boolean onlyReplicas = running.stream().allMatch(LocalNode::isReplica);
+        return running.stream()
+                .filter(node -> onlyReplicas || !node.isReplica())
+                .map(LocalNode::grpcAddress)
+                .toList();
     }
 
     private LocalCluster defaultCluster() {

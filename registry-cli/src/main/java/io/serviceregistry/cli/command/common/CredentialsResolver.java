@@ -57,7 +57,7 @@ public final class CredentialsResolver {
                 .filter(cluster -> cluster.spec().tls())
                 .filter(LocalCluster::isRunning);
         List<String> localAddresses =
-                local.map(cluster -> cluster.spec().grpcAddresses()).orElse(List.of());
+                local.map(cluster -> cluster.spec().allGrpcAddresses()).orElse(List.of());
         return Collections.disjoint(localAddresses, explicit)
                 ? explicit()
                 : choose(context::variable, local, localAddresses.containsAll(explicit));

@@ -171,11 +171,17 @@ public final class FederationInviteCommand extends CliCommand {
                 .toList();
     }
 
+    /** Returns the addresses of the members. A read replica does not reveal them, so the invited cluster then uses the replicas too. */
+    private List<String> defaultAddresses() {
+        List<String> members = session.client().listMembers().members().stream()
+                .map(Member::grpcAddress)
+                .toList();
+        return members.contains("") ? session.allAddresses() : members;
+    }
+
     private FederationInvitation invitation(Identity caller, String token) {
         List<String> addresses = advertised.isEmpty()
-                ? session.client().listMembers().members().stream()
-                        .map(Member::grpcAddress)
-                        .toList()
+                ? defaultAddresses()
                 : advertised.stream()
                         .map(address -> GrpcAddress.parse(address).toString())
                         .toList();

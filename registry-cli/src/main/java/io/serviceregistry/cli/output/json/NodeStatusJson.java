@@ -5,12 +5,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.cluster.DigestAtIndex;
 import io.serviceregistry.cli.cluster.MemberStatusReport;
+import io.serviceregistry.cli.cluster.ReplicaSetReport;
+import io.serviceregistry.cli.cluster.ReplicaStatusReport;
 import io.serviceregistry.cli.local.SupervisorState;
 import io.serviceregistry.cli.output.text.AccessControlFormatter;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.client.ReadReplica;
 import io.serviceregistry.client.StateAgreement;
 import io.serviceregistry.client.TlsStatus;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
 
@@ -43,6 +47,11 @@ public final class NodeStatusJson {
             node.put("supported_feature_level", status == null ? null : status.supportedFeatureLevel());
             node.set("tls", status == null ? null : tls(status.tls()));
             node.put("access", status == null ? null : AccessControlFormatter.modeName(status.accessMode()));
+        }
+        if (!report.replicas().equals(ReplicaSetReport.NONE)) {
+            ArrayNode replicas = json.putArray("replicas");
+            report.replicas().all().forEach(replica -> replicas.add(replica(replica)));
+            json.put("min_ready_replicas", report.replicas().minReady());
         }
         return json;
     }
@@ -99,6 +108,27 @@ public final class NodeStatusJson {
                 .put("address", address)
                 .put("ready", false)
                 .put("error", error);
+    }
+
+    private static ObjectNode replica(ReplicaStatusReport replica) {
+        ReadReplica reported = replica.reported();
+        return WriteResultJson.empty()
+                .put("id", replica.id())
+                .put("grpc", replica.descriptor().grpc())
+                .put("http", replica.descriptor().http())
+                .put("ready", replica.ready())
+                .put("not_ready_reason", replica.ready() ? null : replica.problem())
+                .put("source", reported == null || reported.sourceId().isEmpty() ? null : reported.sourceId())
+                .put("log_index", reported == null ? null : reported.logIndex())
+                .put("lag_entries", reported == null ? null : reported.lagEntries())
+                .put(
+                        "age_millis",
+                        reported == null
+                                ? null
+                                : reported.age().map(Duration::toMillis).orElse(null))
+                .put("connections", reported == null ? null : reported.connections())
+                .put("watches", reported == null ? null : reported.watches())
+                .put("version", reported == null ? null : reported.version());
     }
 
     /** Formats the TLS status. The expiry key has no {@code _at_millis} suffix, because that suffix is reserved for registry time. */

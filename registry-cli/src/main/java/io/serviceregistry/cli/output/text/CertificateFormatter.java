@@ -24,7 +24,10 @@ public final class CertificateFormatter {
     public static List<String> howToUse(CertsFolder folder, NodeCertificate example) {
         String id = example.names().nodeId();
         return List.of(
-                "Copy each node's directory to that node, and add the files to its configuration:",
+                (example.names().forReplicas()
+                                ? "Copy the directory to each replica"
+                                : "Copy each node's directory to that node")
+                        + ", and add the files to its configuration:",
                 "  tls:",
                 "    mode: required",
                 "    cert: " + folder.certificateOf(id).toAbsolutePath(),

@@ -3,7 +3,9 @@ package io.serviceregistry.cli.output.text;
 import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.cluster.ClusterStatusReport.DigestComparison;
 import io.serviceregistry.cli.cluster.DigestAtIndex;
+import io.serviceregistry.cli.cluster.MemberDescriptor;
 import io.serviceregistry.cli.cluster.MemberStatusReport;
+import io.serviceregistry.cli.cluster.ReplicaStatusReport;
 import io.serviceregistry.cli.local.SupervisorState;
 import io.serviceregistry.cli.output.ColorMode;
 import io.serviceregistry.cli.output.TerminalColorRole;
@@ -12,6 +14,7 @@ import io.serviceregistry.cli.output.TextTable.Cell;
 import io.serviceregistry.client.StateAgreement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Formats the status of a cluster as human-readable text. */
 public final class ClusterStatusFormatter {
@@ -28,7 +31,9 @@ public final class ClusterStatusFormatter {
                             member.role(),
                             member.role().equals("leader") ? TerminalColorRole.STRONG : TerminalColorRole.PLAIN),
                     health(member),
-                    member.descriptor().grpc(),
+                    member.descriptor().grpc().isEmpty()
+                            ? "-"
+                            : member.descriptor().grpc(),
                     member.descriptor().peer(),
                     position == null ? "-" : Long.toString(position.revision()),
                     position == null ? "-" : Long.toString(position.logIndex()),
@@ -42,10 +47,14 @@ public final class ClusterStatusFormatter {
     /** Returns one line for each node that its supervisor has restarted or has stopped restarting. */
     public static List<String> restarts(ClusterStatusReport report) {
         List<String> lines = new ArrayList<>();
-        for (MemberStatusReport member : report.members()) {
-            SupervisorState restarts = member.descriptor().restarts();
+        List<MemberDescriptor> nodes = Stream.concat(
+                        report.members().stream().map(MemberStatusReport::descriptor),
+                        report.replicas().all().stream().map(ReplicaStatusReport::descriptor))
+                .toList();
+        for (MemberDescriptor node : nodes) {
+            SupervisorState restarts = node.restarts();
             if (restarts != null && (restarts.count() > 0 || restarts.gaveUp())) {
-                lines.add(member.id() + " was restarted " + restarts.count()
+                lines.add(node.id() + " was restarted " + restarts.count()
                         + (restarts.count() == 1 ? " time" : " times") + " by its supervisor"
                         + (restarts.gaveUp() ? ", which has given up" : "") + "; last exit code "
                         + restarts.lastExitCode() + '.');

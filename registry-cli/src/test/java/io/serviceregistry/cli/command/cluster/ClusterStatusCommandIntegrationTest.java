@@ -12,6 +12,8 @@ import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.proto.v1.ListMembersResponse;
+import io.serviceregistry.proto.v1.ReplicaStatus;
+import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.nio.file.Path;
 import java.util.Map;
@@ -96,6 +98,40 @@ class ClusterStatusCommandIntegrationTest {
 
             run((command + " --timeout 60s --address " + node.address()).split(" "));
 
+            assertThat(terminal.out()).contains(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        cluster status         | no: no report for 9 s
+        cluster status         | 0 of the 2 replicas that replicas.min-ready requires
+        cluster status -o json | "id":"n1","role":"leader","grpc":""
+        cluster status -o json | "lag_entries":7,"age_millis":null
+        """)
+    void getsTheStatusOfVotersAndReplicasThroughAReplica(String command, String expected) {
+        try (ScriptedNode leader = new ScriptedNode("n1");
+                ScriptedNode replica = new ScriptedNode("replica:r1")) {
+            StatusResponse status = ((StatusResponse) leader.defaultResponse(StatusRequest.getDefaultInstance()))
+                    .toBuilder()
+                            .setVersion("1.2.0")
+                            .setMinReadyReplicas(2)
+                            .addReplicas(ReplicaStatus.newBuilder()
+                                    .setNodeId("replica:r2")
+                                    .setNotReadyReason("no report for 9 s")
+                                    .setLagEntries(7))
+                            .build();
+            replica.members(leader);
+            replica.script(request -> {
+                Object response = replica.defaultResponse(request);
+                if (response instanceof ListMembersResponse members) {
+                    ListMembersResponse.Builder changed = members.toBuilder();
+                    changed.getMembersBuilder(0).clearGrpcAddress().setStatus(status);
+                    return changed.build();
+                }
+                return response;
+            });
+            run((command + " --timeout 60s --address " + replica.address()).split(" "));
             assertThat(terminal.out()).contains(expected);
         }
     }

@@ -73,7 +73,10 @@ public final class UpstreamNodeFinder {
         boolean complete = false;
         String reason = "no node of the registry serves the Consul API; set consul.enabled on the nodes";
         try {
-            List<NodeDetails<Member>> details = client.listMemberDetails();
+            // A read replica lists the members without gRPC addresses. Its clients must not move to them.
+            List<NodeDetails<Member>> details = client.listMemberDetails().stream()
+                    .filter(member -> !member.value().grpcAddress().isEmpty())
+                    .toList();
             List<Member> members = details.stream().map(NodeDetails::value).toList();
             byNodeId.keySet().retainAll(members.stream().map(Member::nodeId).toList());
             for (NodeDetails<Member> member : details) {
@@ -81,9 +84,9 @@ public final class UpstreamNodeFinder {
                     byNodeId.put(member.value().nodeId(), member.consulAddress());
                 }
             }
-            complete = byNodeId.size() == members.size();
             publish(learned(), reason);
             learnConfiguredHosts(members);
+            complete = members.isEmpty() ? !byGrpcAddress.isEmpty() : byNodeId.size() == members.size();
         } catch (RegistryException e) {
             reason = "cannot list the members of the registry: " + e.getMessage();
         }
