@@ -3,6 +3,7 @@
 #   docker compose up --build                                           three nodes: 127.0.0.1:7401, 7402, 7403
 #   docker compose --env-file cluster-config/docker/five.env up --build  five nodes, as a separate project
 #   docker compose --env-file cluster-config/docker/federation.env up --build   two linked datacenters, as a separate project
+#   docker compose --profile replicas up --build                        plus two read replicas: 127.0.0.1:7406, 7407
 #   docker compose --profile demo up --build                            plus example services
 #   docker compose --profile mesh up --build                            plus a gRPC client that uses xDS, and a periodic drain
 #   docker compose --profile agent up --build                           plus a plain nginx, registered and checked by an agent
@@ -48,6 +49,13 @@ x-node: &node
   pids_limit: 1024
   # Enough file descriptors for 11,400 client connections and 2,048 concurrent health check probes.
   ulimits: { nofile: 18432 }
+
+x-read-replica: &read-replica
+  <<: *node
+  profiles: [replicas]
+  # A replica needs no disk. Without the second mount, Docker would create the volume that the image declares.
+  tmpfs: [/tmp, "/var/lib/registry:uid=10001,gid=10001,mode=700"]
+  volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z"]
 
 x-environment: &environment
   # Lets `docker compose exec n1 registryctl cluster status` find the nodes.
@@ -127,6 +135,28 @@ services:
     healthcheck: { <<: *healthcheck, test: [CMD, /opt/registry/bin/ready, "7505"] }
     ports: ["127.0.0.1:${PORTS:-7}405:7405", "127.0.0.1:${PORTS:-7}505:7505"]
     volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z", "n5:/var/lib/registry"]
+
+  r1:
+    <<: *read-replica
+    environment:
+      <<: *environment
+      REGISTRY_NODE_ID: r1
+      REGISTRY_NODE_ROLE: replica
+      REGISTRY_NODE_GRPC_ADDRESS: r1:7406
+      REGISTRY_NODE_HTTP_ADDRESS: r1:7506
+    healthcheck: { <<: *healthcheck, test: [CMD, /opt/registry/bin/ready, "7506"] }
+    ports: ["127.0.0.1:${PORTS:-7}406:7406", "127.0.0.1:${PORTS:-7}506:7506"]
+
+  r2:
+    <<: *read-replica
+    environment:
+      <<: *environment
+      REGISTRY_NODE_ID: r2
+      REGISTRY_NODE_ROLE: replica
+      REGISTRY_NODE_GRPC_ADDRESS: r2:7407
+      REGISTRY_NODE_HTTP_ADDRESS: r2:7507
+    healthcheck: { <<: *healthcheck, test: [CMD, /opt/registry/bin/ready, "7507"] }
+    ports: ["127.0.0.1:${PORTS:-7}407:7407", "127.0.0.1:${PORTS:-7}507:7507"]
 
   # The short removal delay shortens the chaos fault app-isolate, which lasts until the instance is removed.
   payment-1:

@@ -14,6 +14,8 @@ services:
   n1: *east
   n2: *east
   n3: *east
+  r1: *east
+  r2: *east
 
   n4:
     profiles: [federation]

@@ -42,6 +42,7 @@ services:
       - n3-secrets:/for/n3
       - n4-secrets:/for/n4
       - n5-secrets:/for/n5
+      - replica-secrets:/for/replica
       - demo-secrets:/for/demo
       - prometheus-secrets:/for/prometheus
 
@@ -50,6 +51,10 @@ services:
   n3: { <<: *node, volumes: ["n3-secrets:/run/registry:ro"] }
   n4: { <<: *node, volumes: ["n4-secrets:/run/registry:ro"] }
   n5: { <<: *node, volumes: ["n5-secrets:/run/registry:ro"] }
+
+  # The profile replicas needs: registryctl certs replica .secrets r1,r2,localhost,127.0.0.1
+  r1: { <<: *node, volumes: ["replica-secrets:/run/registry:ro"] }
+  r2: { <<: *node, volumes: ["replica-secrets:/run/registry:ro"] }
 
   payment-1: *example
   payment-2: *example
@@ -69,5 +74,6 @@ volumes:
   n3-secrets:
   n4-secrets:
   n5-secrets:
+  replica-secrets:
   demo-secrets:
   prometheus-secrets:

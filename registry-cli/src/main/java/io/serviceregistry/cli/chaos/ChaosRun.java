@@ -39,7 +39,7 @@ public final class ChaosRun implements AutoCloseable {
     private static final int CALLS_BETWEEN_FAULTS = 20; // minimum writes and reads between two faults
 
     private final ChaosPlan plan;
-    private final List<ComposeNode> nodes;
+    private final ChaosTargets targets;
     private final ContainerFaultInjector faults;
     private final Supplier<ClusterStatusReport> clusterStatus;
     private final CliClock clock;
@@ -76,20 +76,26 @@ public final class ChaosRun implements AutoCloseable {
             CliClock clock,
             Consumer<String> progress) {
         this.plan = plan;
-        this.nodes = List.copyOf(nodes.keySet());
         this.faults = faults;
         this.clusterStatus = clusterStatus;
         this.clock = clock;
         this.progress = progress;
         this.random = new SplittableRandom(plan.seed());
-        Map<String, String> addresses = new LinkedHashMap<>();
-        nodes.forEach((node, address) -> addresses.put(node.id(), address));
-        this.load = new ChaosWorkload("chaos-" + plan.seed(), addresses, connect, recorder, clock, random.split());
+        this.targets = new ChaosTargets(nodes, random);
+        Map<String, String> addresses = targets.voterAddresses();
+        this.load = new ChaosWorkload(
+                "chaos-" + plan.seed(),
+                addresses,
+                targets.readReplicaAddresses(),
+                connect,
+                recorder,
+                clock,
+                random.split());
         this.mirrors = new MirrorChecker(load.clientsByNode(), recorder);
         this.expiry = new ChaosExpiryCheck(
                 "chaos-" + plan.seed() + "-abandoned", addresses, connect, load.clientsByNode(), clock);
         this.application = application;
-        this.groupFaults = new GroupFaults(this.nodes, faults, activeFault, application, random);
+        this.groupFaults = new GroupFaults(targets.voters(), faults, activeFault, application, random);
         this.startNanos = clock.monotonicNanos();
     }
 
@@ -100,8 +106,7 @@ public final class ChaosRun implements AutoCloseable {
             throw new ComposeException("none of the requested faults can be injected: " + String.join("; ", skipped));
         }
         if (!awaitHealthy()) {
-            recorder.addViolation("Availability: the cluster is not healthy before the first fault: "
-                    + clusterStatus.get().problem());
+            recorder.addViolation("Availability: the cluster is not healthy before the first fault: " + problem());
             return report();
         }
         load.start(plan.leases());
@@ -119,8 +124,7 @@ public final class ChaosRun implements AutoCloseable {
         }
         load.verify();
         if (recorder.violations().isEmpty() && !awaitHealthy()) {
-            recorder.addViolation(
-                    "SameDigestAtSameIndex: " + clusterStatus.get().problem());
+            recorder.addViolation("SameDigestAtSameIndex: " + problem());
         }
         return report();
     }
@@ -130,7 +134,7 @@ public final class ChaosRun implements AutoCloseable {
         for (ContainerFault kind : EnumSet.copyOf(left)) {
             groupFaults
                     .unsupportedReason(kind)
-                    .or(() -> faults.unsupportedReason(kind, nodes))
+                    .or(() -> faults.unsupportedReason(kind, targets.voters()))
                     .ifPresent(reason -> {
                         skip(kind + ": " + reason);
                         left.removeIf(kind::equals);
@@ -181,8 +185,9 @@ public final class ChaosRun implements AutoCloseable {
 
     /** Injects a fault into the leader or a random node, waits for its duration, and returns the node's id. */
     private String hitNode(int number, ContainerFault kind) throws InterruptedException {
-        String leader = clusterStatus.get().leader().orElse("");
-        ComposeNode node = random.nextBoolean() ? nodeOf(leader) : nodes.get(random.nextInt(nodes.size()));
+        ClusterStatusReport status = clusterStatus.get();
+        String leader = status.leader().orElse("");
+        ComposeNode node = targets.choose(kind, leader);
         Duration duration = Objects.requireNonNullElse(
                 plan.duration(), Duration.ofMillis(random.nextInt(MIN_FAULT_MILLIS, MAX_FAULT_MILLIS)));
         boolean cutsLink = kind == ContainerFault.CUT;
@@ -191,7 +196,7 @@ public final class ChaosRun implements AutoCloseable {
                 : "of " + node.id() + (node.id().equals(leader) ? " (leader)" : "");
         announce(new InjectedFault(number, kind, OutageEvent.NOTHING, kind + " " + target, List.of()), duration);
         if (!cutsLink) {
-            expiry.markFaulty(node.id());
+            targets.impairedBy(node, status.replicas().minReady()).forEach(faulty -> expiry.markFaulty(faulty.id()));
         }
         activeFault.inject(() -> faults.inject(kind, node, random));
         application.observeFor(duration);
@@ -210,8 +215,7 @@ public final class ChaosRun implements AutoCloseable {
     private void awaitRecovery(ContainerFault kind, String target) {
         long endedNanos = clock.monotonicNanos();
         if (!awaitHealthy()) {
-            recorder.addViolation("Availability: the cluster does not recover: "
-                    + clusterStatus.get().problem());
+            recorder.addViolation("Availability: the cluster does not recover: " + problem());
             return;
         }
         if (kind.changesDisk() && !awaitRedundancy()) {
@@ -229,7 +233,7 @@ public final class ChaosRun implements AutoCloseable {
 
     /** Waits until every node votes and every member is ready, so that no other disk is being repaired or replaced. */
     private boolean awaitRedundancy() {
-        List<String> ids = nodes.stream().map(ComposeNode::id).toList();
+        List<String> ids = targets.voters().stream().map(ComposeNode::id).toList();
         return await(() -> load.areReadyVoters(ids));
     }
 
@@ -246,15 +250,33 @@ public final class ChaosRun implements AutoCloseable {
         return false;
     }
 
-    private ComposeNode nodeOf(String id) {
-        return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElse(nodes.get(0));
+    private boolean awaitHealthy() {
+        return await(() -> {
+            ClusterStatusReport status = clusterStatus.get();
+            return areVotersHealthy(status) && unreadyReplicas(status).isEmpty();
+        });
     }
 
-    private boolean awaitHealthy() {
+    private boolean areVotersHealthy(ClusterStatusReport status) {
         // A single node has no other node to compare its state with.
-        return await(() -> nodes.size() == 1
-                ? clusterStatus.get().isServing()
-                : clusterStatus.get().isHealthy());
+        return targets.voters().size() == 1 ? status.isServing() : status.isHealthy();
+    }
+
+    /** Also queries each read replica itself, because the leader's last report may be from before the fault. */
+    private List<String> unreadyReplicas(ClusterStatusReport status) {
+        return targets.readReplicaAddresses().entrySet().stream()
+                .filter(replica -> !status.replicas().isReady(replica.getKey()) || !load.isReady(replica.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private String problem() {
+        ClusterStatusReport status = clusterStatus.get();
+        return areVotersHealthy(status)
+                ? status.replicas()
+                        .findProblem()
+                        .orElseGet(() -> "not ready: " + String.join(", ", unreadyReplicas(status)))
+                : status.problem();
     }
 
     private boolean await(BooleanSupplier condition) {

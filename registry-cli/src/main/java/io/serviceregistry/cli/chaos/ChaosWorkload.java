@@ -29,7 +29,7 @@ import java.util.function.Function;
 
 /**
  * The client workload of a chaos run: auto-renewed instances, writers that use any node, and one reader pinned to each node, whether or not
- * that node is healthy. A single thread starts and stops it.
+ * that node is healthy. If there are read replicas, half of the leases and writers use only those. A single thread starts and stops it.
  */
 final class ChaosWorkload implements AutoCloseable {
     private static final Duration TTL = Duration.ofSeconds(5);
@@ -41,6 +41,8 @@ final class ChaosWorkload implements AutoCloseable {
     private final String service;
     private final Map<String, RegistryClient> clientsByNode = new TreeMap<>();
     private final RegistryClient client;
+    private final List<RegistryClient> writingClients = new ArrayList<>();
+    private final List<RegistryClient> renewingClients;
     private final ChaosRecorder recorder;
     private final CliClock clock;
     private final SplittableRandom random;
@@ -53,12 +55,14 @@ final class ChaosWorkload implements AutoCloseable {
      * Creates the workload, which {@link #start} starts.
      *
      * @param service the service name for the workload's instances, which no other client may use
-     * @param nodes the address of each node, by node id
+     * @param nodes the address of each voter, by node id
+     * @param readReplicas the address of each read replica, by node id
      * @param connect creates a client for the given addresses
      */
     ChaosWorkload(
             String service,
             Map<String, String> nodes,
+            Map<String, String> readReplicas,
             Function<List<String>, RegistryClient> connect,
             ChaosRecorder recorder,
             CliClock clock,
@@ -66,6 +70,13 @@ final class ChaosWorkload implements AutoCloseable {
         this.service = service;
         this.client = connect.apply(List.copyOf(nodes.values()));
         nodes.forEach((id, address) -> clientsByNode.put(id, connect.apply(List.of(address))));
+        readReplicas.forEach((id, address) -> clientsByNode.put(id, connect.apply(List.of(address))));
+        writingClients.add(client);
+        if (!readReplicas.isEmpty()) {
+            writingClients.add(connect.apply(List.copyOf(readReplicas.values())));
+        }
+        // A lease may rightly expire if its client has no second node to move to.
+        this.renewingClients = readReplicas.size() > 1 ? writingClients : List.of(client);
         this.recorder = recorder;
         this.clock = clock;
         this.random = random;
@@ -75,7 +86,8 @@ final class ChaosWorkload implements AutoCloseable {
     void start(int leases) {
         for (int i = 0; i < leases; i++) {
             InstanceKey key = InstanceKey.of(service, "kept-%04d".formatted(i));
-            renewed.add(client.keepRegistered(InstanceSpec.of(key).withLease(LeasePolicy.ofTtl(TTL))));
+            RegistryClient owner = renewingClients.get(i % renewingClients.size());
+            renewed.add(owner.keepRegistered(InstanceSpec.of(key).withLease(LeasePolicy.ofTtl(TTL))));
         }
         renewed.forEach(registration -> registration.awaitRegistered(TIMEOUT));
         for (int i = 0; i < WRITERS; i++) {
@@ -83,7 +95,8 @@ final class ChaosWorkload implements AutoCloseable {
                     new LinearizableReadChecker(InstanceKey.of(service, "written-" + i), recorder);
             deregister(instance.key()); // a killed run with the same seed leaves values that this run has not written
             written.add(instance);
-            threads.execute(() -> write(instance));
+            RegistryClient writer = writingClients.get(i % writingClients.size());
+            threads.execute(() -> write(writer, instance));
         }
         clientsByNode.forEach((node, nodeClient) -> {
             SplittableRandom choices = random.split();
@@ -114,7 +127,7 @@ final class ChaosWorkload implements AutoCloseable {
     }
 
     /** Re-registers an instance in a loop, each time conditional on the lease of the previous registration. */
-    private void write(LinearizableReadChecker instance) {
+    private void write(RegistryClient writer, LinearizableReadChecker instance) {
         long leaseId = 0;
         while (pauseAndContinue()) {
             long number = instance.nextNumber();
@@ -122,7 +135,7 @@ final class ChaosWorkload implements AutoCloseable {
                     .withMetadata(NUMBER, Long.toString(number))
                     .withLease(LeasePolicy.withoutTtl());
             try {
-                GrantedLease granted = client.register(
+                GrantedLease granted = writer.register(
                         spec, leaseId == 0 ? RegisterCondition.ifAbsent() : RegisterCondition.previousLease(leaseId));
                 leaseId = granted.leaseId();
                 instance.acknowledge(number);
@@ -172,6 +185,15 @@ final class ChaosWorkload implements AutoCloseable {
                     members.stream().filter(Member::voter).map(Member::nodeId).toList();
             return voters.containsAll(nodeIds)
                     && members.stream().map(Member::status).allMatch(status -> status != null && status.ready());
+        } catch (RegistryException e) {
+            return false;
+        }
+    }
+
+    /** Returns true if the node at this address responds, and is ready. */
+    boolean isReady(String address) {
+        try {
+            return client.status(address).ready();
         } catch (RegistryException e) {
             return false;
         }
@@ -244,7 +266,7 @@ final class ChaosWorkload implements AutoCloseable {
             }
         }
         renewed.forEach(Registration::close);
-        client.close();
+        writingClients.forEach(RegistryClient::close);
         clientsByNode.values().forEach(RegistryClient::close);
     }
 }

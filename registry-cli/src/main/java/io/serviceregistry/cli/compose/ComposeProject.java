@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.compose;
 
+import io.serviceregistry.client.ReadReplica;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,6 +12,8 @@ import java.util.stream.Stream;
 public final class ComposeProject {
     /** The environment variable that marks a container as a registry node and gives its node id. */
     private static final String NODE_ID = "REGISTRY_NODE_ID=";
+
+    private static final String READ_REPLICA = "REGISTRY_NODE_ROLE=replica";
 
     /** Prints the service, and then the environment unless the container is from {@code compose run}, which is not a node. */
     private static final String INSPECT_FORMAT = "{{index .Config.Labels \"com.docker.compose.service\"}}"
@@ -46,13 +49,13 @@ public final class ComposeProject {
         throw new ComposeException("neither 'docker compose' nor 'docker-compose' can be run");
     }
 
-    /** Returns the nodes that have a container, sorted by node id. */
+    /** Returns the nodes that have a container: the voters and then the read replicas, each sorted by node id. */
     public List<ComposeNode> nodes() {
         List<ComposeNode> nodes = new ArrayList<>();
         for (String container : compose.runChecked("ps", "--all", "-q").lines().toList()) {
             inspect(container).ifPresent(nodes::add);
         }
-        nodes.sort(Comparator.comparing(ComposeNode::id));
+        nodes.sort(Comparator.comparing(ComposeNode::isReadReplica).thenComparing(ComposeNode::id));
         return nodes;
     }
 
@@ -60,11 +63,12 @@ public final class ComposeProject {
         List<String> lines = docker.runChecked("inspect", "--format", INSPECT_FORMAT, container)
                 .lines()
                 .toList();
+        String prefix = lines.stream().anyMatch(READ_REPLICA::equalsIgnoreCase) ? ReadReplica.ID_PREFIX : "";
         return lines.stream()
                 .skip(1)
                 .filter(line -> line.startsWith(NODE_ID))
                 .findFirst()
-                .map(line -> new ComposeNode(line.substring(NODE_ID.length()), lines.get(0), container));
+                .map(line -> new ComposeNode(prefix + line.substring(NODE_ID.length()), lines.get(0), container));
     }
 
     /** Stops a node gracefully, within the project's stop grace period, and returns its exit code, which is 0 after a clean shutdown. */

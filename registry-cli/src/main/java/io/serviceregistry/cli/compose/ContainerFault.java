@@ -12,7 +12,10 @@ public enum ContainerFault {
     DISCONNECT("disconnection"),
     /** Drops a third of the incoming packets. Requires root on the Docker host, {@code nsenter} and {@code iptables}. */
     LOSS("packet loss"),
-    /** Blocks the connections that other nodes open to the node, but not its own. Has the requirements of {@link #LOSS}. */
+    /**
+     * Blocks the connections that other nodes open to a voter, but not its own. No node connects to a read replica, so it loses its
+     * connections to the voters instead. Has the requirements of {@link #LOSS}.
+     */
     ONEWAY("one-way block"),
     /** Limits the container to a tenth of a core. */
     STARVE("CPU starvation"),
@@ -26,7 +29,7 @@ public enum ContainerFault {
     WIPE("wiped disk"),
     /** Kills so many nodes that the others have no quorum. */
     QUORUM("quorum"),
-    /** Kills all nodes. */
+    /** Kills all voters. */
     OUTAGE("outage"),
     /** Kills containers of the application. */
     APP_KILL("app-kill"),
@@ -59,6 +62,11 @@ public enum ContainerFault {
     /** Returns true if the registry cannot commit writes during the fault. */
     public boolean stopsRegistry() {
         return this == QUORUM || this == OUTAGE;
+    }
+
+    /** Returns true if the fault hits one node, and needs neither a vote nor a disk. */
+    public boolean canHitReadReplica() {
+        return this == KILL || this == PAUSE || this == DISCONNECT || this == LOSS || this == ONEWAY || this == STARVE;
     }
 
     /** Returns true if the fault changes files in the node's volume. */

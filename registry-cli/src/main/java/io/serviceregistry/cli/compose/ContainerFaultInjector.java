@@ -97,7 +97,7 @@ public final class ContainerFaultInjector {
                 case PAUSE -> pause(container);
                 case DISCONNECT -> disconnect(node);
                 case LOSS -> dropPackets(node);
-                case ONEWAY -> cutter.blockConnections(containersOf(link.local()), node.container());
+                case ONEWAY -> blockOneWay(node);
                 case STARVE -> starve(node);
                 case CUT -> cutter.cut(containersOf(link.local()), containersOf(link.remote()));
                 case TEAR -> killAndChange(node, volume -> volume.tearLog(random));
@@ -194,6 +194,16 @@ public final class ContainerFaultInjector {
         String original = nanoCpus > 0 ? "--cpus=" + nanoCpus / 1e9 : "--cpu-quota=" + quota;
         journal.add(FaultJournal.Undo.UPDATE, node.container(), original);
         docker.runChecked("update", starved, node.container());
+    }
+
+    private void blockOneWay(ComposeNode node) {
+        if (node.isReadReplica()) {
+            link.local().stream()
+                    .filter(other -> !other.isReadReplica())
+                    .forEach(voter -> cutter.blockConnections(List.of(node.container()), voter.container()));
+        } else {
+            cutter.blockConnections(containersOf(link.local()), node.container());
+        }
     }
 
     private void dropPackets(ComposeNode node) {

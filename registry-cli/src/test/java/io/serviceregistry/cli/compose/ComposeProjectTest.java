@@ -24,6 +24,7 @@ class ComposeProjectTest {
                 case "$*" in
                   *ExitCode*) echo 137 ;;
                   inspect*c2) printf 'second\\nPATH=/bin\\nREGISTRY_NODE_ID=n2\\n' ;;
+                  inspect*c4) printf 'edge\\nREGISTRY_NODE_ID=a\\nREGISTRY_NODE_ROLE=replica\\n' ;;
                   inspect*c1) printf 'first\\nREGISTRY_NODE_ID=n1\\n' ;;
                   inspect*) printf 'prometheus\\nPATH=/bin\\n' ;;
                   port*c1*7401) printf '0.0.0.0:27401\n[::]:27401\n' ;;
@@ -32,7 +33,7 @@ class ComposeProjectTest {
                 """);
         ExternalProgram compose = scripts.program("compose", """
                 case "$1" in
-                  ps) printf 'c2\\nc3\\nc1\\n' ;;
+                  ps) printf 'c4\\nc2\\nc3\\nc1\\n' ;;
                   start) echo 'Starting first' >&2; echo 'no such container' >&2; exit 3 ;;
                 esac
                 """);
@@ -42,7 +43,10 @@ class ComposeProjectTest {
     @Test
     void nodesAreTheContainersThatHaveANodeId() {
         assertThat(project.nodes())
-                .containsExactly(new ComposeNode("n1", "first", "c1"), new ComposeNode("n2", "second", "c2"));
+                .containsExactly(
+                        new ComposeNode("n1", "first", "c1"),
+                        new ComposeNode("n2", "second", "c2"),
+                        new ComposeNode("replica:a", "edge", "c4"));
     }
 
     @Test

@@ -76,6 +76,30 @@ class ComposeFileTest {
                         .toList());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"r1", "r2"})
+    void aReadReplicaPublishesItsPortsAndHasNoVolume(String id) {
+        Map<String, Object> container = section(section(compose, "services"), id);
+        Map<String, String> environment = new HashMap<>();
+        section(container, "environment").forEach((name, value) -> environment.put(name, value.toString()));
+        environment.keySet().removeIf(name -> !name.startsWith("REGISTRY_NODE_"));
+        NodeConfig node = NodeConfigLoader.parse(DeploymentFiles.text("cluster-config/docker/three.yaml"), environment);
+        int http = node.self().http().orElseThrow().port();
+
+        assertThat(node.self().id()).isEqualTo("replica:" + id);
+        assertThat(container)
+                .containsEntry("profiles", List.of("replicas"))
+                .containsEntry("ports", List.of(published(node.self().grpc().port()), published(http)));
+        assertThat(section(container, "healthcheck").get("test"))
+                .asInstanceOf(LIST)
+                .endsWith(String.valueOf(http));
+        assertThat(container.get("tmpfs"))
+                .asString()
+                .contains(node.node().dataDir().getParent() + ":");
+        assertThat(section(section(secure, "services"), id))
+                .containsEntry("volumes", List.of("replica-secrets:/run/registry:ro"));
+    }
+
     /** Compose builds in parallel, and concurrent builds of the same image name fail with the containerd image store. */
     @Test
     void eachImageIsBuiltByOnlyOneService() {
@@ -87,7 +111,7 @@ class ComposeFileTest {
         }
 
         assertThat(builds.get("service-registry:${IMAGE_TAG:-local}"))
-                .containsExactly(true, false, false, false, false, false, false);
+                .containsExactly(true, false, false, false, false, false, false, false, false);
         assertThat(builds.get("service-registry-example:${IMAGE_TAG:-local}")).containsExactly(true, false, false);
     }
 

@@ -76,7 +76,8 @@ public final class ChaosCommand extends CliCommand {
                 "cut drops all packets between the datacenters of a project that has two, and has the requirements of loss.",
                 "tear, damage and wipe kill a node, then append a torn write to its log, flip a bit in"
                         + " its log, or delete its data.",
-                "quorum kills a majority of the nodes, and outage kills all.",
+                "quorum kills a majority of the voters, and outage kills all.",
+                "If the registry has read replicas, they get half of the faults from kill to starve.",
                 "The app- kinds hit the containers of --services. app-isolate cuts them off from the registry only,"
                         + " and has the requirements of loss.",
                 "Kinds that are unavailable or unsafe are skipped and reported."
@@ -128,7 +129,13 @@ public final class ChaosCommand extends CliCommand {
                 PollingDeadline.of(session.clock(), Duration.ofMinutes(2), Duration.ofSeconds(1))
                         .await(() -> ComposeClusterStatus.of(session, compose, all.get(0))
                                 .filter(status -> status.healthy()
-                                        || (all.size() == 1 && !status.leader().equals("null")))
+                                        || (all.stream()
+                                                                .filter(node -> !node.isReadReplica())
+                                                                .count()
+                                                        == 1
+                                                && !status.leader().equals("null")))
+                                .filter(status -> status.hasAll(
+                                        all.stream().filter(status::lists).toList()))
                                 .isPresent());
             }
             run(plan, applicationPlan, compose, all, journal);
@@ -157,9 +164,15 @@ public final class ChaosCommand extends CliCommand {
         Map<ComposeNode, String> nodes = addresses(compose, all);
         DatacenterLink link = new DatacenterLink(
                 List.copyOf(nodes.keySet()),
-                all.stream().filter(node -> !nodes.containsKey(node)).toList());
+                all.stream()
+                        .filter(node -> !nodes.containsKey(node) && !node.isReadReplica())
+                        .toList());
         Map<String, String> addresses = new LinkedHashMap<>();
-        nodes.forEach((node, address) -> addresses.put(node.id(), address));
+        nodes.forEach((node, address) -> {
+            if (!node.isReadReplica()) {
+                addresses.put(node.id(), address);
+            }
+        });
         session.terminal().notice("seed " + plan.seed());
         try (ClusterInspector cluster = ClusterInspector.of(session, addresses);
                 RegistryClient watcher = connect(List.copyOf(addresses.values()));
@@ -196,7 +209,7 @@ public final class ChaosCommand extends CliCommand {
         session.terminal().notice(time + TerminalEscaper.escape(line));
     }
 
-    /** Returns each member of the first node's cluster with its address as seen from this machine, which is the published gRPC port. */
+    /** Returns each node of the first node's cluster with its address as seen from this machine, which is the published gRPC port. */
     private Map<ComposeNode, String> addresses(ComposeProject compose, List<ComposeNode> nodes) {
         ComposeClusterStatus status = ComposeClusterStatus.of(session, compose, nodes.get(0))
                 .orElseThrow(() -> new CliException(
@@ -204,8 +217,8 @@ public final class ChaosCommand extends CliCommand {
                         "NOT_HEALTHY",
                         "cannot get the cluster status from " + nodes.get(0).id()));
         Map<ComposeNode, String> addresses = new LinkedHashMap<>();
-        for (ComposeNode node : nodes) {
-            status.grpcPort(node.id()).ifPresent(port -> addresses.put(node, compose.publishedAddress(node, port)));
+        for (ComposeNode node : status.withoutUnlistedReplicas(nodes, session.terminal())) {
+            status.grpcPort(node).ifPresent(port -> addresses.put(node, compose.publishedAddress(node, port)));
         }
         return addresses;
     }

@@ -8,9 +8,10 @@ import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.compose.ComposeException;
 import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.cli.compose.ComposeProject;
+import io.serviceregistry.cli.output.Terminal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * The output of {@code cluster status}, run inside the container of a node.
@@ -32,21 +33,47 @@ record ComposeClusterStatus(boolean healthy, ObjectNode json) {
         return json.get("leader").asText();
     }
 
-    /** Returns whether all given nodes are cluster members. */
-    boolean hasMembers(List<ComposeNode> nodes) {
-        List<String> members = json.get("members").findValuesAsText("id");
-        return nodes.stream().map(ComposeNode::id).allMatch(members::contains);
+    /** Returns whether the node is a member or a read replica of this cluster. */
+    boolean lists(ComposeNode node) {
+        return find(node).isPresent();
     }
 
-    /** Returns the gRPC port of a member inside its container, or empty if the node is not a member. */
-    OptionalInt grpcPort(String nodeId) {
-        for (JsonNode member : json.get("members")) {
-            if (member.get("id").asText().equals(nodeId)) {
-                String address = member.get("grpc").asText();
-                return OptionalInt.of(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
+    /** Returns whether the given voters are members, and the given read replicas are ready. */
+    boolean hasAll(List<ComposeNode> nodes) {
+        return nodes.stream()
+                .allMatch(node -> find(node)
+                        .filter(entry ->
+                                !node.isReadReplica() || entry.path("ready").asBoolean())
+                        .isPresent());
+    }
+
+    /** Returns the gRPC port of a node inside its container, or empty if the node does not belong to this cluster. */
+    Optional<Integer> grpcPort(ComposeNode node) {
+        return find(node)
+                .map(entry -> entry.get("grpc").asText())
+                .map(address -> Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
+    }
+
+    /** Returns the nodes without the read replicas that this cluster does not list, such as stopped ones, and prints a notice for those. */
+    List<ComposeNode> withoutUnlistedReplicas(List<ComposeNode> nodes, Terminal terminal) {
+        List<ComposeNode> kept = new ArrayList<>();
+        for (ComposeNode node : nodes) {
+            if (node.isReadReplica() && !lists(node)) {
+                terminal.notice("Skipping " + node.id() + ", which does not report to the cluster");
+            } else {
+                kept.add(node);
             }
         }
-        return OptionalInt.empty();
+        return kept;
+    }
+
+    private Optional<JsonNode> find(ComposeNode node) {
+        for (JsonNode entry : json.path(node.isReadReplica() ? "replicas" : "members")) {
+            if (entry.get("id").asText().equals(node.id())) {
+                return Optional.of(entry);
+            }
+        }
+        return Optional.empty();
     }
 
     private static ObjectNode parse(String json) {

@@ -30,12 +30,21 @@ final class ComposeRollingRestart {
     }
 
     void run() {
-        List<ComposeNode> nodes = new ArrayList<>(ComposeProjectOptions.nodes(project));
+        List<ComposeNode> all = ComposeProjectOptions.nodes(project);
+        ComposeNode voter = all.get(0);
         // Wait until all nodes are healthy: stopping one while another is down could lose the quorum.
         Duration timeout = session.options().timeoutOr(DEFAULT_TIMEOUT);
-        ComposeClusterStatus last = awaitHealthy(nodes.get(0), nodes, timeout);
+        ComposeClusterStatus last = awaitHealthy(
+                voter, all.stream().filter(node -> !node.isReadReplica()).toList(), timeout);
+        List<ComposeNode> nodes = new ArrayList<>(last.withoutUnlistedReplicas(all, session.terminal()));
+        if (!last.hasAll(nodes)) {
+            last = awaitHealthy(voter, nodes, timeout);
+        }
         String leader = last.leader();
-        nodes.sort(Comparator.comparing(node -> node.id().equals(leader)));
+        // Read replicas go first, because an upgrade of the voters may raise the feature level.
+        nodes.sort(Comparator.comparing(ComposeNode::isReadReplica)
+                .reversed()
+                .thenComparing(node -> node.id().equals(leader)));
         for (int i = 0; i < nodes.size(); i++) {
             ComposeNode node = nodes.get(i);
             session.terminal().notice("Node " + (i + 1) + " of " + nodes.size() + ": stopping " + node.id());
@@ -45,20 +54,21 @@ final class ComposeRollingRestart {
             }
             ComposeNode started = recreates ? project.recreate(node) : project.start(node);
             // A short --timeout must not cut off the startup of a container.
-            last = awaitHealthy(started, nodes, Collections.max(List.of(DEFAULT_TIMEOUT, timeout)));
+            last = awaitHealthy(
+                    node.isReadReplica() ? voter : started, nodes, Collections.max(List.of(DEFAULT_TIMEOUT, timeout)));
             session.terminal().notice("  " + node.id() + " has restarted, and the cluster is healthy");
         }
         String newLeader = last.leader();
         session.print(last.json(), "All " + nodes.size() + " nodes were restarted; the leader is " + newLeader + ".");
     }
 
-    /** Waits until the given node reports all nodes as healthy members, and returns its report. */
+    /** Waits until the given node reports all nodes as healthy, and returns its report. */
     private ComposeClusterStatus awaitHealthy(ComposeNode node, List<ComposeNode> all, Duration limit) {
         PollingDeadline deadline = PollingDeadline.of(session.clock(), limit, INTERVAL);
         do {
             Optional<ComposeClusterStatus> healthy = ComposeClusterStatus.of(session, project, node)
                     .filter(ComposeClusterStatus::healthy)
-                    .filter(status -> status.hasMembers(all));
+                    .filter(status -> status.hasAll(all));
             if (healthy.isPresent()) {
                 return healthy.get();
             }

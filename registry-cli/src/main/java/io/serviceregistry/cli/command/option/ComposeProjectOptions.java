@@ -28,10 +28,10 @@ public class ComposeProjectOptions {
             description = "Project name, passed to Compose as --project-name.")
     private @Nullable String project;
 
-    /** Returns the nodes of the project, and fails if it has none. */
+    /** Returns the nodes of the project, and fails if it has no voter. */
     public static List<ComposeNode> nodes(ComposeProject project) {
         List<ComposeNode> nodes = project.nodes();
-        if (nodes.isEmpty()) {
+        if (nodes.stream().allMatch(ComposeNode::isReadReplica)) {
             throw new CliException(
                     CliExitCode.NOT_FOUND,
                     "NO_NODES",
