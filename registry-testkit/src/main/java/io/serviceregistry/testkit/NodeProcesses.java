@@ -90,6 +90,11 @@ public class NodeProcesses implements AutoCloseable {
         return List.copyOf(replicas.keySet());
     }
 
+    /** Returns the voters, followed by the read replicas. */
+    public final List<String> allIds() {
+        return Stream.concat(ids().stream(), replicaIds().stream()).toList();
+    }
+
     /** Adds YAML sections to the configuration. The function is called with the node id at each start of a node. */
     public final NodeProcesses withSettings(UnaryOperator<String> sections) {
         settings.add(sections);

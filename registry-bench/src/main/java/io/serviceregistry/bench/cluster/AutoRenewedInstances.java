@@ -54,7 +54,8 @@ public final class AutoRenewedInstances implements AutoCloseable {
     public AutoRenewedInstances(String name, int services, RegistryCluster cluster) {
         this.name = name;
         for (int i = 0; i < services; i++) {
-            clients.add(cluster.client().name(service(i)).build());
+            clients.add(
+                    cluster.client(cluster.clientFacingIds()).name(service(i)).build());
         }
     }
 

@@ -43,8 +43,17 @@ public final class ClusterCertificates {
      * certificate would exit.
      */
     public synchronized void add(String clusterId, String node, String host) {
+        add(URI.create("spiffe://" + clusterId + "/node/" + node), node, host);
+    }
+
+    /** Creates the key and certificate of a read replica. */
+    synchronized void addReplica(String clusterId, String node, String host) {
+        add(URI.create("spiffe://" + clusterId + "/replica"), node, host);
+    }
+
+    private void add(URI identity, String node, String host) {
         CertificateBuilder request = request(node)
-                .addSanUriName(URI.create("spiffe://" + clusterId + "/node/" + node))
+                .addSanUriName(identity)
                 .addSanIpAddress(host)
                 .addExtendedKeyUsageServerAuth()
                 .addExtendedKeyUsageClientAuth();

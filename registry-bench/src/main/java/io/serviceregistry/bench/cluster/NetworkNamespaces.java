@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -65,9 +66,14 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
      * @throws IllegalStateException if the setup fails, after removing the namespaces created so far
      */
     public static NetworkNamespaces create(int nodes) {
+        return create(nodes, 0);
+    }
+
+    /** Like {@link #create(int)}, with further namespaces for the read replicas r1, r2 and so on. */
+    public static NetworkNamespaces create(int nodes, int replicas) {
         NetworkNamespaces namespaces = unused();
         try {
-            namespaces.setUp(nodes);
+            namespaces.setUp(nodes, replicas);
             return namespaces;
         } catch (IllegalStateException | UncheckedIOException e) {
             namespaces.close();
@@ -91,7 +97,7 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
         throw new IllegalStateException("no subnet in 10.200.x to 10.255.x is free");
     }
 
-    private void setUp(int nodes) {
+    private void setUp(int nodes, int replicas) {
         String hub = tag + "-hub";
         addNamespace(hub);
         SystemCommand.run("ip -n " + hub + " link add br0 type bridge");
@@ -101,9 +107,9 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
         SystemCommand.run("ip addr add " + proxyHost() + "/24 dev " + tag);
         SystemCommand.run("ip link set " + tag + " up");
         SystemCommand.run("ip -n " + hub + " link set root master br0 up");
-        for (int node = 1; node <= nodes; node++) {
+        for (int node = 1; node <= nodes + replicas; node++) {
             String namespace = tag + "-n" + node;
-            hosts.put("n" + node, node);
+            hosts.put(node <= nodes ? "n" + node : "r" + (node - nodes), node);
             addNamespace(namespace);
             SystemCommand.run("ip -n " + hub + " link add n" + node + " type veth peer name eth0 netns " + namespace);
             SystemCommand.run("ip -n " + hub + " link set n" + node + " master br0 up");
@@ -133,6 +139,13 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
     public void isolate(String nodeId) {
         iptables(nodeId, "-A INPUT -i eth0 ! -s " + clientHost() + " -j DROP");
         iptables(nodeId, "-A OUTPUT -o eth0 ! -d " + clientHost() + " -j DROP");
+    }
+
+    /** Drops all packets between a node and the given others. Healing that node restores both directions. */
+    public void partition(String nodeId, List<String> others) {
+        String addresses = others.stream().map(this::host).collect(Collectors.joining(","));
+        iptables(nodeId, "-A INPUT -s " + addresses + " -j DROP");
+        iptables(nodeId, "-A OUTPUT -d " + addresses + " -j DROP");
     }
 
     /** Drops all packets from one node to another. The opposite direction is not affected. */

@@ -49,9 +49,26 @@ public final class RegistryCluster extends NodeProcesses {
         return clusterId;
     }
 
+    /** Adds read replicas, of which half must be ready for leases to expire. Call it before {@link #withTls}. */
+    public RegistryCluster withReplicas(int count) {
+        for (int i = 0; i < count; i++) {
+            addReplica();
+        }
+        if (count > 0) {
+            withSettings(id -> "replicas:\n  min-ready: " + Math.max(1, count / 2) + '\n');
+        }
+        return this;
+    }
+
+    /** Returns the nodes that applications use: the read replicas, or the voters if there are none. */
+    public List<String> clientFacingIds() {
+        return replicaIds().isEmpty() ? ids() : replicaIds();
+    }
+
     public RegistryCluster withTls(Duration connectionAge) {
         ClusterCertificates files = new ClusterCertificates(directory().resolve("tls"));
         ids().forEach(id -> files.add(clusterId, id, member(id).host()));
+        replicaIds().forEach(id -> files.addReplica(clusterId, id, member(id).host()));
         withSettings(id -> files.settings(id, connectionAge));
         operator = new ClientCredentials(Optional.of(files.clientTrustFile()), operator.token());
         certificates = files;
@@ -130,7 +147,14 @@ public final class RegistryCluster extends NodeProcesses {
 
     /** Returns a client builder with the credentials of the load generator. */
     public RegistryClient.Builder client() {
-        return credentials().clientBuilder().addresses(addresses());
+        return client(ids());
+    }
+
+    /** Like {@link #client()}, with the addresses of the given nodes instead of the voters. */
+    public RegistryClient.Builder client(List<String> nodes) {
+        return credentials()
+                .clientBuilder()
+                .addresses(nodes.stream().map(this::address).toList());
     }
 
     public void authorizeLoad() {

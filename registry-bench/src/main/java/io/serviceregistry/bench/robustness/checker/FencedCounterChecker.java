@@ -7,12 +7,13 @@ import io.serviceregistry.proto.v1.GetLockResponse;
 import io.serviceregistry.proto.v1.TransactRequest;
 import io.serviceregistry.proto.v1.TransactResponse;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
@@ -85,7 +86,7 @@ public final class FencedCounterChecker {
         List<Holder> byReturn = byCall.stream()
                 .sorted(Comparator.comparingLong(holder -> holder.op().returnNanos()))
                 .toList();
-        Map<Long, Long> sessionByToken = new HashMap<>();
+        Map<Long, Long> sessionByToken = new TreeMap<>();
         int returned = 0;
         long highest = 0;
         for (Holder holder : byCall) {
@@ -104,6 +105,12 @@ public final class FencedCounterChecker {
             }
         }
         report.count("fencing tokens returned", sessionByToken.size());
+        List<Long> sessions = List.copyOf(sessionByToken.values());
+        report.count(
+                "  lock hand-overs to another session",
+                IntStream.range(1, sessions.size())
+                        .filter(i -> !sessions.get(i).equals(sessions.get(i - 1)))
+                        .count());
     }
 
     private void checkIncrements(List<Increment> all) {

@@ -146,7 +146,7 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
 
     /** Returns a description of the first node that has exited, if any. Such a node is not restarted. */
     private Optional<String> findExitedNode() {
-        return nodes().stream()
+        return allNodes().stream()
                 .filter(node -> !process(node).isAlive())
                 .map(node -> node + " has exited with code "
                         + process(node).exitCode().orElseThrow())
@@ -157,7 +157,7 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
     public List<GuaranteeViolation> violations() {
         List<GuaranteeViolation> violations = workload.violations();
         violations.addAll(digests().violations());
-        for (String node : nodes()) {
+        for (String node : allNodes()) {
             if (!down.contains(node) && !process(node).isAlive()) {
                 down.add(node);
                 int code = process(node).exitCode().orElse(-1);

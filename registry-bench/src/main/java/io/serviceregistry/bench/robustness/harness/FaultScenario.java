@@ -110,7 +110,7 @@ public abstract class FaultScenario extends RobustnessScenario {
             return;
         }
         load().readEverything();
-        cluster.calls().forEach(node -> report.addAll(cluster.workload().verifyLeases(node)));
+        cluster.allNodes().forEach(node -> report.addAll(cluster.workload().verifyLeases(cluster.calls(node))));
         cluster.checkMatchingDigests(report);
     }
 }

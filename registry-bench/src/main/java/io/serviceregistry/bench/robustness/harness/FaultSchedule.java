@@ -10,22 +10,31 @@ import io.serviceregistry.bench.robustness.inject.NetworkFaults;
 import io.serviceregistry.bench.robustness.inject.PowerCuts;
 import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
 import io.serviceregistry.bench.robustness.inject.ProcessFaults;
+import io.serviceregistry.bench.robustness.inject.ReplicaFaults;
+import io.serviceregistry.bench.robustness.inject.SeededShuffle;
 import io.serviceregistry.bench.robustness.inject.SlownessFaults;
 import io.serviceregistry.testkit.Strace;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 
 /**
  * The faults that a robustness test injects into a cluster under load.
  *
  * @param kinds the fault types, which are injected equally often; a type that is listed twice is injected twice as often
  * @param faults the total number of faults
- * @param targetsLeader whether every fault hits the leader, which then receives bursts of reads; otherwise any node can be hit
+ * @param targetsLeader whether every fault of {@code kinds} hits the leader, which then receives bursts of reads; otherwise any node can be hit
  * @param allowsOverlap whether two faults may be active at the same time
+ * @param replicaFaults those of the faults that hit read replicas, in order; they never overlap with another fault
  */
-public record FaultSchedule(List<FaultType> kinds, int faults, boolean targetsLeader, boolean allowsOverlap) {
+public record FaultSchedule(
+        List<FaultType> kinds,
+        int faults,
+        boolean targetsLeader,
+        boolean allowsOverlap,
+        List<FaultType> replicaFaults) {
     /** Creates a fault schedule, and adds the network, clocks or disks that its faults need to the environment. */
     public interface Factory {
         FaultSchedule create(FaultInjectionEnvironment environment);
@@ -33,9 +42,36 @@ public record FaultSchedule(List<FaultType> kinds, int faults, boolean targetsLe
 
     public FaultSchedule {
         kinds = List.copyOf(kinds);
+        replicaFaults = List.copyOf(replicaFaults);
         if (faults < 0) {
             throw new IllegalArgumentException("faults: " + faults + " (expected: >= 0)");
         }
+    }
+
+    private FaultSchedule(List<FaultType> kinds, int faults, boolean targetsLeader, boolean allowsOverlap) {
+        this(kinds, faults, targetsLeader, allowsOverlap, List.of());
+    }
+
+    /** Adds {@code count} faults of read replicas to a schedule. Every type is drawn once before any is repeated. */
+    public static Factory withReplicaFaults(Factory ofVoters, int count, long seed) {
+        if (count == 0) {
+            return ofVoters;
+        }
+        return environment -> {
+            List<FaultType> types = new ArrayList<>(ReplicaFaults.PROCESSES);
+            if (environment.checkAvailable("isolations of replicas", NetworkNamespaces.unavailableReason())) {
+                types.addAll(ReplicaFaults.PARTITIONS);
+                environment.addNetwork();
+            }
+            SplittableRandom random = new SplittableRandom(seed);
+            List<FaultType> drawn = new ArrayList<>();
+            while (drawn.size() < count) {
+                drawn.addAll(SeededShuffle.shuffled(types, random));
+            }
+            FaultSchedule base = ofVoters.create(environment);
+            return new FaultSchedule(
+                    base.kinds, base.faults + count, base.targetsLeader, base.allowsOverlap, drawn.subList(0, count));
+        };
     }
 
     /** Returns a schedule that kills, pauses and partitions the leader the given numbers of times. */

@@ -11,6 +11,7 @@ import java.util.Set;
  * The parameters that all robustness scenarios share.
  *
  * @param seed determines all random choices, but not thread scheduling or timing
+ * @param replicas the number of read replicas; if there are any, the workload uses only them
  * @param lateRenewed the number of leases that are renewed late, but within their TTL
  * @param pace the rate multiplier of the per-node readers and writers, 1 to 20
  * @param java the JVM and options with which the nodes are started
@@ -20,6 +21,7 @@ import java.util.Set;
 public record FaultTestSettings(
         long seed,
         int nodes,
+        int replicas,
         int lateRenewed,
         int pace,
         Set<Mode> modes,
@@ -61,7 +63,7 @@ public record FaultTestSettings(
     }
 
     public static FaultTestSettings of(long seed, int nodes, int pace, NodeJvmCommand java, Path directory) {
-        return new FaultTestSettings(seed, nodes, 90, pace, Set.of(), java, "", directory);
+        return new FaultTestSettings(seed, nodes, 0, 90, pace, Set.of(), java, "", directory);
     }
 
     /** Returns the largest number of nodes that may be faulty while a quorum remains. */
@@ -71,7 +73,8 @@ public record FaultTestSettings(
 
     /** Configures the cluster without starting it. */
     public RegistryCluster newCluster(NodeEnvironment site) {
-        RegistryCluster cluster = new RegistryCluster(RegistryCluster.ID, nodes, directory, java, settings, site);
+        RegistryCluster cluster =
+                new RegistryCluster(RegistryCluster.ID, nodes, directory, java, settings, site).withReplicas(replicas);
         return has(Mode.BULK_KEY_WRITES)
                 ? cluster.withKeyValueStore("max-write-size-per-second: 100MB")
                 : cluster.withKeyValueStore();
@@ -83,18 +86,23 @@ public record FaultTestSettings(
 
     public FaultTestSettings with(Mode mode) {
         Set<Mode> more = EnumSet.of(mode, modes.toArray(Mode[]::new));
-        return new FaultTestSettings(seed, nodes, lateRenewed, pace, more, java, settings, directory);
+        return new FaultTestSettings(seed, nodes, replicas, lateRenewed, pace, more, java, settings, directory);
+    }
+
+    public FaultTestSettings withReplicas(int count) {
+        return new FaultTestSettings(seed, nodes, count, lateRenewed, pace, modes, java, settings, directory);
     }
 
     public FaultTestSettings withLateRenewed(int leases) {
-        return new FaultTestSettings(seed, nodes, leases, pace, modes, java, settings, directory);
+        return new FaultTestSettings(seed, nodes, replicas, leases, pace, modes, java, settings, directory);
     }
 
     public FaultTestSettings inSubdirectory(String name) {
-        return new FaultTestSettings(seed, nodes, lateRenewed, pace, modes, java, settings, directory.resolve(name));
+        return new FaultTestSettings(
+                seed, nodes, replicas, lateRenewed, pace, modes, java, settings, directory.resolve(name));
     }
 
     public FaultTestSettings plusSettings(String yaml) {
-        return new FaultTestSettings(seed, nodes, lateRenewed, pace, modes, java, settings + yaml, directory);
+        return new FaultTestSettings(seed, nodes, replicas, lateRenewed, pace, modes, java, settings + yaml, directory);
     }
 }

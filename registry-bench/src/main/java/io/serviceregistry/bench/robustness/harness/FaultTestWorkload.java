@@ -23,7 +23,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /**
- * The workload that runs against all nodes, including faulty ones, throughout a robustness test: recorded clients, auto-renewed instances
+ * The workload that runs against all client-facing nodes, including faulty ones, throughout a robustness test: recorded clients, auto-renewed instances
  * and late-renewing clients. Driven by one thread; {@link #close} may be called by another.
  */
 public final class FaultTestWorkload implements AutoCloseable {
@@ -61,9 +61,9 @@ public final class FaultTestWorkload implements AutoCloseable {
         return calls;
     }
 
-    /** Opens a dedicated connection to each node. The connections are closed with this workload. */
+    /** Opens a dedicated connection to each client-facing node. The connections are closed with this workload. */
     List<SingleNodeClient> connect() {
-        return cluster.ids().stream().map(this::connect).toList();
+        return cluster.clientFacingIds().stream().map(this::connect).toList();
     }
 
     /**
@@ -122,6 +122,9 @@ public final class FaultTestWorkload implements AutoCloseable {
 
     void addCounts(RobustnessReport report) {
         recorded.history().addCounts(report);
+        if (plan.replicas() > 0) {
+            recorded.history().addResponders(report);
+        }
         report.count("leases renewed by the client library", autoRenewed.size());
         report.count("  renewals", autoRenewed.renewals());
         lateRenewed.addCounts(report);

@@ -53,7 +53,7 @@ public class MonitoredCluster implements AutoCloseable {
     public MonitoredCluster(RegistryCluster planned, Duration pollInterval) {
         cluster = planned;
         this.pollInterval = pollInterval;
-        poller = newPoller(planned.ids());
+        poller = newPoller(planned.allIds());
     }
 
     private ClusterStatusPoller newPoller(List<String> nodes) {
@@ -71,7 +71,7 @@ public class MonitoredCluster implements AutoCloseable {
      * @throws IllegalStateException if it does not become healthy in time
      */
     public void start() {
-        cluster.ids().forEach(this::restart);
+        cluster.allIds().forEach(this::restart);
         var unused = timer.scheduleAtFixedRate(() -> poller.poll(), 0, pollInterval.toMillis(), TimeUnit.MILLISECONDS);
         awaitHealthy("at the start");
         cluster.authorizeLoad();
@@ -109,8 +109,14 @@ public class MonitoredCluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Returns the ids of the monitored nodes, including faulty ones. */
+    /** Returns the ids of the monitored voters, including faulty ones. */
     public List<String> nodes() {
+        List<String> replicas = cluster.replicaIds();
+        return allNodes().stream().filter(node -> !replicas.contains(node)).toList();
+    }
+
+    /** Returns the ids of the monitored voters and read replicas. */
+    public final List<String> allNodes() {
         return poller.nodes();
     }
 
@@ -146,10 +152,12 @@ public class MonitoredCluster implements AutoCloseable {
      */
     public final void checkMatchingDigests(RobustnessReport report) {
         long logIndex = poller.commitIndex();
-        if (!Polling.until(() -> digests.allMatchSince(logIndex, nodes().size()))) {
+        if (!Polling.until(() -> digests.allMatchSince(logIndex, allNodes().size()))) {
             report.violated(
                     "SameDigestAtSameIndex",
                     "the nodes never reported the same digest at a log index at or after " + logIndex);
+        } else {
+            report.count("same final digest on", String.join(" ", allNodes()));
         }
     }
 

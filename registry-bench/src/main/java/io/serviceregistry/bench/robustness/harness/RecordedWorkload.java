@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -103,7 +102,7 @@ public final class RecordedWorkload implements AutoCloseable {
         file = directory.resolve("clients" + CheckHistoryCommand.HISTORY_SUFFIX);
         readInterval = (plan.has(Mode.LIGHT_LOAD) ? LIGHT_READ : READ).dividedBy(plan.pace());
         history = new HistoryRecorder(file, faulty);
-        List<String> nodes = cluster.ids();
+        List<String> nodes = cluster.clientFacingIds();
         List<SingleNodeClient> all = nodes.stream().map(connect).toList();
         tokens = plan.has(Mode.SECURE)
                 ? Optional.of(
@@ -209,18 +208,24 @@ public final class RecordedWorkload implements AutoCloseable {
 
     /** Sends a burst of reads with a long deadline to a node. */
     public void burst(String node, int reads) {
-        readTimer.execute(() -> readersOf(node).burst(reads));
+        readTimer.execute(() -> sendBurst(node, reads));
     }
 
     /** Sends a dense stream of reads to a node for 90 ms, so that some are in progress when a fault hits. */
     public void streamReads(String node) {
         for (long at = 0; at < STREAM_MILLIS; at += STREAM_STEP_MILLIS) {
-            var unused = readTimer.schedule(() -> readersOf(node).burst(STREAM_READS), at, TimeUnit.MILLISECONDS);
+            var unused = readTimer.schedule(() -> sendBurst(node, STREAM_READS), at, TimeUnit.MILLISECONDS);
         }
     }
 
-    private ConcurrentReaders readersOf(String node) {
-        return Objects.requireNonNull(readers.get(node), node);
+    /** Reads from a node. If it is a voter behind replicas, reads from all of those, because any of them may rely on it. */
+    private void sendBurst(String node, int reads) {
+        ConcurrentReaders direct = readers.get(node);
+        if (direct != null) {
+            direct.burst(reads);
+        } else {
+            readers.values().forEach(replica -> replica.burst(Math.max(1, reads / readers.size())));
+        }
     }
 
     /** Waits until every node has served a few more writes and reads. Returns false on timeout. */

@@ -22,7 +22,7 @@ public abstract class RobustnessScenario {
     protected RobustnessScenario(FaultTestSettings plan) {
         this.plan = plan;
         this.random = new SplittableRandom(plan.seed());
-        this.environment = new FaultInjectionEnvironment(plan.directory(), plan.nodes());
+        this.environment = new FaultInjectionEnvironment(plan.directory(), plan.nodes(), plan.replicas());
     }
 
     /** Carries out the scenario, and adds its findings to the report. */
@@ -58,7 +58,9 @@ public abstract class RobustnessScenario {
     /** Starts a cluster, which is closed at the end of the run, and waits until it is healthy. */
     protected final void startIdle(MonitoredCluster cluster) {
         onClose(cluster::close);
-        progress("starting " + plan.nodes() + " nodes, with logs and data in " + plan.directory());
+        progress("starting " + plan.nodes() + " nodes"
+                + (plan.replicas() == 0 ? "" : " and " + plan.replicas() + " replicas") + ", with logs and data in "
+                + plan.directory());
         cluster.start();
     }
 

@@ -23,6 +23,7 @@ public final class FaultInjectionEnvironment implements AutoCloseable {
 
     private final Path directory;
     private final List<String> nodes;
+    private final int replicas;
     private final List<String> skipped = new ArrayList<>();
     private final Deque<Runnable> cleanups = new ArrayDeque<>();
     private NodeEnvironment site = NodeEnvironment.LOOPBACK;
@@ -31,7 +32,8 @@ public final class FaultInjectionEnvironment implements AutoCloseable {
     private @Nullable PowerLossDisks disks;
 
     /** Creates an environment for the nodes n1, n2 and so on, whose files are in the given directory. */
-    public FaultInjectionEnvironment(Path directory, int nodes) {
+    public FaultInjectionEnvironment(Path directory, int nodes, int replicas) {
+        this.replicas = replicas;
         this.directory = directory;
         this.nodes =
                 IntStream.rangeClosed(1, nodes).mapToObj(number -> "n" + number).toList();
@@ -43,8 +45,12 @@ public final class FaultInjectionEnvironment implements AutoCloseable {
         return unavailableReason.isEmpty();
     }
 
+    /** Gives each node a network namespace. Idempotent. */
     public void addNetwork() {
-        network = NetworkNamespaces.create(nodes.size());
+        if (hasNetwork()) {
+            return;
+        }
+        network = NetworkNamespaces.create(nodes.size(), replicas);
         onClose(network::close);
         site = network;
     }

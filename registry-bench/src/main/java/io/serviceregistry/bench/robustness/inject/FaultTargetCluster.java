@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** The cluster into which faults are injected. Not thread-safe. */
 public interface FaultTargetCluster {
-    /** Returns the ids of all nodes, including the faulty ones. */
+    /** Returns the ids of all voters, including the faulty ones. */
     List<String> nodes();
 
     /** Returns the most recently observed leader, or empty if no leader is known. */

@@ -28,7 +28,11 @@ public record FaultType(
         ONE,
         /** Any minority of the nodes. */
         MINORITY,
-        ALL
+        ALL,
+        ONE_REPLICA,
+        ALL_REPLICAS,
+        /** One read replica, followed by the leader. */
+        REPLICA_AND_LEADER
     }
 
     @FunctionalInterface

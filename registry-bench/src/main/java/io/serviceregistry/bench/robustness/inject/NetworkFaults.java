@@ -64,6 +64,16 @@ public final class NetworkFaults {
             kind("blocked inbound connections", VictimScope.ONE, blockPorts(true, NetworkFaults::internalPorts)),
             kind("blocked outbound connections", VictimScope.ONE, blockPorts(false, NetworkFaults::internalPorts)));
 
+    /** Cuts read replicas off from all voters that are not victims too. A voter among the victims also loses the other replicas. */
+    static final FaultType.Injector REPLICA_PARTITION = (target, victims, random) -> {
+        victims.forEach(target::markFaulty);
+        List<String> all = target.cluster().allIds();
+        List<String> others =
+                all.stream().filter(node -> !victims.contains(node)).toList();
+        victims.forEach(node -> target.network().partition(node, others));
+        return InjectedFault.of(time(random), () -> victims.forEach(target.network()::heal));
+    };
+
     private NetworkFaults() {}
 
     private interface Disruption {

@@ -28,24 +28,33 @@ final class FaultPicker {
     private final RandomGenerator random;
     private final int minority;
     private final Deque<FaultType> remaining = new ArrayDeque<>();
+    private final Deque<FaultType> replicaFaults;
     private int drawn;
 
     FaultPicker(FaultSchedule schedule, FaultTargetCluster cluster, RandomGenerator random) {
         this.schedule = schedule;
         this.cluster = cluster;
         this.random = random;
+        this.replicaFaults = new ArrayDeque<>(schedule.replicaFaults());
         this.minority = (cluster.nodes().size() - 1) / 2;
     }
 
     /** Returns the faults that are to be active together next. */
     List<Fault> next() {
+        if (!replicaFaults.isEmpty() && random.nextInt(schedule.faults() - drawn) < replicaFaults.size()) {
+            FaultType kind = replicaFaults.removeFirst();
+            drawn++;
+            return List.of(new Fault(kind, victims(kind, false)));
+        }
         if (remaining.isEmpty()) {
             remaining.addAll(SeededShuffle.shuffled(schedule.kinds(), random));
         }
         FaultType first = remaining.removeFirst();
         List<String> victims = victims(first, schedule.targetsLeader());
         List<Fault> chosen = new ArrayList<>(List.of(new Fault(first, victims)));
-        if (schedule.allowsOverlap() && drawn + 1 < schedule.faults() && random.nextInt(COMBINE_ONE_IN) == 0) {
+        if (schedule.allowsOverlap()
+                && drawn + 1 < schedule.faults() - replicaFaults.size()
+                && random.nextInt(COMBINE_ONE_IN) == 0) {
             remaining.stream()
                     .filter(kind -> first.canCombineWith(kind) && kind.scope() == VictimScope.ONE)
                     .findFirst()
@@ -87,6 +96,14 @@ final class FaultPicker {
             case LEADER, FOLLOWER, ONE -> shuffled.subList(0, 1);
             case MINORITY -> shuffled.subList(0, 1 + random.nextInt(minority));
             case ALL -> shuffled;
+            case ONE_REPLICA -> List.of(anyReplica());
+            case ALL_REPLICAS -> cluster.cluster().replicaIds();
+            case REPLICA_AND_LEADER -> List.of(anyReplica(), leader);
         };
+    }
+
+    private String anyReplica() {
+        List<String> replicas = cluster.cluster().replicaIds();
+        return replicas.get(random.nextInt(replicas.size()));
     }
 }

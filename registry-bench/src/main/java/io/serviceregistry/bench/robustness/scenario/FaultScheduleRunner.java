@@ -8,6 +8,7 @@ import io.serviceregistry.bench.robustness.inject.ProcessFaults;
 import io.serviceregistry.bench.robustness.inject.SeededShuffle;
 import io.serviceregistry.bench.robustness.scenario.FaultPicker.Fault;
 import io.serviceregistry.bench.robustness.workload.HistoryRecorder;
+import io.serviceregistry.internal.expiry.AbandonedLeaseChecker;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,8 +98,28 @@ public final class FaultScheduleRunner extends FaultScenario {
         }
         if (awaitRecovery("after fault " + done)) {
             progress("  healthy again after %.1f s".formatted(secondsSince(healedNanos)));
+            if (plan.replicas() > 0
+                    && chosen.get(0).victims().containsAll(cluster.cluster().replicaIds())) {
+                awaitExpiry();
+            }
         }
         checkAfterFault();
+    }
+
+    /**
+     * Waits until leases expire again after the loss of all replicas, and the abandoned ones are due. The suspension would otherwise hide early
+     * expiries during the next fault, and consecutive ones would exceed the bound for abandoned leases.
+     */
+    private void awaitExpiry() {
+        if (Polling.until(() -> cluster.leader()
+                .flatMap(cluster.poller()::status)
+                .filter(status -> !status.getExpirySuspendedReason().contains("replica"))
+                .isPresent())) {
+            Polling.sleep(AbandonedLeaseChecker.TTL);
+        } else {
+            report.violated(
+                    "EventualExpiry", "expiry is still suspended, although all replicas are ready after fault " + done);
+        }
     }
 
     /**

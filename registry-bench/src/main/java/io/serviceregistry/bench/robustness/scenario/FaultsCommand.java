@@ -44,6 +44,9 @@ import picocli.CommandLine.Spec;
             "2:usage error"
         })
 public final class FaultsCommand implements Callable<Integer> {
+    /** Each replica is a JVM on this machine, with its own readers and writers. */
+    private static final int MAX_REPLICAS = 10;
+
     private static final String SECURE_SCENARIOS =
             "leader, outage, churn, power, partial-power, damage, snapshots, storm and federation";
 
@@ -127,6 +130,17 @@ public final class FaultsCommand implements Callable<Integer> {
     @Option(names = "--nodes", description = "Cluster size, 3 or 5.")
     private int nodes = 3;
 
+    @Option(
+            names = "--replicas",
+            description = "Read replicas, up to " + MAX_REPLICAS
+                    + ". The workload then uses only them (leader, outage, storm).")
+    private int replicas;
+
+    @Option(
+            names = "--replica-faults",
+            description = "Additional kills, pauses and isolations of one or all replicas. Seven cover every kind.")
+    private int replicaFaults = 14;
+
     @Option(names = "--rate", description = "Registrations per second (members).")
     private int rate = 500;
 
@@ -189,6 +203,7 @@ public final class FaultsCommand implements Callable<Integer> {
         if (kills() < 0 || pauses < 0 || isolations < 0) {
             throw new ParameterException(spec.commandLine(), "--kills, --pauses and --isolations must be 0 or more");
         }
+        checkReplicaOptions();
         PrintStream out = System.out;
         long theSeed = seed == null ? new Random().nextInt(1_000_000) : seed;
         Path theDirectory = directory == null ? Files.createTempDirectory("registry-faults-") : directory;
@@ -200,14 +215,17 @@ public final class FaultsCommand implements Callable<Integer> {
         NodeJvmCommand nodeJava = productionJvm || scenario == ScenarioName.LAPSE
                 ? shipped.withProductionFlags(checkout)
                 : shipped.withFastStartFlags();
-        FaultTestSettings plan = FaultTestSettings.of(theSeed, nodes, pace, nodeJava, theDirectory);
+        FaultTestSettings plan = FaultTestSettings.of(theSeed, nodes, pace, nodeJava, theDirectory)
+                .withReplicas(replicas);
         out.println("seed " + theSeed);
         long startNanos = System.nanoTime();
         RobustnessReport report = run(secure ? plan.with(Mode.SECURE) : plan);
         out.printf("%nafter %.0f s:%n%s", (System.nanoTime() - startNanos) / 1e9, report.text());
         out.println("again: " + System.getProperty("registry-bench.program", "registry-bench") + " faults --seed "
                 + theSeed + (scenario == ScenarioName.LEADER ? "" : " --scenario " + scenario) + scenarioOptions()
-                + " --nodes " + nodes + (pace == 1 ? "" : " --pace " + pace) + (secure ? " --secure" : "")
+                + " --nodes " + nodes
+                + (replicas == 0 ? "" : " --replicas " + replicas + " --replica-faults " + replicaFaults)
+                + (pace == 1 ? "" : " --pace " + pace) + (secure ? " --secure" : "")
                 + (productionJvm ? " --production-jvm" : "")
                 + (otherCheckout == null ? "" : " --checkout " + checkout));
         if (report.isClean() && !keep && directory == null) {
@@ -218,19 +236,35 @@ public final class FaultsCommand implements Callable<Integer> {
         return report.isClean() ? 0 : 1;
     }
 
+    private void checkReplicaOptions() {
+        if (replicas < 0 || replicas > MAX_REPLICAS) {
+            throw new ParameterException(
+                    spec.commandLine(), "--replicas: " + replicas + " (expected: 0 to " + MAX_REPLICAS + ')');
+        }
+        if (replicas > 0
+                && !Set.of(ScenarioName.LEADER, ScenarioName.OUTAGE, ScenarioName.STORM)
+                        .contains(scenario)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--replicas is only supported by the scenarios leader, outage and storm");
+        }
+        if (replicaFaults < 0
+                || (replicas == 0 && spec.commandLine().getParseResult().hasMatchedOption("--replica-faults"))) {
+            throw new ParameterException(
+                    spec.commandLine(), "--replica-faults needs --replicas, and must be 0 or more");
+        }
+    }
+
     private RobustnessReport run(FaultTestSettings plan) {
         return switch (scenario) {
-            case LEADER ->
-                new FaultScheduleRunner(plan.with(Mode.HTTP_WRITERS), FaultSchedule.leader(kills(), pauses, isolations))
-                        .run();
-            case OUTAGE -> new FaultScheduleRunner(plan, FaultSchedule.outage()).run();
+            case LEADER -> runSchedule(plan.with(Mode.HTTP_WRITERS), FaultSchedule.leader(kills(), pauses, isolations));
+            case OUTAGE -> runSchedule(plan, FaultSchedule.outage());
             case CHURN -> new LeaderChurnScenario(plan, duration()).run();
             case POWER -> new PowerLossScenario(plan, cuts).run();
             case PARTIAL_POWER -> new FaultScheduleRunner(plan, FaultSchedule.power(cuts)).run();
             case DAMAGE -> new FileCorruptionScenario(plan, faults).run();
             case SNAPSHOTS -> new SlowFollowerSnapshotScenario(plan, faults).run();
             case WATCH -> new WatchFailoverScenario(plan, duration()).run();
-            case STORM -> new FaultScheduleRunner(plan, FaultSchedule.storm(plan, faults)).run();
+            case STORM -> runSchedule(plan, FaultSchedule.storm(plan, faults));
             case DEGRADED -> new DegradedScenario(plan, faults).run();
             case KILLS -> new LeaderFailoverScenario(plan, kills()).run();
             case LAPSE -> MassExpiryScenario.runBoth(plan, dying);
@@ -238,6 +272,11 @@ public final class FaultsCommand implements Callable<Integer> {
             case OPERATOR -> new OperatorScenario(plan, mistakes, faults).run();
             case FEDERATION -> new FederationScenario(plan, kills()).run();
         };
+    }
+
+    private RobustnessReport runSchedule(FaultTestSettings plan, FaultSchedule.Factory ofVoters) {
+        int added = replicas == 0 ? 0 : replicaFaults;
+        return new FaultScheduleRunner(plan, FaultSchedule.withReplicaFaults(ofVoters, added, plan.seed())).run();
     }
 
     /** Returns the options that size the selected scenario, for the command that repeats the run. */

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -37,6 +38,7 @@ public final class HistoryRecorder implements Closeable {
     private final Map<String, Long> readsThrough = new HashMap<>();
     private final Map<Outcome, Long> writes = new HashMap<>();
     private final SortedMap<String, Long> failures = new TreeMap<>();
+    private final SortedMap<String, SortedMap<String, Long>> responders = new TreeMap<>();
     private long readsFromFaulty;
     private long lastLogIndex;
     private long lastRevision;
@@ -57,6 +59,7 @@ public final class HistoryRecorder implements Closeable {
     }
 
     void succeeded(Operation.Builder operation, ResponseHeader header, Message response) {
+        countResponse(header, operation.getRequestCase().name().toLowerCase(Locale.ROOT));
         if (header.hasAgeMillis()) {
             operation.setAgeMillis(header.getAgeMillis());
         }
@@ -102,6 +105,10 @@ public final class HistoryRecorder implements Closeable {
                 use.setReturnNanos(nanos()).setReason(failure == null ? "" : GrpcErrorDetailsReader.reason(failure)));
     }
 
+    private synchronized void countResponse(ResponseHeader header, String kind) {
+        responders.computeIfAbsent(kind, unused -> new TreeMap<>()).merge(header.getNodeId(), 1L, Long::sum);
+    }
+
     private synchronized void count(Operation.Builder operation) {
         boolean isRead =
                 !HistoryOp.Kind.valueOf(operation.getRequestCase().name()).isWrite();
@@ -133,6 +140,9 @@ public final class HistoryRecorder implements Closeable {
             @Override
             public void onResponse(String node, WatchResponse response) {
                 history.add(piece(node).setReceived(response.toByteString()));
+                if (response.hasSynced()) {
+                    countResponse(response.getSynced().getHeader(), "watch");
+                }
             }
 
             @Override
@@ -177,6 +187,11 @@ public final class HistoryRecorder implements Closeable {
         report.count("reads completed", readsThrough.values().stream().reduce(0L, Long::sum));
         report.count("  served by a faulty node", readsFromFaulty);
         report.countEach("attempts failed: ", failures);
+    }
+
+    /** Adds the successful operations of each kind, by the node that the response names rather than the one that was called. */
+    public synchronized void addResponders(RobustnessReport report) {
+        report.countEach("served: ", responders);
     }
 
     public void flush() throws IOException {

@@ -171,7 +171,7 @@ public final class LateRenewingClients {
 
         private void renew() {
             int first = random.nextInt(nodes.size());
-            int second = (first + 1 + random.nextInt(nodes.size() - 1)) % nodes.size();
+            int second = (first + 1 + random.nextInt(Math.max(1, nodes.size() - 1))) % nodes.size();
             long callNanos = System.nanoTime();
             lastCallNanos = callNanos;
             CompletableFuture<RenewalResult> one = send(nodes.get(first), callNanos);

@@ -37,7 +37,7 @@ public final class RandomNodeHttpClient implements AutoCloseable {
                 .roots()
                 .map(roots -> Unchecked.get(SslContextBuilder.forClient().trustManager(roots.toFile())::build))
                 .orElse(null);
-        this.nodes = cluster.ids().stream()
+        this.nodes = cluster.clientFacingIds().stream()
                 .map(cluster::member)
                 .map(node -> Stream.generate(
                                 () -> new HttpClientConnection(loop.next(), node.host(), node.httpPort(), tls, false))
