@@ -61,17 +61,27 @@ final class BackgroundWorkloads {
             PacedWorkloads.expect(
                     !operator.listHistory(HistoryQuery.of("probed")).entries().isEmpty(), "no history");
         });
-        workloads.start("short-lived clients", 10, number -> runShortLivedClient(local, operator, "job-" + number));
+        workloads.start(
+                "short-lived clients",
+                10,
+                number -> runShortLivedClient(local, local.ids(), operator, "job-" + number));
+        for (String id : local.replicaIds()) {
+            workloads.start(
+                    id + " short-lived clients",
+                    10,
+                    number -> runShortLivedClient(local, List.of(id), operator, id + "-job-" + number));
+        }
     }
 
     /** Uses a token, connections, a service and a session that never recur. The instance is left to expire, as after a crash. */
-    private static void runShortLivedClient(RegistryCluster cluster, RegistryClient operator, String name) {
+    private static void runShortLivedClient(
+            RegistryCluster cluster, List<String> nodes, RegistryClient operator, String name) {
         Token token = Token.generate(name);
         operator.setGrant(GrantRequest.of(token, List.of(Rule.parse("register,discover,lock,kv-write:" + name))));
         try (RegistryClient client = cluster.credentials()
                         .withToken(token.text())
                         .clientBuilder()
-                        .addresses(cluster.addresses())
+                        .addresses(nodes.stream().map(cluster::address).toList())
                         .name(name)
                         .build();
                 RegistrySession session = client.locks().openSession(name, TIMEOUT)) {

@@ -37,7 +37,8 @@ final class LockAndKeyWorkloads {
         workloads.start("keys", 1, this::rotateKeys);
         workloads.track("key watch", watchedChanges::get);
         for (int i = 1; i <= 2; i++) {
-            RegistryClient contender = workloads.connect(cluster.client());
+            RegistryClient contender =
+                    workloads.connect(cluster.client(i == 1 ? cluster.ids() : cluster.clientFacingIds()));
             workloads.start("lock contender " + i, 4, number -> increment(contender));
         }
     }

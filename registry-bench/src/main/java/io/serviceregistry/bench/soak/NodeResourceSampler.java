@@ -56,7 +56,7 @@ final class NodeResourceSampler {
         values.put(
                 NodeResource.DISK, (bytes(cluster.dataDirectory(node).toFile()) + bytes(backups.toFile())) / MEBIBYTE);
 
-        if (node.equals(SoakFault.NEVER_RESTARTED)) {
+        if (SoakFault.neverRestarts(node)) {
             values.put(NodeResource.HEAP, liveHeapBytes(histogramFile) / MEBIBYTE);
         }
         values.put(NodeResource.DIRECT_MEMORY, http.metric("jvm_buffer_memory_used_bytes{id=\"direct\"}") / MEBIBYTE);

@@ -82,8 +82,10 @@ final class ProcessFleet {
 
     private StartingProcess startProcess() {
         int number = started++;
+        boolean usesVoters = number % cluster.allIds().size() < cluster.ids().size();
+        RegistryClient.Builder builder = cluster.client(usesVoters ? cluster.ids() : cluster.replicaIds());
         RegistryClient client =
-                threads.newHost(number % size).clientEnvironment().provideTo(cluster.client()::build);
+                threads.newHost(number % size).clientEnvironment().provideTo(builder::build);
         for (int i = 1; i <= WATCHES; i++) {
             client.watch(WatchQuery.of(service(number + i)), new WatchListener() {
                 @Override

@@ -70,6 +70,13 @@ final class ProtocolWorkloads {
         startXds(workloads);
         SecureNodeHttpClient scraper =
                 new SecureNodeHttpClient(cluster.member(node).http(), cluster.operator());
+        if (cluster.member(node).isReplica()) {
+            workloads.start(
+                    node + " metrics",
+                    15,
+                    number -> PacedWorkloads.expect(scraper.metric("registry_node_is_replica") == 1, "not a replica"));
+            return;
+        }
         workloads.start(
                 node + " metrics and backups",
                 15,

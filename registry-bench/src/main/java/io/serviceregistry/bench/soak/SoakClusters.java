@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Three nodes with all features enabled, and a remote cluster of one node that they mirror. Driven by one thread. */
+/** Three voters and optional read replicas with all features enabled, and a remote cluster of one node that they mirror. Driven by one thread. */
 final class SoakClusters implements AutoCloseable {
     static final String REMOTE = "remote";
 
@@ -41,13 +41,14 @@ final class SoakClusters implements AutoCloseable {
     private final MonitoredCluster remote;
     private final Map<String, Integer> dnsPorts = new HashMap<>();
 
-    SoakClusters(Path directory, NodeJvmCommand java, UnpackedPackage installation) {
+    SoakClusters(Path directory, NodeJvmCommand java, UnpackedPackage installation, int replicas) {
         local = secured(new RegistryCluster("local", 3, directory.resolve("local"), java, "", installation)
+                .withReplicas(replicas)
                 .withHttp()
                 .withKeyValueStore());
         remote = secured(new RegistryCluster(REMOTE, 1, directory.resolve(REMOTE), java, "", installation));
         local.cluster().withSettings(id -> SETTINGS.formatted(backupDirectory(id)));
-        for (String id : local.nodes()) {
+        for (String id : local.allNodes()) {
             int port = PortAllocator.find(1).get(0);
             dnsPorts.put(id, port);
             local.cluster().withDns(id, port);
@@ -82,7 +83,7 @@ final class SoakClusters implements AutoCloseable {
 
     /** Throws {@link IllegalStateException} if a node has exited. */
     void requireAlive() {
-        local.cluster().processes().forEach(ServerProcess::requireAlive);
+        local.allNodes().forEach(id -> local.process(id).requireAlive());
         remote.cluster().processes().forEach(ServerProcess::requireAlive);
     }
 

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -60,6 +61,12 @@ public final class SoakCommand extends BenchmarkCommand {
             description = "Additional clients, each with its own connection, one lease and three watches.")
     private int clients = 300;
 
+    @Option(
+            names = "--replicas",
+            description =
+                    "Read replicas. Each serves as many of the additional clients as an average voter, and never restarts.")
+    private int replicas;
+
     @Option(names = "--fault-seconds", description = "Interval between faults.")
     private int faultSeconds = 180;
 
@@ -72,6 +79,7 @@ public final class SoakCommand extends BenchmarkCommand {
                 instances > 0 && instances % RollingDeployments.SERVICE_SIZE == 0,
                 "--instances: " + instances + " (expected: a positive multiple of " + RollingDeployments.SERVICE_SIZE
                         + ')');
+        require(replicas >= 0, "--replicas: " + replicas + " (expected: 0 or more)");
         UnpackedPackage installation = unpack();
         print(environment().text());
         println("package " + installation.version() + ", " + instances + " instances, " + clients + " clients, "
@@ -83,7 +91,7 @@ public final class SoakCommand extends BenchmarkCommand {
         SoakVerdict verdict = new SoakVerdict(this::println);
         try (PrintWriter errors =
                         new PrintWriter(Files.newBufferedWriter(runDirectory().resolve("failed-steps.log")), true);
-                SoakClusters clusters = new SoakClusters(runDirectory(), node(), installation);
+                SoakClusters clusters = new SoakClusters(runDirectory(), node(), installation, replicas);
                 PacedWorkloads workloads = new PacedWorkloads(error -> errors.println(Instant.now() + " " + error))) {
             clusters.start();
             run(clusters, workloads, verdict);
@@ -125,7 +133,7 @@ public final class SoakCommand extends BenchmarkCommand {
         ProcessFleet fleet = new ProcessFleet(local, clients, workloads, verdict);
         LockAndKeyWorkloads locksAndKeys = new LockAndKeyWorkloads(local, workloads, verdict);
         BackgroundWorkloads.start(clusters, operator, workloads);
-        local.ids().forEach(id -> new ProtocolWorkloads(clusters, id, services).start(workloads));
+        local.allIds().forEach(id -> new ProtocolWorkloads(clusters, id, services).start(workloads));
         try {
             sampleAndInjectFaults(clusters, operator, fleet, verdict);
         } finally {
@@ -143,7 +151,7 @@ public final class SoakCommand extends BenchmarkCommand {
     private void sampleAndInjectFaults(
             SoakClusters clusters, RegistryClient operator, ProcessFleet fleet, SoakVerdict verdict)
             throws IOException, InterruptedException {
-        List<NodeResourceSampler> samplers = clusters.local().nodes().stream()
+        List<NodeResourceSampler> samplers = clusters.local().allNodes().stream()
                 .map(id -> new NodeResourceSampler(clusters, id))
                 .toList();
         Path histograms = Files.createDirectories(runDirectory().resolve("histograms"));
@@ -155,12 +163,15 @@ public final class SoakCommand extends BenchmarkCommand {
             Polling.sleepUntil(startNanos + TimeUnit.SECONDS.toNanos(second));
             clusters.requireAlive();
             if (second % SAMPLE_INTERVAL_SECONDS == 0) {
+                Map<String, Long> fleetConnections = new LinkedHashMap<>();
                 for (NodeResourceSampler sampler : samplers) {
                     Duration scheduled = Duration.ofSeconds(second);
                     Map<NodeResource, Double> values = sampler.sample(
                             histograms.resolve(sampler.node() + "-minute-" + scheduled.toMinutes() + ".txt"));
                     values.forEach((resource, value) -> verdict.add(sampler.node(), resource, scheduled, value));
-                    verdict.checkFleetConnections(sampler.node(), sampler.countFleetConnections(), clients);
+                    long connections = sampler.countFleetConnections();
+                    verdict.checkFleetConnections(sampler.node(), connections, clients);
+                    fleetConnections.put(sampler.node(), connections);
                     printRow(
                             timeSince(startNanos),
                             sampler.node(),
@@ -168,6 +179,7 @@ public final class SoakCommand extends BenchmarkCommand {
                                     .map(values::get)
                                     .map(value -> value == null ? "" : ResultTable.formatNumber(value)));
                 }
+                printRow(timeSince(startNanos), "connections of the fleet: " + fleetConnections, Stream.empty());
                 printRow(
                         timeSince(startNanos),
                         "the generator delayed clients by up to "

@@ -7,6 +7,7 @@ import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The faults of a soak run, in the order in which they repeat. Neither the order nor the durations are random, so that all windows of a
@@ -29,6 +30,11 @@ enum SoakFault {
     SoakFault(String leader, String victim) {
         this.leader = leader;
         this.victim = victim;
+    }
+
+    /** Returns true if a node of the local cluster keeps its process for the whole run, as n1 and the read replicas do. */
+    static boolean neverRestarts(String node) {
+        return Stream.of(KILL_LEADER, RESTART_FOLLOWER).noneMatch(fault -> fault.victim.equals(node));
     }
 
     /** Injects the fault, heals it, and waits until the cluster has recovered. */

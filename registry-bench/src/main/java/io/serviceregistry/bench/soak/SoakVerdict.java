@@ -65,7 +65,7 @@ final class SoakVerdict {
                     .collect(Collectors.joining(" / "));
             String description = "restarted";
             // A restart releases everything except disk space.
-            if (node.equals(SoakFault.NEVER_RESTARTED) || resource == NodeResource.DISK) {
+            if (SoakFault.neverRestarts(node) || resource == NodeResource.DISK) {
                 ResourceSeries.Trend trend = series.trend(resource.significantRise());
                 trends.add(trend);
                 description = trend.name().toLowerCase(Locale.ROOT).replace('_', ' ');

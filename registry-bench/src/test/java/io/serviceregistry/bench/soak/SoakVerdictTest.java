@@ -94,6 +94,14 @@ class SoakVerdictTest {
     }
 
     @Test
+    void leakOnAReplicaFails() {
+        sample("r1", NodeResource.HEAP, 60, minute -> 100 + 0.25 * minute);
+
+        assertThat(judgeHeap(60, minute -> 100)).isEqualTo(SoakVerdict.FAILED);
+        assertThat(printed).contains("FAILURE: sustained growth of r1 heap MiB: 106 / 109 / 112");
+    }
+
+    @Test
     void massExpiryDoesNotHideALostWrite() {
         for (int i = 0; i < 1_000; i++) {
             verdict.fail("expired live lease: " + i);
