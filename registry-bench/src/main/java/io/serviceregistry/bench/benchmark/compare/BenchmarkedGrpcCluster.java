@@ -3,6 +3,7 @@ package io.serviceregistry.bench.benchmark.compare;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.serviceregistry.bench.cluster.Jcmd;
 import io.serviceregistry.bench.cluster.ServerReadinessPoller;
 import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.bench.load.GrpcChannels;
@@ -31,6 +32,23 @@ public abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
 
     /** Returns the client addresses of the nodes, in the order of {@link #ids}. */
     public abstract List<String> addresses();
+
+    /** Returns the ids of the read replicas. {@link #ids}, {@link #processes} and {@link #startAll} cover only the voters. */
+    public List<String> replicaIds() {
+        return List.of();
+    }
+
+    /** Returns the client address of a voter or a replica. */
+    public String address(String id) {
+        return addresses().get(ids().indexOf(id));
+    }
+
+    /** Returns the addresses that serve clients: those of the replicas if there are any. */
+    public final List<String> servingAddresses() {
+        return replicaIds().isEmpty()
+                ? addresses()
+                : replicaIds().stream().map(this::address).toList();
+    }
 
     abstract List<String> command(String id);
 
@@ -67,7 +85,7 @@ public abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
     }
 
     /** Starts the given nodes, and returns the seconds until all of them had served a linearizable read. */
-    final double startAndAwait(List<String> ids) {
+    public final double startAndAwait(List<String> ids) {
         long startNanos = System.nanoTime();
         ids.forEach(this::start);
         ids.forEach(this::awaitReady);
@@ -79,7 +97,7 @@ public abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
      * take CPU from the nodes whose startup is being timed.
      */
     public final void awaitReady(String id) {
-        String address = addresses().get(ids().indexOf(id));
+        String address = address(id);
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
         Polling.await(id + " to listen: see " + log(id), () -> {
             process(id).requireAlive();
@@ -114,7 +132,21 @@ public abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
 
     @Override
     public final List<ServerProcess> processes() {
-        return List.copyOf(processes.values());
+        return ids().stream().filter(processes::containsKey).map(this::process).toList();
+    }
+
+    public final List<ServerProcess> replicaProcesses() {
+        return replicaIds().stream().map(this::process).toList();
+    }
+
+    /** Returns the heap that a Java node uses after a full garbage collection, which pauses it. */
+    public final long heapBytesInUse(String id) {
+        return new Jcmd(Path.of(System.getProperty("java.home")), process(id).pid()).heapBytesInUse();
+    }
+
+    @Override
+    public final void close() {
+        ServerProcess.killAll(processes.values());
     }
 
     final Path directory() {

@@ -16,6 +16,7 @@ import io.serviceregistry.proto.v1.NodeRole;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.testkit.MemberAddresses;
 import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.SystemCommand;
 import io.serviceregistry.testkit.Unchecked;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,7 @@ public final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
     private final List<String> launcher;
     private final Map<String, Integer> freePortByShippedPort = new HashMap<>();
     private final Map<String, Set<Integer>> portsByProtocol = new HashMap<>();
+    private final Map<String, MemberAddresses> replicas = new LinkedHashMap<>();
     private final String writer = UUID.randomUUID().toString();
     private ClientCredentials credentials = ClientCredentials.NONE;
 
@@ -79,6 +82,37 @@ public final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
                 && !"off".equals(System.getenv("REGISTRY_CLASS_ARCHIVE"))
                 && SystemCommand.run(List.of(script.toString(), java.toString()))
                         .endsWith(".jsa");
+    }
+
+    /** Configures a read replica with default settings, without starting it, and returns its id. */
+    public String addReplica() {
+        String id = "r" + (replicas.size() + 1);
+        MemberAddresses replica = MemberAddresses.ofReplica(id, "127.0.0.1", PortAllocator.find(2));
+        List<MemberAddresses> voters = IDS.stream().map(this::voter).toList();
+        Path data = directory().resolve("data").resolve(id).toAbsolutePath();
+        Unchecked.run(() -> Files.writeString(config(id), replica.yaml(CLUSTER_ID, voters, data)));
+        replicas.put(id, replica);
+        return id;
+    }
+
+    public MemberAddresses voter(String id) {
+        return MemberAddresses.of(
+                id,
+                "127.0.0.1",
+                Stream.of("grpc", "peer", "raft")
+                        .map(protocol -> ports(protocol).get(IDS.indexOf(id)))
+                        .toList());
+    }
+
+    @Override
+    public List<String> replicaIds() {
+        return List.copyOf(replicas.keySet());
+    }
+
+    @Override
+    public String address(String id) {
+        MemberAddresses replica = replicas.get(id);
+        return replica == null ? super.address(id) : replica.grpc();
     }
 
     @Override

@@ -14,11 +14,16 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Reads the nodes' own count of expired leases. Clients that cannot reach an overloaded cluster do not see its expiries. */
-final class ExpiryMetricReader {
+public final class ExpiryMetricReader {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private ExpiryMetricReader() {}
+
+    /** Returns the highest count of any voter for instances with the default lease policy, or empty if no voter reports one in time. */
+    public static OptionalLong read(LaunchedRegistryCluster cluster) {
+        return read(cluster, FleetKind.GRPC);
+    }
 
     /** Returns the highest count of any node, or empty if no node reports one in time. */
     static OptionalLong read(LaunchedRegistryCluster cluster, FleetKind kind) {

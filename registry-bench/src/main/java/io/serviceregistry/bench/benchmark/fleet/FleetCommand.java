@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
         name = "fleet",
         description = {
             "Measures how thousands of clients with their own connections start, and recover from server restarts.",
-            "Exits with 1 if the registry expires a live lease, reports a false LEFT event, or does not recover."
+            "Exits with 1 if the registry expires a live lease, reports a false LEFT event, or does not recover.",
+            "With --replicas, it also exits with 1 if a client loses its connection."
         })
 public final class FleetCommand extends BenchmarkCommand {
     /** Open files that the generator needs besides the connections of its clients. */
@@ -79,6 +80,9 @@ public final class FleetCommand extends BenchmarkCommand {
 
     @Override
     public Integer call() {
+        if (servers.replicas > 0 && !spec.commandLine().getParseResult().hasMatchedOption("--fleets")) {
+            fleets = List.of(FleetKind.GRPC);
+        }
         validate();
         RunEnvironment environment = environment();
         List<String> arguments = spec.commandLine().getParseResult().originalArgs();
@@ -97,7 +101,7 @@ public final class FleetCommand extends BenchmarkCommand {
             JsonResults.write(file, Map.of("environment", environment, "arguments", arguments, "phases", results));
         }
         println("");
-        println(FleetPhaseResult.table(results));
+        println(FleetPhaseResult.tables(results));
         results.forEach(result -> result.failures().forEach(this::println));
         println((passed ? "PASSED" : "FAILED") + ". Written to " + file);
         return passed ? 0 : 1;
@@ -110,6 +114,11 @@ public final class FleetCommand extends BenchmarkCommand {
         require(threads >= 1, "--threads: " + threads + " (expected: >= 1)");
         require(timing.isValid(), "A duration is negative (expected: >= 0 seconds)");
         require(phases.lastIndexOf(FleetPhase.START) <= 0, "--phases: start can only be the first phase");
+        require(servers.replicas >= 0, "--replicas: " + servers.replicas + " (expected: >= 0)");
+        require(
+                servers.replicas == 0 || fleets.equals(List.of(FleetKind.GRPC)),
+                "--replicas supports only --fleets grpc");
+        require(servers.replicas == 0 || !(servers.tls || servers.auth), "--replicas does not support TLS");
         boolean withEtcd = fleets.contains(FleetKind.ETCD);
         require(
                 !withEtcd || Files.isExecutable(servers.etcd),
@@ -131,7 +140,7 @@ public final class FleetCommand extends BenchmarkCommand {
         }
         println(kind + " warm-up of the generator");
         Path directory = runDirectory().resolve(kind + "-warm-up");
-        withFleet(kind, Math.min(clients, warmUpClients), directory, (factory, fleet) -> {
+        withFleet(kind, Math.min(clients, warmUpClients), 0, directory, (factory, fleet) -> {
             fleet.start(Duration.ofSeconds(2));
             Polling.until(FleetClient.TTL, Duration.ofMillis(200), fleet::isRecovered);
             factory.cluster().close();
@@ -148,12 +157,12 @@ public final class FleetCommand extends BenchmarkCommand {
         }
         int first = results.size();
         Path directory = runDirectory().resolve(kind.toString());
-        withFleet(kind, clients, directory, (factory, fleet) -> {
+        withFleet(kind, clients, servers.replicas, directory, (factory, fleet) -> {
             FleetRun run = new FleetRun(factory, fleet, timing, this::println);
             for (int i = 0; i < plan.size(); i++) {
                 FleetPhaseResult result = run.run(plan.get(i), i == plan.size() - 1);
                 results.add(result);
-                print(FleetPhaseResult.table(List.of(result)).toString().indent(2));
+                print(FleetPhaseResult.tables(List.of(result)).indent(2));
                 if (!result.errors().isEmpty()) {
                     break;
                 }
@@ -170,9 +179,10 @@ public final class FleetCommand extends BenchmarkCommand {
         return passed;
     }
 
-    private void withFleet(FleetKind kind, int size, Path directory, BiConsumer<FleetClientFactory, ClientFleet> work) {
+    private void withFleet(
+            FleetKind kind, int size, int replicas, Path directory, BiConsumer<FleetClientFactory, ClientFleet> work) {
         try (BenchmarkedGrpcCluster cluster = servers.newCluster(kind, directory, checkout)) {
-            servers.start(cluster);
+            servers.start(cluster, replicas);
             var factory =
                     new FleetClientFactory(kind, cluster, new FleetLayout(size), new FleetLosses(), oneEtcdConnection);
             try (ClientFleet fleet = new ClientFleet(size, threads, factory::create)) {

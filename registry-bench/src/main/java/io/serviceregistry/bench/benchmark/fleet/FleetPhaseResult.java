@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.benchmark.fleet;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.serviceregistry.bench.report.ResultTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param recoverySeconds from the start of the phase until all clients had renewed and synced, or null if they did not
  * @param errors the reasons other than expiries for which the phase failed
+ * @param replicas null without replicas; otherwise {@code cpu} and {@code residentMib} cover only the voters
  */
 record FleetPhaseResult(
         String fleet,
@@ -25,7 +27,8 @@ record FleetPhaseResult(
         double connectionsPerClient,
         List<Long> residentMib,
         List<Long> clientsPerNode,
-        List<String> errors) {
+        List<String> errors,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FleetReplicaResult replicas) {
 
     /** The mean and the total CPU use from the start of a phase until the recovery. */
     record CpuUse(double serverCores, double generatorCores, double serverSeconds, double generatorSeconds) {}
@@ -39,12 +42,21 @@ record FleetPhaseResult(
         if (losses.expired() > 0 || losses.leftEvents() > 0) {
             failures.add(losses.expired() + " live leases expired, with " + losses.leftEvents() + " false LEFT events");
         }
+        if (replicas != null && replicas.closedConnections() > 0) {
+            failures.add(replicas.closedConnections() + " connections to replicas were lost");
+        }
         return failures.stream()
                 .map(failure -> fleet + ' ' + phase + ": " + failure)
                 .toList();
     }
 
-    static ResultTable table(List<FleetPhaseResult> results) {
+    /** Returns the table of the phases, followed by that of their replicas if they have any. */
+    static String tables(List<FleetPhaseResult> results) {
+        boolean withReplicas = results.stream().anyMatch(result -> result.replicas != null);
+        return table(results) + (withReplicas ? "\n" + FleetReplicaResult.table(results) : "");
+    }
+
+    private static ResultTable table(List<FleetPhaseResult> results) {
         ResultTable table = new ResultTable(
                 "phase",
                 "seconds",
@@ -82,7 +94,7 @@ record FleetPhaseResult(
         return table;
     }
 
-    private static String perNode(List<Long> values) {
+    static String perNode(List<Long> values) {
         return values.stream().map(String::valueOf).collect(Collectors.joining("/"));
     }
 }

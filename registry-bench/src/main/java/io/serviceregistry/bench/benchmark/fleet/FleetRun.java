@@ -2,13 +2,17 @@ package io.serviceregistry.bench.benchmark.fleet;
 
 import io.serviceregistry.bench.benchmark.compare.BenchmarkedGrpcCluster;
 import io.serviceregistry.bench.benchmark.compare.LaunchedRegistryCluster;
+import io.serviceregistry.bench.load.DaemonThreadFactories;
 import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -24,6 +28,7 @@ final class FleetRun {
     private final FleetTimingOptions timing;
     private final Consumer<String> print;
     private final List<String> errors = new ArrayList<>();
+    private final FleetReplicaMeter replicas;
     private FleetCpuMeter meter;
 
     FleetRun(FleetClientFactory clients, ClientFleet fleet, FleetTimingOptions timing, Consumer<String> print) {
@@ -33,6 +38,7 @@ final class FleetRun {
         this.fleet = fleet;
         this.timing = timing;
         this.print = print;
+        replicas = new FleetReplicaMeter(cluster, fleet);
         meter = new FleetCpuMeter(cluster);
     }
 
@@ -55,6 +61,7 @@ final class FleetRun {
         });
         Double recoverySeconds = errors.isEmpty() ? meter.seconds() : null;
         FleetPhaseResult.CpuUse cpu = meter.read();
+        double replicaCores = meter.replicaCores();
         FleetPhaseResult.SocketUse sockets = fleet.threads().sockets().drain(fleet.size());
         if (errors.isEmpty()) {
             attempt(() -> {
@@ -65,6 +72,10 @@ final class FleetRun {
             });
         }
         attempt(this::readExpiryMetric);
+        List<Long> replicaMib = residentMib(cluster.replicaProcesses());
+        if (last && errors.isEmpty()) {
+            attempt(replicas::measureHeap);
+        }
         return new FleetPhaseResult(
                 kind.toString(),
                 phase.toString(),
@@ -75,13 +86,18 @@ final class FleetRun {
                 sockets,
                 fleet.threads().drainMaxLag().toMillis(),
                 (double) fleet.threads().sockets().open() / fleet.size(),
-                cluster.processes().stream()
-                        .map(server -> server.isAlive() ? server.residentBytes() >> 20 : 0)
-                        .toList(),
-                IntStream.range(0, cluster.ids().size())
+                residentMib(cluster.processes()),
+                IntStream.range(0, cluster.servingAddresses().size())
                         .mapToObj(fleet::clientsOf)
                         .toList(),
-                List.copyOf(errors));
+                List.copyOf(errors),
+                replicas.drain(replicaCores, replicaMib));
+    }
+
+    private static List<Long> residentMib(List<ServerProcess> servers) {
+        return servers.stream()
+                .map(server -> server.isAlive() ? server.residentBytes() >> 20 : 0)
+                .toList();
     }
 
     private void startClients() {
@@ -132,15 +148,33 @@ final class FleetRun {
         ServerProcess.killAll(cluster.processes());
         cluster.ids().forEach(cluster::start);
         fleet.mark();
+        if (!cluster.replicaIds().isEmpty()) {
+            timeRenewalsAfterRestart();
+        }
+    }
+
+    /** Polls the voters on another thread, because the clients may have renewed before the last voter is ready. */
+    private void timeRenewalsAfterRestart() {
+        CompletableFuture<Double> readySeconds = DaemonThreadFactories.supply("readiness", () -> {
+            cluster.ids().forEach(cluster::awaitReady);
+            return meter.seconds();
+        });
+        awaitFleet(() -> fleet.renewed() == fleet.size());
+        double renewedSeconds = meter.seconds();
+        replicas.recordRestart(readySeconds.join(), renewedSeconds);
     }
 
     private void awaitRecovery() {
+        awaitFleet(fleet::isRecovered);
+    }
+
+    private void awaitFleet(BooleanSupplier condition) {
         AtomicInteger polls = new AtomicInteger();
         boolean recovered = Polling.until(Duration.ofSeconds(timing.timeoutSeconds), POLL_INTERVAL, () -> {
             if (polls.incrementAndGet() % POLLS_PER_PROGRESS_LINE == 0) {
                 progress(state());
             }
-            return fleet.isRecovered();
+            return condition.getAsBoolean();
         });
         if (!recovered) {
             throw new IllegalStateException("not recovered within " + timing.timeoutSeconds + " s: " + state());
@@ -158,7 +192,7 @@ final class FleetRun {
     private void attempt(Runnable step) {
         try {
             step.run();
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException | CompletionException e) {
             errors.add(String.valueOf(e.getMessage()));
         }
     }

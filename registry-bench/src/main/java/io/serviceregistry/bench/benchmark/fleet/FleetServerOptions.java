@@ -25,6 +25,12 @@ final class FleetServerOptions {
     @Nullable
     Path checkout;
 
+    @Option(
+            names = "--replicas",
+            description =
+                    "Read replicas that serve all clients. Only the grpc fleet runs, and only voters are stopped.")
+    int replicas;
+
     @Option(names = "--etcd", description = "etcd executable.")
     Path etcd = EtcdCluster.DEBIAN_PROGRAM;
 
@@ -47,8 +53,16 @@ final class FleetServerOptions {
                         directory, checkoutOr(ownCheckout), command(launcher(ownCheckout)), kind.settings());
     }
 
-    /** Starts the servers and waits until they are ready. */
-    void start(BenchmarkedGrpcCluster cluster) {
+    /** Starts the voters and then the replicas, and waits until all are ready. */
+    void start(BenchmarkedGrpcCluster cluster, int replicaCount) {
+        for (int i = 0; i < replicaCount; i++) {
+            ((LaunchedRegistryCluster) cluster).addReplica();
+        }
+        startVoters(cluster);
+        cluster.startAndAwait(cluster.replicaIds());
+    }
+
+    private void startVoters(BenchmarkedGrpcCluster cluster) {
         if (auth && cluster instanceof LaunchedRegistryCluster registry) {
             registry.startAllSecure();
             return;

@@ -7,7 +7,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class FleetSockets {
     private final AtomicInteger dials = new AtomicInteger();
     private final AtomicInteger opened = new AtomicInteger();
-    private final AtomicInteger open = new AtomicInteger();
+    private final AtomicInteger totalOpened = new AtomicInteger();
+    private final AtomicInteger totalClosed = new AtomicInteger();
 
     void onDial() {
         dials.incrementAndGet();
@@ -15,12 +16,20 @@ public final class FleetSockets {
 
     void onConnected(Channel socket) {
         opened.incrementAndGet();
-        open.incrementAndGet();
-        socket.closeFuture().addListener(closed -> open.decrementAndGet());
+        totalOpened.incrementAndGet();
+        socket.closeFuture().addListener(closed -> totalClosed.incrementAndGet());
     }
 
     int open() {
-        return open.get();
+        return totalOpened() - totalClosed();
+    }
+
+    int totalOpened() {
+        return totalOpened.get();
+    }
+
+    int totalClosed() {
+        return totalClosed.get();
     }
 
     /** Returns the dials and the new connections since the previous call. */

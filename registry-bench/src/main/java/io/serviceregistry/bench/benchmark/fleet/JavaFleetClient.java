@@ -43,7 +43,10 @@ final class JavaFleetClient implements FleetClient {
             FleetLosses losses) {
         this.host = host;
         this.instancesByQuery = instancesByQuery;
-        addresses = cluster.addresses();
+        addresses = cluster.servingAddresses();
+        // A client of replicas knows a single address, that of their load balancer.
+        List<String> known =
+                cluster.replicaIds().isEmpty() ? addresses : List.of(addresses.get(host.index() % addresses.size()));
         listener = new LossListener(name.id(), losses);
         var data = BenchmarkInstanceData.of(name);
         instance = InstanceSpec.of(
@@ -51,7 +54,7 @@ final class JavaFleetClient implements FleetClient {
                 .withMetadata(data.getMetadataMap())
                 .withZone(data.getZone());
         RegistryClient.Builder builder =
-                cluster.credentials().clientBuilder().addresses(addresses).closeTimeout(Duration.ofMillis(1));
+                cluster.credentials().clientBuilder().addresses(known).closeTimeout(Duration.ofMillis(1));
         client = host.clientEnvironment().provideTo(builder::build);
     }
 

@@ -35,6 +35,37 @@ class FleetBenchmarkClusterTest {
     }
 
     @Test
+    void replicasKeepTheirClientsWhileAllVotersRestart() {
+        assertThat(FleetCommandTest.run(SMALL + "--replicas 2 --phases restart", 0))
+                .contains(" 6/6 ", "then renewed s", "PASSED")
+                .containsPattern("(?m)^grpc restart .* 0 +0 +[0-9.]+ +-?[0-9.]+$");
+    }
+
+    @Test
+    void lostConnectionToAReplicaFailsThePhase(@TempDir Path directory) {
+        FleetServerOptions servers = new FleetServerOptions();
+        servers.niceness = 0;
+        FleetTimingOptions timing = new FleetTimingOptions();
+        timing.steadySeconds = 0;
+        try (var cluster = servers.newCluster(
+                FleetKind.GRPC, directory.resolve("nodes"), Path.of("..").toAbsolutePath())) {
+            servers.start(cluster, 1);
+            var factory =
+                    new FleetClientFactory(FleetKind.GRPC, cluster, new FleetLayout(CLIENTS), new FleetLosses(), false);
+            try (var fleet = new ClientFleet(CLIENTS, 1, factory::create)) {
+                FleetRun run = new FleetRun(factory, fleet, timing, System.out::println);
+                assertThat(run.run(FleetPhase.START, false).failures()).isEmpty();
+
+                cluster.process("r1").kill();
+                cluster.start("r1");
+
+                assertThat(run.run(FleetPhase.STEADY, false).failures())
+                        .anyMatch(failure -> failure.endsWith("connections to replicas were lost"));
+            }
+        }
+    }
+
+    @Test
     void fleetThatDoesNotRecoverInTimeFailsTheRun() {
         assertThat(FleetCommandTest.run(SMALL + "--timeout 0", 1))
                 .contains("grpc start: not recovered")

@@ -15,6 +15,8 @@ class FleetCommandTest {
             value = {
                 "--clients 0 | --clients: 0",
                 "--clients 65537 | --clients: 65537",
+                "--replicas -1 | --replicas: -1",
+                "--replicas 2 --fleets etcd | supports only --fleets grpc",
                 "--threads 0 | --threads: 0",
                 "--steady -1 | A duration is negative",
                 "--phases leader,start | start can only be the first",
