@@ -10,6 +10,7 @@ import io.serviceregistry.bench.benchmark.health.HealthCheckBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.heartbeat.HeartbeatBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.load.LoadCommand;
 import io.serviceregistry.bench.benchmark.profile.ProfileCommand;
+import io.serviceregistry.bench.benchmark.replica.ReplicaBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.security.SecurityBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.size.SizeBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.visibility.KubernetesBenchmarkCommand;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Command;
             LoadCommand.class,
             CompareCommand.class,
             FleetCommand.class,
+            ReplicaBenchmarkCommand.class,
             ProfileCommand.class,
             FaultsCommand.class,
             SoakCommand.class,

@@ -49,6 +49,21 @@ class BenchmarkCommandsClusterTest {
         assertThat(run("checks --quick --crashes 2")).contains("default TTL", "TTL of 3 s", "TCP check");
     }
 
+    @Test
+    void replicasLoadsTheVotersAsReadyReplicas() {
+        assertThat(run("replicas --leases 500 --simulated 3 --watchers 5 --warm-up 1 --seconds 1"))
+                .contains(
+                        "all images received",
+                        "6 unread feeds",
+                        "target: last watcher",
+                        " 0 failed renewals, 0 expired leases")
+                .containsPattern("ready replicas +4")
+                .containsPattern("renewals +1/s +[1-9]")
+                .containsPattern("entries in each feed +1/s +[1-9]")
+                .containsPattern("read rounds +1/s +[1-9]")
+                .doesNotContain("ended an unread feed");
+    }
+
     private static String run(String arguments) {
         StringWriter output = new StringWriter();
         System.setProperty("registry-bench.checkout", "..");
