@@ -72,10 +72,11 @@ class Pod:
                 file.chmod(0o640)
 
     def variables(self) -> dict[str, str]:
+        fields = {"metadata.name": self.name, "status.podIP": os.environ.get("REGISTRY_NODE_BIND_HOST", "")}
         variables: dict[str, str] = {}
         for variable in self.container["env"]:
             if "valueFrom" in variable:
-                value = {"metadata.name": self.name}[variable["valueFrom"]["fieldRef"]["fieldPath"]]
+                value = fields[variable["valueFrom"]["fieldRef"]["fieldPath"]]
             else:
                 value = re.sub(r"\$\((\w+)\)", lambda name: variables[name[1]], variable["value"])
             variables[variable["name"]] = self.local(value)

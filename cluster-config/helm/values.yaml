@@ -111,7 +111,7 @@ podSecurityContext:
   seccompProfile: { type: RuntimeDefault }
 
 podDisruptionBudget:
-  # Limits voluntary evictions to one node at a time.
+  # Limits voluntary evictions to one node and one read replica at a time.
   enabled: true
 
 # The Service for clients.
@@ -120,7 +120,7 @@ service:
   annotations: {}
 
 networkPolicy:
-  # Restricts the raft and peer ports to the nodes.
+  # Restricts the raft and peer ports to the nodes. Read replicas may reach the peer port.
   enabled: true
   # The peers that may reach the client ports, as in a NetworkPolicy's "from". Include Prometheus. Default: all.
   clients: []
@@ -133,6 +133,24 @@ serviceMonitor:
   labels: {}
   # An existing Secret with a registry token under the key "token". Required with access control.
   tokenSecret: ""
+
+# Read replicas, behind the Service NAME-replicas: see docs/operations/replicas.md. They share the nodes' config, resources and
+# pod settings, except podAntiAffinity.
+readReplicas:
+  # Up to 99, because an update starts one more.
+  count: 0
+  # The leader suspends lease expiry while fewer replicas are ready. Default: half of the count, rounded up.
+  # A change restarts the voters one at a time, so set a number if you want to change the count without that.
+  minReady: null
+  # Leaves the size of the Deployment NAME-replicas to your HorizontalPodAutoscaler. Set count to its minReplicas.
+  autoscaled: false
+  # Another version of the image, to upgrade the replicas before the voters. Default: the voters' version.
+  image: { tag: "", digest: "" }
+  # Without cert-manager: the existing Secret with the certificate for spiffe://CLUSTER/replica. Default: NAME-replicas.
+  tlsSecret: ""
+  service:
+    type: ClusterIP
+    annotations: {}
 
 # The Kubernetes bridge: see docs/guides/kubernetes-bridge.md. Its RBAC rules follow from the features that you enable here.
 bridge:

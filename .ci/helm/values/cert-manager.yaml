@@ -3,6 +3,7 @@ tls:
   mode: required
   certManager: { enabled: true }
 serviceMonitor: { enabled: true }
+readReplicas: { count: 1 }
 bridge: { enabled: true }
 backup: { enabled: true, interval: 1s }
 config:

@@ -40,6 +40,12 @@ podSecurityContext: { runAsUser: null, runAsGroup: null, fsGroup: null }
 service: { type: LoadBalancer, annotations: { example.com/internal: "true" } }
 networkPolicy: { clients: [{ namespaceSelector: { matchLabels: { team: shop } } }] }
 serviceMonitor: { enabled: true, labels: { release: prometheus }, tokenSecret: prometheus }
+readReplicas:
+  count: 4
+  minReady: 3
+  autoscaled: true
+  image: { tag: next }
+  service: { type: LoadBalancer, annotations: { example.com/internal: "true" } }
 bridge:
   enabled: true
   tokenSecret: bridge

@@ -9,6 +9,7 @@ backup: { enabled: true, existingClaim: backups }
 podAntiAffinity: none
 podDisruptionBudget: { enabled: false }
 networkPolicy: { enabled: false }
+readReplicas: { count: 2, tlsSecret: "6" }
 bridge:
   enabled: true
   tokenSecret: bridge

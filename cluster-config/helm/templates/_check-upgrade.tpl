@@ -69,6 +69,15 @@ skipped by `helm template`, by a client-side dry run and by `helm rollback`.
     {{- $running = append $running (list (print "the pod " .metadata.name) .spec) }}
   {{- end }}
 {{- end }}
+{{- if include "registry.hasReplicas" .root }}
+  {{- $selector := include "registry.replicas.selector" .root | fromYaml }}
+  {{- range (lookup "v1" "Pod" .root.Release.Namespace "").items }}
+    {{- $labels := pick (.metadata.labels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance" }}
+    {{- if and (deepEqual $labels $selector) (not (has .status.phase (list "Failed" "Succeeded"))) }}
+      {{- $running = append $running (list (print "the pod " .metadata.name) .spec) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
 {{- range $running }}
   {{- $liveMode := dig "tls" "mode" "" $.config | default "off" }}
   {{- range (last .).containers }}{{ range .env }}

@@ -31,6 +31,12 @@
       {{- end }}
     {{- end }}
   {{- end }}
+  {{- if gt (int (.readReplicas).minReady) (int (.readReplicas).count) }}
+    {{- fail "readReplicas.minReady: exceeds readReplicas.count, which would suspend lease expiry. Lower it, or set it to null." }}
+  {{- end }}
+  {{- if and (.readReplicas).tlsSecret (or .tls.certManager.enabled (not (include "registry.hasTls" $))) }}
+    {{- fail "readReplicas.tlsSecret: has no effect with cert-manager, or if TLS is off" }}
+  {{- end }}
   {{- if and .backup.existingClaim (not .backup.enabled) }}
     {{- fail "backup.existingClaim: has no effect unless backup.enabled is true" }}
   {{- end }}
@@ -62,6 +68,8 @@
 {{- $managed := dict
   "cluster.id" "Set clusterId instead" "cluster.members" "Set nodes instead" "node.id" "It is the pod's name"
   "node.data-dir" "It is on the pod's volume" "node.bind-host" "A node listens on all addresses of its pod"
+  "node.role" "Set readReplicas.count instead" "replicas.min-ready" "Set readReplicas.minReady instead"
+  "node.grpc-address" "It is the pod's address" "node.http-address" "It is the pod's address"
   "tls.mode" "Set tls.mode instead" "tls.cert" "Set tls.secretNames instead" "tls.key" "Set tls.secretNames instead"
   "tls.ca" "Set tls.caSecret instead" "auth.mode" "Set accessControl.enabled instead"
   "auth.operators" "Set accessControl.operatorsSecret instead" "backup.dir" "Set backup.enabled instead"

@@ -37,8 +37,10 @@ name may not. Such a name is adjusted, and gets a hash so that different release
 {{- end }}
 
 {{- define "registry.image" -}}
-{{- with .Values.image -}}
-{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
+{{- $version := .Values.image }}
+{{- if and .isReplica (or .Values.readReplicas.image.tag .Values.readReplicas.image.digest) }}{{ $version = .Values.readReplicas.image }}{{ end }}
+{{- with $version -}}
+{{ $.Values.image.repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
 {{- end -}}
 {{- end }}
 

@@ -1,4 +1,4 @@
-{{/* The parts of a node's pod that several templates share. Each template takes the root context. */}}
+{{/* The parts of a node's pod that several templates share. Each template takes the context of registry.pod. */}}
 
 {{/* YAML reads an unquoted off as false. */}}
 {{- define "registry.tlsMode" -}}
@@ -19,8 +19,11 @@
 {{ if or (include "registry.hasTls" .) .Values.accessControl.operatorsSecret }}true{{ end }}
 {{- end }}
 
-{{/* A YAML list with the Secret of each node: its name, and its keys cert, key and ca. */}}
+{{/* A YAML list with the Secret of each voter, or only that of the replicas: its name, and its keys cert, key and ca. */}}
 {{- define "registry.tlsSecrets" -}}
+{{- if .isReplica }}
+- {{ include "registry.replicas.tlsSecret" . }}
+{{- else }}
 {{- range $i, $id := include "registry.nodeIds" . | splitList " " }}
 {{- if $.Values.tls.certManager.enabled }}
 - { name: {{ $id }}-tls, cert: tls.crt, key: tls.key, ca: ca.crt }
@@ -28,6 +31,7 @@
 {{- $name := $id }}
 {{- with $.Values.tls.secretNames }}{{ if lt $i (len .) }}{{ $name = index . $i }}{{ end }}{{ end }}
 - {{ merge (dict "name" $name) $.Values.tls.secretKeys | toJson }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}
@@ -68,10 +72,21 @@
 
 {{/* The node id comes first, because $(...) expands only earlier variables. */}}
 {{- define "registry.env" -}}
-{{- $directory := "/run/registry/$(REGISTRY_NODE_ID)" -}}
+{{- $directory := print "/run/registry/" (ternary "$(REGISTRY_NODE_ID)" "replica" (not .isReplica)) -}}
 {{- $ca := print (ternary $directory "/run/registry" (empty .Values.tls.caSecret.name)) "/ca.pem" -}}
 - name: REGISTRY_NODE_ID
   valueFrom: { fieldRef: { fieldPath: metadata.name } }
+{{- if .isReplica }}
+- name: POD_IP
+  valueFrom: { fieldRef: { fieldPath: status.podIP } }
+- { name: REGISTRY_NODE_ROLE, value: replica }
+# An IPv6 address needs the brackets, and an IPv4 address may have them.
+- { name: REGISTRY_NODE_GRPC_ADDRESS, value: "[$(POD_IP)]:7401" }
+- { name: REGISTRY_NODE_HTTP_ADDRESS, value: "[$(POD_IP)]:7501" }
+{{- else if include "registry.hasReplicas" . }}
+# Not in the ConfigMap, where a change would restart the replicas too.
+- { name: REGISTRY_REPLICAS_MIN_READY, value: {{ include "registry.replicas.minReady" . | quote }} }
+{{- end }}
 {{- if include "registry.hasTls" . }}
 - { name: REGISTRY_TLS_MODE, value: {{ .Values.tls.mode }} }
 - { name: REGISTRY_TLS_CERT, value: {{ $directory }}/node.pem }
@@ -84,7 +99,13 @@
 {{- if .Values.accessControl.operatorsSecret }}
 - { name: REGISTRY_AUTH_OPERATORS, value: /run/registry/operators }
 {{- end }}
+{{- if .isReplica }}
+# For registryctl.
+- { name: REGISTRY_ADDRESSES, value: "{{ include "registry.replicas.serviceHost" . }}:7401" }
 {{- if include "registry.clientTls" . }}
+- { name: REGISTRY_CA, value: {{ $ca }} }
+{{- end }}
+{{- else if include "registry.clientTls" . }}
 # For registryctl. The address is a name in the node's certificate. No operator token is stored in the cluster.
 - { name: REGISTRY_CA, value: {{ $ca }} }
 - { name: REGISTRY_ADDRESSES, value: "$(REGISTRY_NODE_ID).{{ include "registry.podDomain" . }}:7401" }
@@ -121,7 +142,7 @@
             - { key: {{ quote $.Values.tls.caSecret.key }}, path: ca.pem }
       {{- end }}
       {{- range $i, $secret := include "registry.tlsSecrets" . | fromYamlArray }}
-      {{- $id := print (include "registry.name" $) "-" $i }}
+      {{- $id := ternary (print (include "registry.name" $) "-" $i) "replica" (not $.isReplica) }}
       - secret:
           name: {{ quote $secret.name }}
           items:

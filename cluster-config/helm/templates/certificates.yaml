@@ -27,24 +27,34 @@ kind: Issuer
 spec:
   ca: { secretName: {{ $name }}-ca }
 {{- end }}
+{{- $certificates := list }}
 {{- range $i, $secret := include "registry.tlsSecrets" . | fromYamlArray }}
 {{- $id := print $name "-" $i }}
+{{- $certificates = append $certificates (dict "suffix" (print "-" $i) "secret" $secret.name "path" (print "node/" $id) "service" $name
+  "hosts" (list (print $id "." (include "registry.podDomain" $)) (include "registry.serviceHost" $))) }}
+{{- end }}
+{{- if include "registry.hasReplicas" . }}
+{{- $certificates = append $certificates (dict "suffix" "-replicas" "secret" (include "registry.replicas.tlsSecret" . | fromYaml).name
+  "path" "replica" "service" (print $name "-replicas") "hosts" (list (include "registry.replicas.serviceHost" .))) }}
+{{- end }}
+{{- range $certificates }}
+{{- $id := print $name .suffix }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
-{{ include "registry.metadata" (dict "root" $ "suffix" (print "-" $i)) }}
+{{ include "registry.metadata" (dict "root" $ "suffix" .suffix) }}
 spec:
   commonName: {{ $id }}
-  secretName: {{ $secret.name }}
+  secretName: {{ .secret }}
   duration: {{ $values.duration }}
   renewBefore: {{ $values.renewBefore }}
   privateKey: { algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always }
   usages: [digital signature, server auth, client auth]
   # A node's identity must be the only URI.
-  uris: ["spiffe://{{ include "registry.clusterId" $ }}/node/{{ $id }}"]
+  uris: ["spiffe://{{ include "registry.clusterId" $ }}/{{ .path }}"]
   dnsNames:
-    {{- $names := list $id $name (print $name "." $.Release.Namespace) }}
-    {{- range list (print $id "." (include "registry.podDomain" $)) (include "registry.serviceHost" $) }}
+    {{- $names := list $id .service (print .service "." $.Release.Namespace) }}
+    {{- range .hosts }}
     {{- $names = concat $names (list . (print . "." $values.clusterDomain)) }}
     {{- end }}
     {{- concat $names ($values.dnsNames | default list) | uniq | toYaml | nindent 4 }}

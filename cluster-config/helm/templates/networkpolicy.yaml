@@ -14,19 +14,12 @@ spec:
       ports:
         - { protocol: TCP, port: raft }
         - { protocol: TCP, port: peer }
-    # The client ports. Without a "from" clause, they are open to all namespaces.
-    - ports:
-        - { protocol: TCP, port: grpc }
-        - { protocol: TCP, port: http }
-        {{- range include "registry.extraPorts" . | fromYamlArray }}
-        - { protocol: {{ .protocol }}, port: {{ .name }} }
-        {{- end }}
-      {{- with .Values.networkPolicy.clients }}
-      from:
+    {{- if include "registry.hasReplicas" . }}
+    - from:
         - podSelector:
-            matchLabels: {{ include "registry.selector" $ }}
-        - podSelector:
-            matchLabels: {{ include "registry.bridge.selector" $ }}
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+            matchLabels: {{ include "registry.replicas.selector" . }}
+      ports:
+        - { protocol: TCP, port: peer }
+    {{- end }}
+    {{- include "registry.clientIngress" . | nindent 4 }}
 {{- end }}

@@ -1,4 +1,3 @@
-{{- $tls := include "registry.tlsAppProtocol" . -}}
 # Headless Service that gives each pod its DNS name. Names are published before the pods are ready, because nodes must
 # reach each other to become ready.
 apiVersion: v1
@@ -17,15 +16,4 @@ spec:
 apiVersion: v1
 kind: Service
 {{ include "registry.metadata" (dict "root" .) }}
-  {{- include "registry.optional" (list 2 (pick .Values.service "annotations")) }}
-spec:
-  {{- if ne .Values.service.type "ClusterIP" }}
-  type: {{ .Values.service.type }}
-  {{- end }}
-  selector: {{ include "registry.selector" . }}
-  ports:
-    {{- include "registry.clientPorts" . | nindent 4 }}
-    {{- range include "registry.extraPorts" . | fromYamlArray }}
-    - { name: {{ .name }}, port: {{ .port }}, targetPort: {{ .name }}, protocol: {{ .protocol }}
-      {{- if and $tls (ne .api "dns") }}, appProtocol: {{ $tls }}{{ end }} }
-    {{- end }}
+{{- include "registry.clientService" (dict "root" . "service" .Values.service "selector" "registry.selector") }}
