@@ -1193,6 +1193,148 @@ tests:
         eval_time: 13m
         exp_samples: []
 
+  - name: a ready replica does not replace a missing voter, and a node of 1.1.0 counts as a voter
+    interval: 15s
+    input_series:
+      - series: 'registry_raft_voters{job="registry", instance="n1"}'
+        values: '3+0x80'
+      - series: 'registry_raft_stalled_members{job="registry", instance="n1"}'
+        values: '0+0x80'
+      - series: 'registry_node_ready{job="registry", instance="n1"}'
+        values: '1+0x80'
+      - series: 'registry_node_is_replica{job="registry", instance="n1"}'
+        values: '0+0x80'
+      - series: 'registry_node_ready{job="registry", instance="n2"}'
+        values: '1+0x80'
+      - series: 'registry_node_ready{job="registry", instance="n3"}'
+        values: '0+0x68 1+0x11'
+      - series: 'registry_node_ready{job="registry", instance="r1"}'
+        values: '1+0x80'
+      - series: 'registry_node_is_replica{job="registry", instance="r1"}'
+        values: '1+0x80'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryVoterMissing"})
+        eval_time: 16m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryNoSpareNode"})
+        eval_time: 16m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryVoterMissing"})
+        eval_time: 19m
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryNoSpareNode"})
+        eval_time: 19m
+        exp_samples: []
+
+  - name: replicas do not turn a missing voter into a stalled one, and their restarts are neither elections nor progress
+    interval: 15s
+    input_series:
+      - series: 'registry_raft_voters{job="registry", instance="n1"}'
+        values: '3+0x20'
+      - series: 'registry_raft_stalled_members{job="registry", instance="n1"}'
+        values: '1+0x20'
+      - series: 'registry_node_ready{job="registry", instance="n1"}'
+        values: '1+0x20'
+      - series: 'registry_state_time_seconds{job="registry", instance="n1"}'
+        values: '900+0x20'
+      - series: 'registry_node_ready{job="registry", instance="n2"}'
+        values: '1+0x20'
+      - series: 'registry_node_ready{job="registry", instance="r1"}'
+        values: '1+0x20'
+      - series: 'registry_node_is_replica{job="registry", instance="r1"}'
+        values: '1+0x20'
+      - series: 'registry_raft_term{job="registry", instance="r1"}'
+        values: '0 3 0 3 0 3+0x15'
+      - series: 'registry_state_time_seconds{job="registry", instance="r1"}'
+        values: '0+0x16 900+0x3'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryMemberStalled"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryElections"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryTimeStandsStill"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+
+  - name: a replica is not ready if no voter says that it is
+    interval: 15s
+    input_series:
+      - series: 'registry_replica_ready{job="registry", instance="n1", replica_id="replica:r1"}'
+        values: '1+0x3 0+0x16'
+      - series: 'registry_replica_ready{job="registry", instance="n2", replica_id="replica:r1"}'
+        values: '1+0x3 0+0x16'
+      - series: 'registry_replica_ready{job="registry", instance="n1", replica_id="replica:r2"}'
+        values: '1+0x20'
+      - series: 'registry_replica_ready{job="registry", instance="n2", replica_id="replica:r2"}'
+        values: '0+0x20'
+    promql_expr_test:
+      - expr: count by (alertstate, replica_id) (ALERTS{alertname="RegistryReplicaNotReady"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertstate="pending", replica_id="replica:r1"}', value: 1 }
+      - expr: count by (alertstate, replica_id) (ALERTS{alertname="RegistryReplicaNotReady"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertstate="firing", replica_id="replica:r1"}', value: 1 }
+
+  - name: a ready replica lags by entries or by time
+    interval: 15s
+    input_series:
+      - series: 'registry_replica_ready{job="registry", instance="n1", replica_id="replica:r1"}'
+        values: '1+0x20'
+      - series: 'registry_replica_lag_entries{job="registry", instance="n1", replica_id="replica:r1"}'
+        values: '5+0x3 2000+0x16'
+      - series: 'registry_replica_ready{job="registry", instance="n1", replica_id="replica:r2"}'
+        values: '1+0x20'
+      - series: 'registry_replica_age_seconds{job="registry", instance="n1", replica_id="replica:r2"}'
+        values: '1+0x3 4+0x16'
+      - series: 'registry_replica_ready{job="registry", instance="n1", replica_id="replica:r3"}'
+        values: '0+0x20'
+      - series: 'registry_replica_lag_entries{job="registry", instance="n1", replica_id="replica:r3"}'
+        values: '2000+0x20'
+    promql_expr_test:
+      - expr: count by (alertstate, replica_id) (ALERTS{alertname="RegistryReplicaLag"})
+        eval_time: 30s
+        exp_samples: []
+      - expr: count by (alertstate, replica_id) (ALERTS{alertname="RegistryReplicaLag"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertstate="firing", replica_id="replica:r1"}', value: 1 }
+          - { labels: '{alertstate="firing", replica_id="replica:r2"}', value: 1 }
+
+  - name: the leader has too few ready replicas
+    interval: 15s
+    input_series:
+      - series: 'registry_raft_role{job="registry", instance="n1", role="leader"}'
+        values: '1+0x20'
+      - series: 'registry_replicas_ready{job="registry", instance="n1"}'
+        values: '2+0x7 1+0x12'
+      - series: 'registry_replicas_min_ready{job="registry", instance="n1"}'
+        values: '2+0x20'
+      - series: 'registry_raft_role{job="registry", instance="n2", role="leader"}'
+        values: '0+0x20'
+      - series: 'registry_replicas_ready{job="registry", instance="n2"}'
+        values: '0+0x20'
+      - series: 'registry_replicas_min_ready{job="registry", instance="n2"}'
+        values: '2+0x20'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryTooFewReplicas"})
+        eval_time: 90s
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryTooFewReplicas"})
+        eval_time: 150s
+        exp_samples:
+          - { labels: '{alertstate="pending"}', value: 1 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryTooFewReplicas"})
+        eval_time: 4m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+
   - name: the annotations of an alert name the node and the cause
     interval: 15s
     input_series:

@@ -1,5 +1,6 @@
 # Alerts for registry nodes. Scrape each cluster as a separate job named "registry" or "registry-...".
 # docs/reference/metrics.md describes the metrics. Severity "critical" needs attention now, and "warning" within the day.
+# Rules about voters drop the read replicas with "unless", because nodes before 1.2.0 lack registry_node_is_replica.
 groups:
   - name: registry
     rules:
@@ -26,7 +27,7 @@ groups:
 
       - alert: RegistryVoterMissing
         # Needs no target for the missing node: a Pending pod has none.
-        expr: max by (job) (registry_raft_voters) - sum by (job) (registry_node_ready) > 0
+        expr: max by (job) (registry_raft_voters) - sum by (job) (registry_node_ready unless on (job, instance) registry_node_is_replica == 1) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -37,7 +38,7 @@ groups:
         # Members that are down or not ready are stalled too, but have their own alerts.
         expr: >-
           max by (job) (registry_raft_stalled_members)
-          > clamp_min(max by (job) (registry_raft_voters) - sum by (job) (registry_node_ready), 0)
+          > clamp_min(max by (job) (registry_raft_voters) - sum by (job) (registry_node_ready unless on (job, instance) registry_node_is_replica == 1), 0)
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -47,7 +48,7 @@ groups:
       - alert: RegistryNoSpareNode
         # Release 1.0.0 does not export its voters, so fall back to the number of targets. A single node is exempt.
         expr: >-
-          sum by (job) (registry_node_ready)
+          sum by (job) (registry_node_ready unless on (job, instance) registry_node_is_replica == 1)
           <= floor(((max by (job) (registry_raft_voters) or count by (job) (up{job=~"registry.*"})) > 1) / 2) + 1
           or max by (job) (registry_raft_voters) - max by (job) (registry_raft_stalled_members)
           <= floor((max by (job) (registry_raft_voters) > 1) / 2) + 1
@@ -65,15 +66,46 @@ groups:
           summary: "{{ $labels.instance }} is running but not ready"
           description: The node's /readyz endpoint reports the reason.
 
+      - alert: RegistryReplicaNotReady
+        # Uses the voters' metrics, so the replicas need not be scraped. Voters forget a killed replica after five minutes.
+        expr: max by (job, replica_id) (registry_replica_ready) == 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.replica_id }} is not ready or has stopped reporting"
+          description: See "A read replica fails or lags" in docs/operations/runbooks.md.
+
+      - alert: RegistryReplicaLag
+        # A voter keeps the last lag of a replica that has stopped reporting to it. Data is normally up to a second old.
+        expr: >-
+          count by (job, replica_id) (
+            (registry_replica_lag_entries > 1000 or registry_replica_age_seconds > 3) and registry_replica_ready == 1)
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.replica_id }} is more than 1,000 log entries or 3 s behind the voters"
+          description: See "A read replica fails or lags" in docs/operations/runbooks.md.
+
+      - alert: RegistryTooFewReplicas
+        # Only the leader's count suspends lease expiry.
+        expr: >-
+          min by (job) (
+            (registry_replicas_ready < registry_replicas_min_ready) and on (job, instance) registry_raft_role{role="leader"} == 1)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: Only {{ $value }} read replicas are ready, which is fewer than replicas.min-ready
+          description: Clients may be unable to renew their leases. See "A read replica fails or lags" in docs/operations/runbooks.md.
+
       - alert: RegistryElections
-        expr: max by (job) (changes(registry_raft_term[10m])) > 3
+        expr: max by (job) (changes(registry_raft_term[10m]) unless on (job, instance) registry_node_is_replica == 1) > 3
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} leader elections in ten minutes"
           description: Check for a slow network, a slow disk, or a leader that is short of CPU.
 
       - alert: RegistryTimeStandsStill
-        expr: max by (job) (delta(registry_state_time_seconds[2m])) < 60
+        expr: max by (job) (delta(registry_state_time_seconds[2m]) unless on (job, instance) registry_node_is_replica == 1) < 60
         for: 2m
         labels: { severity: warning }
         annotations:
