@@ -1,4 +1,4 @@
-// The cluster page: a summary, charts, the nodes and the namespaces.
+// The cluster page: a summary, charts, the nodes, the read replicas and the namespaces.
 import {ORIGIN} from '../api.js';
 import {el} from '../dom.js';
 import {duration, number, plural} from '../format.js';
@@ -20,7 +20,7 @@ export function clusterPage() {
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Cluster'), members ? el.span({class: 'dim'}, members.header.cluster_id) : null),
       membersError && !connection.allUnreachable ? el.p({class: 'notice bad'}, `Failed to load the members: ${membersError}`) : null,
       isLoaded
-          ? [tiles(members.members), charts(), nodes(members.members), namespaces()]
+          ? [tiles(members.members), charts(), nodes(members.members), readReplicas(members.members), namespaces()]
           : empty('Loading the cluster status…'));
 }
 
@@ -37,7 +37,7 @@ function tiles(members) {
       tile('Leader', leader?.node_id ?? 'none', leader ? `term ${leader.status.term}` : 'writes are unavailable', leader ? '' : 'bad'),
       tile('Members', `${members.length - unhealthy} of ${members.length}`, unhealthy === 0 ? 'all reachable' : unhealthyDetail(members, down, stalled),
           unhealthy === 0 ? '' : hasMajority ? 'warn' : 'bad'),
-      tile('Replicas', ...consistency(members)),
+      tile('State', ...consistency(members)),
       tile('Instances', number(newest.instances), `in ${plural(newest.services, 'service')}`),
       tile('Access control', ...accessControl(statuses)));
 }
@@ -79,7 +79,7 @@ function newestOf(statuses) {
   return statuses.reduce((best, each) => (Number(each.commit_index) > Number(best.commit_index) ? each : best), none);
 }
 
-/** Returns [value, detail, tone]. Replicas are consistent if no node reports a divergence, and equal log indexes have equal digests. */
+/** Returns [value, detail, tone]. The state is consistent if no node reports a divergence, and equal log indexes have equal digests. */
 function consistency(members) {
   const statuses = members.map(each => each.status).filter(Boolean);
   const diverged = members.filter(each => each.status?.divergence);
@@ -100,7 +100,9 @@ function consistency(members) {
 /** Describes the problems of the registry's own nodes. */
 export function nodeProblems() {
   const members = state.members?.members ?? [];
-  const [replicas, where] = consistency(members);
+  const {replicas, shortage} = replicaSet(members);
+  const notReady = replicas.filter(each => !each.ready).length;
+  const [verdict, where] = consistency(members);
   const stalled = stalledMembers(members);
   return [
     ...members.map(({node_id: id, status}) => (!status ? `node ${id} is unreachable`
@@ -108,7 +110,8 @@ export function nodeProblems() {
         : status.repairing ? `node ${id} is repairing its log`
         : stalled.includes(id) ? `node ${id} acknowledges no log entries`
         : Number(status.disk_slow_millis) > 0 && `node ${id} has a slow disk`)),
-    replicas === 'diverged' && `the replicas have diverged ${where}`,
+    verdict === 'diverged' && `the state has diverged ${where}`,
+    shortage || (notReady > 0 && `${plural(notReady, 'read replica')} ${notReady === 1 ? 'is' : 'are'} not ready`),
   ].filter(Boolean);
 }
 
@@ -119,7 +122,7 @@ const NODE_COLUMNS = [
   {text: 'Status', by: member => member.status?.not_ready_reason, descending: true},
   {text: 'Applied index', class: 'right', by: member => member.status && Number(member.status.header.log_index)},
   {text: 'Lag', class: 'right', by: member => member.status && -Number(member.status.header.log_index)},
-  {text: 'Replica', by: member => member.status && Number(member.status.agreed_index)},
+  {text: 'Consistency', by: member => member.status && Number(member.status.agreed_index)},
   {text: 'Disk', by: member => member.status && Number(member.status.disk_slow_millis), descending: true},
   {text: 'Uptime', class: 'right', by: member => member.status && Number(member.status.uptime_millis)},
   {text: 'Version', by: member => member.status?.version},
@@ -155,7 +158,7 @@ function nodeRow(member, commitIndex, hasMajority, isStalled) {
           : el.span({class: 'bad-text'}, `✕ ${status.not_ready_reason || (hasMajority ? 'acknowledges no entries' : 'no majority')}`)),
       el.td({class: 'number right minor'}, number(applied)),
       el.td({class: `number right ${lag > MAX_NORMAL_LAG ? 'warn-text' : 'dim minor'}`}, number(lag)),
-      el.td({title: `State digest ${status.state_digest} at log index ${number(applied)}`}, replicaStatus(member.node_id, status)),
+      el.td({title: `State digest ${status.state_digest} at log index ${number(applied)}`}, consistencyStatus(member.node_id, status)),
       el.td(null, diskStatus(status)),
       el.td({class: 'number right minor'}, duration(Number(status.uptime_millis))),
       el.td(null, status.version, el.span({class: 'dim'}, ` feature level ${featureLevel(status)}`)));
@@ -182,7 +185,7 @@ function role(value) {
 }
 
 /** Returns the result of a node's last consistency check. A busy node may skip a check, so only a long gap causes a warning. */
-function replicaStatus(nodeId, status) {
+function consistencyStatus(nodeId, status) {
   if (status.divergence) {
     return el.span({class: 'bad-text'}, `✕ diverged at index ${number(status.divergence.log_index)}`);
   }
@@ -191,6 +194,59 @@ function replicaStatus(nodeId, status) {
   return isOverdue
       ? el.span({class: 'warn-text'}, `▲ not checked since index ${number(verified)}`)
       : verified === 0 ? el.span({class: 'dim'}, 'not checked yet') : 'consistent';
+}
+
+/** Returns the read replicas as the leader sees them, or else as another voter does. `shortage` is a sentence if too few are ready. */
+function replicaSet(members) {
+  // A deposed leader has an older term. Nodes before 1.2.0 report no replicas.
+  const statuses = members.filter(each => each.voter && each.status).map(each => each.status).sort((a, b) => Number(b.term) - Number(a.term));
+  const {replicas = [], min_ready_replicas: minReady = 0} = statuses.find(each => each.header.role === 'NODE_ROLE_LEADER') ?? statuses[0] ?? {};
+  const ready = replicas.filter(each => each.ready).length;
+  return {replicas, ready, minReady, shortage: ready < minReady ? `too few read replicas are ready (${ready}, but replicas.min-ready is ${minReady})` : ''};
+}
+
+const REPLICA_COLUMNS = [
+  {text: 'Replica', by: each => each.node_id},
+  {text: 'HTTP address', by: each => each.http_address},
+  {text: 'Status', by: each => each.not_ready_reason, descending: true},
+  {text: 'Source', by: each => each.source_id},
+  {text: 'Lag', class: 'right', by: each => Number(each.lag_entries), descending: true},
+  {text: 'Data age', class: 'right', by: each => Number(each.age_millis ?? Infinity), descending: true},
+  {text: 'Connections', class: 'right', by: each => each.connections, descending: true},
+  {text: 'Watches', class: 'right', by: each => each.watches, descending: true},
+  {text: 'Version', by: each => each.version},
+];
+
+function readReplicas(members) {
+  const {replicas, ready, minReady, shortage} = replicaSet(members);
+  if (replicas.length === 0 && minReady === 0) {
+    return null;
+  }
+  const label = 'Read replicas';
+  return el.section(null,
+      el.h2(null, label, el.span({class: 'heading-note dim'}, `${ready} of ${replicas.length} ready`, minReady > 0 ? `, ${minReady} required` : null)),
+      shortage ? el.p({class: 'notice bad'}, `Too few replicas are ready. The leader suspends lease expiry ${ready === 0 ? 'until one is' : 'for up to five minutes'}.`) : null,
+      replicas.length > 0 ? table(REPLICA_COLUMNS, sorted(label, REPLICA_COLUMNS, replicas).map(replicaRow), {label}) : null);
+}
+
+function replicaRow(replica) {
+  // A replica that has stopped reporting has neither a source nor an age, and its last figures are outdated.
+  const hasAge = replica.age_millis !== undefined;
+  const figure = (value, tone = '') => (hasAge || replica.source_id
+      ? el.td({class: `number right ${tone}`}, number(value))
+      : el.td({class: 'right minor'}, dash()));
+  return el.tr({key: replica.node_id},
+      el.th({scope: 'row', class: 'name'}, el.span(null, replica.node_id),
+          replica.node_id === state.members.header.node_id ? badge('this node', 'accent', 'This page reads from this replica.') : null),
+      el.td({class: 'mono dim minor'}, replica.http_address || 'none'),
+      el.td({class: replica.ready ? undefined : 'wrap'},
+          replica.ready ? el.span({class: 'good-text'}, '● ready') : el.span({class: 'bad-text'}, `✕ ${replica.not_ready_reason}`)),
+      el.td(null, replica.source_id || dash()),
+      figure(replica.lag_entries, Number(replica.lag_entries) > MAX_NORMAL_LAG ? 'warn-text' : 'dim'),
+      el.td({class: 'number right'}, hasAge ? duration(Number(replica.age_millis)) : dash()),
+      figure(replica.connections),
+      figure(replica.watches),
+      el.td(null, replica.version));
 }
 
 const NAMESPACE_COLUMNS = [

@@ -301,13 +301,14 @@ export function withResource(name, noun, toView) {
 
 /** Returns commands that register a first instance at this node. */
 export function registrationHint() {
-  const member = state.members?.members.find(each => originOf(each) === location.origin);
+  const nodes = state.members?.members.flatMap(each => [each, ...each.status?.replicas ?? []]);
+  const node = nodes?.find(each => originOf(each) === location.origin);
   const [header, option] = isEnforced() ? [' -H "Authorization: Bearer $(cat FILE)"', ' --token-file FILE'] : ['', ''];
   return el.div({class: 'hint'},
       el.p(null, 'Register an instance with ', el.b(null, 'curl'), ':'),
       el.pre(null, `curl ${location.origin}/register${header} -d '{"service":"orders","address":"http://10.0.0.7:8080"}'`),
       el.p(null, 'Or register one and renew its lease until you press Ctrl+C:'),
-      el.pre(null, `registryctl register orders --id o1 --endpoint http://10.0.0.7:8080 --keep-alive${option}${member ? ` --address ${member.grpc_address}` : ''}`));
+      el.pre(null, `registryctl register orders --id o1 --endpoint http://10.0.0.7:8080 --keep-alive${option}${node ? ` --address ${node.grpc_address}` : ''}`));
 }
 
 /** Returns the items in the order that the user selected for a table, or unchanged if no column is selected. */

@@ -132,7 +132,7 @@ class PagesInABrowser {
         Page page = chromium.open(nodes.http(former) + "/ui/#/cluster");
         assertThat(page.locator(".connection")).containsText("Live from " + former);
         assertThat(tile(page, "Leader")).containsText(former);
-        assertThat(tile(page, "Replicas")).containsText("consistent");
+        assertThat(tile(page, "State")).containsText("consistent");
         mark(page);
         nodes.stop(former);
         try {
@@ -618,7 +618,7 @@ class PagesInABrowser {
             }
         }
         Page page = chromium.open(nodes.http("n1") + "/ui/#/cluster");
-        assertThat(tile(page, "Replicas")).containsText("consistent");
+        assertThat(tile(page, "State")).containsText("consistent");
         Chromium.saveScreenshots(page, "cluster");
         follow(page, "Services");
         assertThat(row(page, "payments")).isVisible();
