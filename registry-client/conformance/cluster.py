@@ -12,17 +12,18 @@ import ssl
 import threading
 import time
 from collections.abc import Iterator
-from http.client import HTTPException, HTTPSConnection
+from http.client import HTTPConnection, HTTPException, HTTPSConnection
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from harness import CHECKOUT, PATIENCE, WORK, Json, Process, cleanup, eventually, execute, free_port
+from harness import CHECKOUT, PATIENCE, WORK, Json, Process, cleanup, equal, eventually, execute, free_port
 from sessions import URI, Driver, Session
 
 NODES = ["n1", "n2", "n3"]
 CERTS = WORK / "certs"
 CA = CERTS / "ca.pem"
+CLUSTER_REPLACED = 78  # the exit code of a replica
 
 
 def new_token(name: str) -> tuple[Path, str]:
@@ -33,38 +34,40 @@ def new_token(name: str) -> tuple[Path, str]:
 
 
 class Cluster:
-    def __init__(self, size: int = len(NODES)) -> None:
-        ctl = CHECKOUT / "registry-cli/bin/registryctl"
-        execute(ctl, "certs", "init", CERTS, "--cluster", "test", *(f"{node}=127.0.0.1" for node in NODES))
-        for workload in "app", "stranger":
-            execute(ctl, "certs", "client", CERTS, workload)
+    """If it has replicas, the clients get only their addresses. The requests of the operator always go to voters."""
+
+    def __init__(self, size: int = len(NODES), replicas: int = 0, secure: bool = True) -> None:
         self.token_file, digest = new_token("root")
         (WORK / "operators").write_text(f"root {digest}\n")
-        self.ports = {node: {name: free_port() for name in ("grpc", "http", "raft", "peer")} for node in NODES[:size]}
-        self.urls = [f"https://127.0.0.1:{ports['http']}" for ports in self.ports.values()]
-        self.addresses = [f"127.0.0.1:{ports['grpc']}" for ports in self.ports.values()]
+        self.voters = NODES[:size]
+        self.replicas = [f"r{number + 1}" for number in range(replicas)]
+        self.ports = {node: {name: free_port() for name in ("grpc", "http", "raft", "peer")} for node in self.voters}
+        self.ports |= {node: {name: free_port() for name in ("grpc", "http")} for node in self.replicas}
+        self.client_ports = [self.ports[node] for node in self.replicas or self.voters]
+        self.urls = [f"{'https' if secure else 'http'}://127.0.0.1:{ports['http']}" for ports in self.client_ports]
+        self.addresses = [f"127.0.0.1:{ports['grpc']}" for ports in self.client_ports]
         self.running: dict[str, Process] = {}
-        self._tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        self._tls.load_verify_locations(CA)
-        self._idle: dict[str, list[HTTPSConnection]] = {node: [] for node in NODES}
+        self._tls = self._create_certificates() if secure else None
+        self._idle: dict[str, list[HTTPConnection]] = {node: [] for node in self.ports}
 
-    def start(self) -> None:
-        """Starts the nodes that are not running, and waits until each one serves a lookup."""
-        nodes = list(self.ports)
-        members = [{"id": n, **{name: f"127.0.0.1:{port}" for name, port in self.ports[n].items()}} for n in nodes]
-        for node in set(nodes) - set(self.running):
-            files = {"cert": CERTS / node / "node.pem", "key": CERTS / node / "node.key", "ca": CA}
-            config = {
-                "cluster": {"id": "test", "members": members},
-                "node": {"id": node, "data-dir": WORK / "data" / node},
-                "tls": {"mode": "required", **files},
-                "auth": {"mode": "closed", "operators": WORK / "operators"},
-            }
-            (file := WORK / f"{node}.yaml").write_text(json.dumps(config, default=str))
-            command = [CHECKOUT / "registry-node/bin/registry-node", "--config", file]
-            self.running[node] = Process(node, command, {"JDK_JAVA_OPTIONS": "-Xmx256m -XX:TieredStopAtLevel=1"})
+    def start(self, *nodes: str) -> None:
+        """Starts these nodes, or all, unless they are running. Waits until each running node serves a lookup."""
+        for node in set(nodes or self.ports) - set(self.running):
+            self.launch(node)
         lookup = "/v1/namespaces/default/services/none/instances"
-        eventually(lambda: all(self._send(node, "GET", lookup, {})[0] == 200 for node in nodes), seconds=300)
+        eventually(lambda: all(self.send(node, "GET", lookup, {})[0] == 200 for node in self.running), seconds=300)
+
+    def launch(self, node: str, checkout: Path = CHECKOUT, **options: Any) -> None:
+        (file := WORK / f"{node}.yaml").write_text(json.dumps(self._configuration(node), default=str))
+        command = [checkout / "registry-node/bin/registry-node", "--config", file]
+        self.running[node] = Process(node, command, {"JDK_JAVA_OPTIONS": "-Xmx256m -XX:TieredStopAtLevel=1"}, **options)
+
+    def running_voters(self) -> list[str]:
+        return [node for node in self.voters if node in self.running]
+
+    def kill_voters(self) -> None:
+        for node in self.running_voters():
+            self.running.pop(node).kill()
 
     def leader(self) -> str:
         return str(self.api("GET", "/v1/namespaces")["header"]["leader_id"])
@@ -73,15 +76,19 @@ class Cluster:
         self.running.pop(self.leader()).kill()
 
     def lose_data(self) -> None:
-        while self.running:
-            self.running.popitem()[1].kill()
-        shutil.rmtree(WORK / "data")
+        self.kill_voters()
+        replicas = [self.running.pop(node) for node in self.replicas]
+        for node in self.voters:
+            shutil.rmtree(WORK / "data" / node)
+        self.start(*self.voters)
+        for replica in replicas:
+            equal(replica.wait(PATIENCE), CLUSTER_REPLACED)
         self.start()
 
     @contextlib.contextmanager
     def slow_disks(self) -> Iterator[None]:
         command = ["strace", "-f", "-e", "trace=fsync,fdatasync", "-e", "inject=fsync,fdatasync:delay_enter=1000000"]
-        tracers = [Process(f"strace-{node}", [*command, "-p", each.pid], {}) for node, each in self.running.items()]
+        tracers = [Process(f"strace-{node}", [*command, "-p", self.running[node].pid], {}) for node in self.voters]
         try:
             eventually(lambda: all(tracer.printed("DELAYED") for tracer in tracers))
             yield
@@ -94,26 +101,58 @@ class Cluster:
         """Sends a request as the operator. Returns an empty object for the status 404."""
         deadline = time.monotonic() + PATIENCE
         while True:
-            for node in list(self.running):
-                status, text = self._send(node, method, path, body)
+            for node in self.running_voters():
+                status, text = self.send(node, method, path, body)
                 if status in (200, 404):
                     return json.loads(text) if status == 200 else {}
                 assert status >= 429 and time.monotonic() < deadline, text
             time.sleep(0.5)
 
-    def _send(self, node: str, method: str, path: str, body: Json) -> tuple[int, str]:
+    def send(self, node: str, method: str, path: str, body: Json) -> tuple[int, str]:
         try:
             connection = self._idle[node].pop()
         except IndexError:
-            connection = HTTPSConnection("127.0.0.1", self.ports[node]["http"], timeout=20, context=self._tls)
+            connection = self._connect(self.ports[node]["http"])
         try:
-            headers = {"Authorization": f"Bearer {self.token_file.read_text()}"}
+            headers = {"Authorization": f"Bearer {self.token_file.read_text()}"} if self._tls else {}
             connection.request(method, path, json.dumps(body) if body else None, headers)
             text = (response := connection.getresponse()).read().decode()
         except (OSError, HTTPException) as error:
             return 503, repr(error)
         self._idle[node].append(connection)
         return response.status, text
+
+    def _connect(self, port: int) -> HTTPConnection:
+        if self._tls:
+            return HTTPSConnection("127.0.0.1", port, timeout=20, context=self._tls)
+        return HTTPConnection("127.0.0.1", port, timeout=20)
+
+    def _create_certificates(self) -> ssl.SSLContext:
+        ctl = CHECKOUT / "registry-cli/bin/registryctl"
+        execute(ctl, "certs", "init", CERTS, "--cluster", "test", *(f"{node}=127.0.0.1" for node in NODES))
+        if self.replicas:
+            execute(ctl, "certs", "replica", CERTS, "127.0.0.1")
+        for workload in "app", "stranger":
+            execute(ctl, "certs", "client", CERTS, workload)
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.load_verify_locations(CA)
+        return context
+
+    def _configuration(self, node: str) -> Json:
+        def addresses(of: str, suffix: str = "") -> Json:
+            return {name + suffix: f"127.0.0.1:{port}" for name, port in self.ports[of].items()}
+
+        config: Json = {
+            "cluster": {"id": "test", "members": [{"id": voter, **addresses(voter)} for voter in self.voters]},
+            "node": {"id": node, "data-dir": WORK / "data" / node},
+        }
+        if node in self.replicas:
+            config["node"] |= {"role": "replica", **addresses(node, "-address")}
+        if self._tls:
+            files = CERTS / ("replica" if node in self.replicas else node)
+            config["tls"] = {"mode": "required", "cert": files / "node.pem", "key": files / "node.key", "ca": CA}
+            config["auth"] = {"mode": "closed", "operators": WORK / "operators"}
+        return config
 
 
 class Namespace:
@@ -148,7 +187,7 @@ class Namespace:
 
     def proxies(self) -> list[Proxy]:
         protocol = "grpc" if self.driver.language == "java" else "http"
-        return [Proxy(ports[protocol]) for ports in self.cluster.ports.values()]
+        return [Proxy(ports[protocol]) for ports in self.cluster.client_ports]
 
     def add(self, name: str, ttl: int = 0, service: str = "orders", uri: str = URI, **spec: Any) -> str:
         lease = {"ttl_millis": ttl * 1000} if ttl else {"no_ttl": True}

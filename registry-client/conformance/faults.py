@@ -82,6 +82,13 @@ def run(cluster: Cluster, drivers: list[Driver]) -> None:
 
     with cluster.slow_disks():
         check("fsyncs of one second", Application.keeps_its_lease_and_view)
+    if len(cluster.replicas) > 1:
+        paused = cluster.running.pop(cluster.replicas[0])
+        paused.send_signal(signal.SIGSTOP)
+        check("paused replica", Application.keeps_its_lease_and_view, Application.first_lookups_succeed)
+        paused.kill()
+        check("dead replica", Application.first_lookups_succeed)
+        cluster.start()
     paused = cluster.running.pop(cluster.leader())
     paused.send_signal(signal.SIGSTOP)
     check("paused leader", Application.keeps_its_lease_and_view, Application.first_lookups_succeed)

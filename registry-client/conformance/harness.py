@@ -20,7 +20,7 @@ Json = dict[str, Any]
 
 LIBRARIES = Path(__file__).resolve().parents[1]
 CHECKOUT = LIBRARIES.parent
-WORK = LIBRARIES / "target/conformance"
+WORK = LIBRARIES / "target" / os.environ.get("CONFORMANCE_DIRECTORY", "conformance")
 PATIENCE = float(os.environ.get("CONFORMANCE_PATIENCE", 60))
 
 # A developer's own settings must not reach the clients.
