@@ -1,0 +1,49 @@
+import com.google.gson.Gson;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.ViewQuery;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Scanner;
+
+/**
+ * Executes four commands of the conformance suite with the API of release 1.0.0. Unlike the suite's driver, it keeps all
+ * default settings, so its clients connect to any member whose address they learn. Each object is one session.
+ */
+public final class DefaultsDriver {
+    record Command(int number, String session, String name, Arguments args) {}
+
+    record Arguments(List<String> addresses, String service, String id, String uri) {}
+
+    private RegistryClient client;
+    private ServiceView view;
+
+    public static void main(String[] args) {
+        Gson json = new Gson();
+        Map<String, DefaultsDriver> sessions = new HashMap<>();
+        for (Scanner input = new Scanner(System.in, "UTF-8"); input.hasNextLine(); ) {
+            Command command = json.fromJson(input.nextLine(), Command.class);
+            Object result = sessions.computeIfAbsent(command.session(), name -> new DefaultsDriver())
+                    .execute(command.name(), command.args());
+            System.out.println(json.toJson(Map.of("number", command.number(), "result", result)));
+        }
+        System.exit(0);
+    }
+
+    private Object execute(String name, Arguments a) {
+        switch (name) {
+            case "connect" -> client = RegistryClient.builder().addresses(a.addresses()).build();
+            case "register" -> client.keepRegistered(InstanceSpec.of(a.service(), a.id(), a.uri()));
+            case "watch" -> view = client.view(ViewQuery.of(a.service()));
+            case "instances" -> {
+                return view.current().all().stream()
+                        .map(instance -> instance.key().instanceId())
+                        .toList();
+            }
+            default -> throw new IllegalArgumentException(name);
+        }
+        return "";
+    }
+}
