@@ -64,6 +64,7 @@ record ListenerCheck(NodeConfig config, List<ListenerSettings> listeners) {
     /**
      * Reports the ports that cannot be bound now. They are not errors: the node itself may use them, and its service manager may grant it
      * privileged ports. Testing the lock of the data directory could fail a concurrent start, so a busy peer port indicates a running node.
+     * On a replica, the gRPC port takes its place as the first listener.
      */
     void reportUnavailable(Consumer<String> warnings, Consumer<String> notes) {
         List<ListenerSettings> busy = new ArrayList<>();
@@ -80,7 +81,7 @@ record ListenerCheck(NodeConfig config, List<ListenerSettings> listeners) {
                         + Causes.root(e).getMessage() + " (a port below 1024 needs CAP_NET_BIND_SERVICE)");
             }
         }
-        if (busy.stream().anyMatch(listener -> listener.key().endsWith(".peer"))
+        if (busy.contains(listeners.get(0))
                 && NodeIdentityFile.find(config.node().dataDir()).isPresent()) {
             notes.accept("The node seems to be running. These addresses are in use: "
                     + busy.stream().map(ListenerCheck::text).distinct().collect(Collectors.joining(", ")));

@@ -53,6 +53,11 @@ record NodeConditions(
     }
 
     @Override
+    public boolean storesPermissions() {
+        return role.storesState();
+    }
+
+    @Override
     public Optional<String> logProblem() {
         return role.logProblem();
     }

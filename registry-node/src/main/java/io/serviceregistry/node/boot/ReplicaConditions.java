@@ -81,4 +81,9 @@ record ReplicaConditions(LogFeedFollower follower, VoterTracker voters) implemen
     public ReplicaSetStatus replicas() {
         return ReplicaSetStatus.NONE;
     }
+
+    @Override
+    public boolean storesState() {
+        return false;
+    }
 }

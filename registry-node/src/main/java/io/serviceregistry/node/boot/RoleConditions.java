@@ -20,6 +20,9 @@ interface RoleConditions extends NodeStatusProvider.StorageStatus {
 
     LocalLogReader storedEntries();
 
+    /** Returns false if the node always starts empty. */
+    boolean storesState();
+
     /** Returns why the node gets no entries, if it knows more than that it lacks a leader. */
     default Optional<String> logProblem() {
         return Optional.empty();

@@ -2,8 +2,10 @@ package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.raft.RaftMemberMonitor;
 import io.serviceregistry.node.replica.source.ReplicaDirectory;
+import io.serviceregistry.node.replica.source.ReplicaReachabilityMonitor;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -23,7 +25,7 @@ record VoterBackgroundTasks(VoterComponents voter, NodeComponents node, BooleanS
         repeat(timer, voter.addresses, Duration.ZERO, PERIOD);
         repeat(timer, voter.reachability::tick, Duration.ZERO, PERIOD);
         repeat(timer, voter.diskMonitor::tick, DiskMonitor.TICK, DiskMonitor.TICK);
-        voter.replicas.whenInUse(() -> repeat(timer, voter.replicas::tick, Duration.ZERO, ReplicaDirectory.TICK));
+        voter.replicas.whenInUse(this::startReplicaTasks);
         RaftMemberMonitor member = new RaftMemberMonitor(
                 voter.raft, node.stalls, node.peers, node::peerIds, voter.removal::checkRemoved, node.faults, stopping);
         repeat(node.threads.watchdog(), member, PERIOD, PERIOD);
@@ -32,6 +34,16 @@ record VoterBackgroundTasks(VoterComponents voter, NodeComponents node, BooleanS
             new DiskReplacementPoller(node.config, voter.membership, node.consensus, node::isReady, node.threads)
                     .start(node.tls);
         }
+    }
+
+    private void startReplicaTasks() {
+        var reachability = new ReplicaReachabilityMonitor(
+                node.consensus,
+                voter.replicas,
+                node.peers,
+                id -> voter.control().transferLeadership(Optional.of(id)));
+        repeat(node.threads.timer(), voter.replicas::tick, Duration.ZERO, ReplicaDirectory.TICK);
+        repeat(node.threads.timer(), reachability::tick, Duration.ZERO, ReplicaReachabilityMonitor.TICK);
     }
 
     private void tick() {

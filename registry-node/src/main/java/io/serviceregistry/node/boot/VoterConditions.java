@@ -68,4 +68,9 @@ record VoterConditions(RatisNode raft, DiskMonitor diskMonitor, HomeConfirmation
     public boolean othersMayHaveQuorum(ClusterEventLog polls) {
         return polls.othersMayHaveQuorum();
     }
+
+    @Override
+    public boolean storesState() {
+        return true;
+    }
 }

@@ -17,7 +17,8 @@ public final class StartFailureMapper {
     public static StartException explain(NodeConfig config, Throwable failure) {
         // A busy port is detected by the message text, because the native transport throws its own exception class.
         if (Causes.of(failure)
-                .anyMatch(cause -> String.valueOf(cause.getMessage()).contains("Address already in use"))) {
+                        .anyMatch(cause -> String.valueOf(cause.getMessage()).contains("Address already in use"))
+                && config.node().replica().isEmpty()) {
             return new StartException(
                     ExitCode.PORT_BUSY,
                     "raft address of " + config.node().id() + ": "

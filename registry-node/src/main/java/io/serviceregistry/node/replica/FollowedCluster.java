@@ -3,6 +3,7 @@ package io.serviceregistry.node.replica;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.identity.IdentityCheck;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.peer.OriginSource;
@@ -12,6 +13,8 @@ import io.serviceregistry.proto.peer.v1.ReplicaReportResponse;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
@@ -22,6 +25,7 @@ import java.util.stream.Stream;
 public final class FollowedCluster implements ClusterTopology, IdentityCheck {
     private final ClusterConfig configured;
     private final AtomicReference<String> bootstrapHash = new AtomicReference<>("");
+    private final Set<String> atConfiguredAddress = ConcurrentHashMap.newKeySet();
     private volatile List<ClusterMember> voters;
 
     /** @param configured the cluster's effective id, and the voters to contact first */
@@ -32,11 +36,7 @@ public final class FollowedCluster implements ClusterTopology, IdentityCheck {
 
     /** Creates the client through which the replica with the given id calls the voters. */
     public PeerGrpcClient newClient(String replicaId, NodeTls tls, Clock clock) {
-        return new PeerGrpcClient(
-                new OriginSource(id(), replicaId, this),
-                voter -> find(voter).or(() -> configured.find(voter)).map(ClusterMember::peer),
-                tls,
-                clock);
+        return new PeerGrpcClient(new OriginSource(id(), replicaId, this), this::findPeerAddress, tls, clock);
     }
 
     @Override
@@ -75,6 +75,20 @@ public final class FollowedCluster implements ClusterTopology, IdentityCheck {
                 .map(ClusterMember::id)
                 .distinct()
                 .toList();
+    }
+
+    /** Switches between the learned and the configured address of a voter. If all voters have moved, only the latter can be current. */
+    void onUnreachable(String voter) {
+        if (!atConfiguredAddress.remove(voter) && configured.find(voter).isPresent()) {
+            atConfiguredAddress.add(voter);
+        }
+    }
+
+    Optional<HostPort> findPeerAddress(String voter) {
+        return find(voter)
+                .filter(learned -> !atConfiguredAddress.contains(voter))
+                .or(() -> configured.find(voter))
+                .map(ClusterMember::peer);
     }
 
     void setVoters(List<ClusterMember> current) {

@@ -121,6 +121,7 @@ public final class LogFeedFollower implements Runnable {
         sourceId = voter;
         consensus.onMessage(first);
         if (!first.getImageChunk().isEmpty()) {
+            applier.requireSupported(first.getFeatureLevel());
             load(voter, feed.image(first, IMAGE_TIMEOUT, consensus::onMessage));
         }
         problem = "";

@@ -81,6 +81,7 @@ public final class VoterTracker {
         Status status = Status.fromThrowable(failure);
         Voter voter = voter(id);
         voter.response = null;
+        cluster.onUnreachable(id);
         voter.timedOut |= status.getCode() == Status.Code.DEADLINE_EXCEEDED;
         voter.outsideQuorum |= !voter.timedOut && Causes.isConnectionRefused(failure);
         voter.problem = describe(status, failure);
@@ -161,9 +162,15 @@ public final class VoterTracker {
         voter(id).problem = clusterId.equals(cluster.id())
                 ? "belongs to a new cluster with the same id"
                 : "has the cluster.id " + clusterId + " (expected: " + cluster.id() + ')';
-        boolean restartHelps =
-                cluster.isIdentified() || ClusterConfig.isSameOrRecovered(cluster.configuredId(), clusterId);
-        if (restartHelps && clock.monotonicNanos() - quorumSeenNanos >= REPLACEMENT_DELAY.toNanos()) {
+        boolean restartHelps = (cluster.isIdentified() && cluster.find(id).isPresent())
+                || ClusterConfig.isSameOrRecovered(cluster.configuredId(), clusterId);
+        long responding = cluster.members().stream()
+                .map(ClusterMember::id)
+                .filter(this::isInContact)
+                .count();
+        if (restartHelps
+                && 2 * responding <= cluster.members().size()
+                && clock.monotonicNanos() - quorumSeenNanos >= REPLACEMENT_DELAY.toNanos()) {
             faults.onFault(
                     FaultKind.REPLICA_REJECTED, "the cluster was replaced: " + id + ' ' + voter(id).problem, null);
         }

@@ -70,7 +70,7 @@ public final class LogApplier {
      */
     public StateImage restore(ReplicatedState restored) {
         StateImage image = restored.image();
-        requireSupported(image);
+        requireSupported(image.featureLevel());
         report();
         state = restored;
         verifier.onRestore(image);
@@ -148,7 +148,7 @@ public final class LogApplier {
 
     private StateImage publish() {
         StateImage image = state.image();
-        requireSupported(image);
+        requireSupported(image.featureLevel());
         verifier.onApply(image);
         views.publish(new CatalogView(image));
         return image;
@@ -158,9 +158,9 @@ public final class LogApplier {
      * Rejects an unsupported feature level before the state is published. Raising the level changes nothing else, so no command has been
      * applied incorrectly yet.
      */
-    private void requireSupported(StateImage image) {
-        if (image.featureLevel() > supportedLevel) {
-            throw new UnsupportedFeatureLevelException(image.featureLevel(), supportedLevel);
+    public void requireSupported(int featureLevel) {
+        if (featureLevel > supportedLevel) {
+            throw new UnsupportedFeatureLevelException(featureLevel, supportedLevel);
         }
     }
 

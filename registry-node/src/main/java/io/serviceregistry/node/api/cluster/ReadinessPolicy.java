@@ -45,6 +45,11 @@ public final class ReadinessPolicy implements NodeReadiness {
         /** Returns the monotonic time at which the last read barrier succeeded, or empty if none has since this node started. */
         OptionalLong lastBarrierNanos();
 
+        /** Returns false if this node always starts empty, which would permit everything. */
+        default boolean storesPermissions() {
+            return true;
+        }
+
         /** Returns why this node gets no log entries, if it knows more than that it lacks a leader. */
         default Optional<String> logProblem() {
             return Optional.empty();
@@ -85,7 +90,7 @@ public final class ReadinessPolicy implements NodeReadiness {
 
     @Override
     public boolean mayBeRevoked(Permissions rights) {
-        return !hasCaughtUp() && staleReads.mayBeRevoked(rights);
+        return !hasCaughtUp() && (!node.storesPermissions() || staleReads.mayBeRevoked(rights));
     }
 
     @Override

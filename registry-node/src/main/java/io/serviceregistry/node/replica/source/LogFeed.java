@@ -39,7 +39,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogFeed implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(LogFeed.class);
-    private static final int MESSAGE_BYTES = 128 << 10;
+    private static final int CHUNK_BYTES = 128 << 10;
+
+    /** A quarter of a log segment, because Ratis may parse a whole one for each read of old entries. */
+    private static final int MESSAGE_BYTES = 1 << 20;
 
     /** How long a replica may read nothing. During an image, it keeps another replica waiting, and an old state in memory. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
@@ -99,7 +102,8 @@ public final class LogFeed implements Runnable {
     }
 
     private boolean canResume(StateImage current) throws IOException, StatusException {
-        if (request.getLogIndex() > current.logIndex()) {
+        if (request.getLogIndex() > current.logIndex()
+                || request.getTerm() > current.scalars().term()) {
             throw otherHistory();
         }
         if (request.getNeedsImage()) {
@@ -128,7 +132,11 @@ public final class LogFeed implements Runnable {
         }
         try {
             OutputStream chunks = responses.chunks(
-                    MESSAGE_BYTES, chunk -> newMessage().setImageChunk(chunk).build());
+                    CHUNK_BYTES,
+                    chunk -> newMessage()
+                            .setFeatureLevel(image.featureLevel())
+                            .setImageChunk(chunk)
+                            .build());
             StateImageCodec.write(image, source.cluster().id(), chunks);
             chunks.flush();
             return image.logIndex();

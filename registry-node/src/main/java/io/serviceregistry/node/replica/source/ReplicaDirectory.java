@@ -45,6 +45,7 @@ public final class ReplicaDirectory {
     private final CompletableFuture<Void> inUse = new CompletableFuture<>();
     private volatile ReplicaSetStatus status;
     private volatile List<HostPort> addresses = List.of();
+    private volatile boolean lastingShortage;
     private long neededUntilNanos;
     private long sufficientAtNanos;
 
@@ -74,6 +75,10 @@ public final class ReplicaDirectory {
     /** Returns the addresses at which the running replicas may serve clients. */
     public List<HostPort> addresses() {
         return addresses;
+    }
+
+    boolean hasLastingShortage() {
+        return lastingShortage;
     }
 
     /** Records a report. Returns false if there are too many replicas to add this one. */
@@ -116,15 +121,16 @@ public final class ReplicaDirectory {
                 .toList();
         int ready = status.readyIds().size();
         int needed = Math.max(minReady, nowNanos - neededUntilNanos < 0 ? 1 : 0);
+        lastingShortage = ready < needed && nowNanos - sufficientAtNanos >= BRIEF_SHORTAGE.toNanos();
         if (ready >= needed) {
             sufficientAtNanos = nowNanos;
         } else {
-            onShortage.accept(new ReplicaShortage(ready, needed, severity(ready, nowNanos - sufficientAtNanos)));
+            onShortage.accept(new ReplicaShortage(ready, needed, severity(ready)));
         }
     }
 
-    private ReplicaShortage.Severity severity(int ready, long lastedNanos) {
-        if (lastedNanos < BRIEF_SHORTAGE.toNanos()) {
+    private ReplicaShortage.Severity severity(int ready) {
+        if (!lastingShortage) {
             return ReplicaShortage.Severity.BRIEF;
         }
         return ready == 0 && minReady > 0 ? ReplicaShortage.Severity.OUTAGE : ReplicaShortage.Severity.LASTING;

@@ -35,6 +35,7 @@ public final class ExpirySuspension {
     private final Cause stall;
     private final Cause overload;
     private final Cause minorityOverload;
+    private final Cause lastingShortage = new Cause(MAX_FOR_OVERLOAD.toNanos());
     private final Cause outage = new Cause(Long.MAX_VALUE);
 
     /** A cause uses up its allowance only for the time that no earlier one covers. */
@@ -48,7 +49,7 @@ public final class ExpirySuspension {
         this.stall = new Cause(MAX_GRACE_PERIODS * graceNanos);
         this.overload = new Cause(MAX_FOR_OVERLOAD.toNanos());
         this.minorityOverload = new Cause(MAX_GRACE_PERIODS * graceNanos);
-        this.causes = List.of(outage, overload, stall, minorityOverload);
+        this.causes = List.of(outage, lastingShortage, overload, stall, minorityOverload);
     }
 
     /** Records that members are behind with their client connections. */
@@ -59,7 +60,7 @@ public final class ExpirySuspension {
     synchronized void onShortage(ReplicaShortage shortage) {
         Cause cause = switch (shortage.severity()) {
             case BRIEF -> minorityOverload;
-            case LASTING -> overload;
+            case LASTING -> lastingShortage;
             case OUTAGE -> outage;
         };
         cause.start(shortage.describe());

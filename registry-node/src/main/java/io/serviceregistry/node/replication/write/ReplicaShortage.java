@@ -6,7 +6,7 @@ public record ReplicaShortage(int ready, int needed, Severity severity) {
     public enum Severity {
         /** The shortage has just begun, and may be the pause of one replica. Counts like an overloaded follower. */
         BRIEF,
-        /** Counts like an overloaded majority. */
+        /** Has the same limit as an overloaded majority. */
         LASTING,
         /** The clients are known to have no node left. As without a quorum, there is no limit. */
         OUTAGE
