@@ -29,6 +29,9 @@ public final class HealthyMajorityTimer {
     private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final Pattern BEHIND = Pattern.compile("nodes? (.+?) (?:is|are) behind with");
+    /** Missing replicas are an outage for their clients, which no majority of the voters ends. */
+    private static final Pattern REPLICA_SHORTAGE = Pattern.compile("no replica is ready|required replicas are ready");
+
     private static final String LEADER_STALLED = "the leader has stalled";
 
     /** The fields of a node's status response that the timer needs. */
@@ -139,6 +142,7 @@ public final class HealthyMajorityTimer {
         String reason = leaderReport.expirySuspendedReason();
         Matcher behind = BEHIND.matcher(reason);
         return leaderReport.stalledMembers().contains(node)
+                || REPLICA_SHORTAGE.matcher(reason).find()
                 || (behind.find() && (", " + behind.group(1) + ", ").contains(", " + node + ", "))
                 || (reason.contains(LEADER_STALLED) && node.equals(leaderReport.nodeId()));
     }

@@ -42,7 +42,8 @@ record FleetPhaseResult(
         if (losses.expired() > 0 || losses.leftEvents() > 0) {
             failures.add(losses.expired() + " live leases expired, with " + losses.leftEvents() + " false LEFT events");
         }
-        if (replicas != null && replicas.closedConnections() > 0) {
+        // Starting clients abandon slow handshakes, which are no established connections.
+        if (replicas != null && replicas.closedConnections() > 0 && !phase.equals(FleetPhase.START.toString())) {
             failures.add(replicas.closedConnections() + " connections to replicas were lost");
         }
         return failures.stream()

@@ -2,7 +2,7 @@ package io.serviceregistry.bench.robustness.operator;
 
 import java.util.Locale;
 
-/** The kinds of mistakes. docs/internals/testing.md describes them. */
+/** The kinds of mistakes. {@link DirectoryMistakes}, {@link MembershipMistakes} and {@link RecoveryMistakes} describe them. */
 public enum OperatorMistake {
     EMPTY_DIRECTORY,
     FORBIDDEN_BOOTSTRAP,
