@@ -1,6 +1,7 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.ReplicaReport;
 import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
@@ -26,8 +27,6 @@ import io.serviceregistry.node.replica.VoterTracker;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.LogApplier;
 import io.serviceregistry.node.replication.read.ReadBarrier;
-import io.serviceregistry.proto.peer.v1.ReplicaReportRequest;
-import io.serviceregistry.proto.v1.ReplicaStatus;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -174,20 +173,20 @@ final class ReplicaComponents implements RoleComponents {
         }
         NodeStatusReport own = node.self.status();
         NodeAddresses addresses = node.config.self().addresses();
-        ReplicaStatus.Builder status = ReplicaStatus.newBuilder()
-                .setGrpcAddress(addresses.text(PortType.GRPC))
-                .setHttpAddress(addresses.text(PortType.HTTP))
-                .setVersion(own.version())
-                .setNotReadyReason(own.acceptsTraffic() ? "" : own.notReadyReason())
-                .setSourceId(follower.sourceId())
-                .setLogIndex(own.state().logIndex())
-                .setConnections(node.quotas.clients().served())
-                .setWatches(engine.state().watches().open());
-        engine.barrier().ageMillis().ifPresent(status::setAgeMillis);
-        reporter.tick(ReplicaReportRequest.newBuilder()
-                .setStatus(status)
-                .addAllHostAddresses(hostAddresses)
-                .build());
+        reporter.tick(
+                new ReplicaReport(
+                        own.nodeId(),
+                        addresses.text(PortType.GRPC),
+                        addresses.text(PortType.HTTP),
+                        own.version(),
+                        own.acceptsTraffic() ? "" : own.notReadyReason(),
+                        follower.sourceId(),
+                        own.state().logIndex(),
+                        0, // Each voter calculates the lag.
+                        engine.barrier().ageMillis(),
+                        node.quotas.clients().served(),
+                        engine.state().watches().open()),
+                hostAddresses);
     }
 
     /** Exits after a divergence, because a restart repairs it. If the voters have no majority for any state, the replica waits with them. */

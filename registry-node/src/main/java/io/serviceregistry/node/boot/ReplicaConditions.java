@@ -79,7 +79,7 @@ record ReplicaConditions(LogFeedFollower follower, VoterTracker voters) implemen
 
     @Override
     public ReplicaSetStatus replicas() {
-        return ReplicaSetStatus.NONE;
+        return new ReplicaSetStatus(List.of(), 0, voters.lackedQuorumRecently());
     }
 
     @Override

@@ -52,6 +52,7 @@ public final class NodeStatusMapper {
                 .addAllReplicas(status.replicas().reports().stream()
                         .map(ReplicaStatusMapper::toSchema)
                         .toList())
+                .setAwaitsQuorum(status.replicas().awaitsQuorum())
                 .setMinReadyReplicas(status.replicas().minReady())
                 .setDiskSlowMillis(status.diskSlowMillis())
                 .setFeatureLevel(status.featureLevel())

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 public final class ReplicaStatusMapper {
     private ReplicaStatusMapper() {}
 
-    static ReplicaStatus toSchema(ReplicaReport report) {
+    public static ReplicaStatus toSchema(ReplicaReport report) {
         ReplicaStatus.Builder status = ReplicaStatus.newBuilder()
                 .setNodeId(report.nodeId())
                 .setGrpcAddress(report.grpcAddress())

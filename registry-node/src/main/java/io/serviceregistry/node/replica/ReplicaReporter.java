@@ -1,7 +1,9 @@
 package io.serviceregistry.node.replica;
 
+import io.serviceregistry.node.api.cluster.ReplicaReport;
 import io.serviceregistry.node.consumer.ConsumerRange;
 import io.serviceregistry.node.consumer.NodeConsumerReport;
+import io.serviceregistry.node.mapper.ReplicaStatusMapper;
 import io.serviceregistry.node.peer.PeerConsumerMapper;
 import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.proto.peer.v1.LocalConsumersRequest;
@@ -50,12 +52,15 @@ public final class ReplicaReporter {
     }
 
     /** Sends a report to each voter that has responded to the previous one. Must be called every {@link #INTERVAL}. */
-    public void tick(ReplicaReportRequest report) {
+    public void tick(ReplicaReport status, Set<String> hostAddresses) {
+        ReplicaReportRequest.Builder report = ReplicaReportRequest.newBuilder()
+                .setStatus(ReplicaStatusMapper.toSchema(status))
+                .addAllHostAddresses(hostAddresses);
         long expectedIndex = highestIndexes.remove();
         highestIndexes.add(voters.highestIndex());
         for (String id : cluster.contactIds()) {
             if (inFlight.add(id)) {
-                send(id, report.toBuilder().setOrigin(peers.origin(id)).build(), expectedIndex);
+                send(id, report.setOrigin(peers.origin(id)).build(), expectedIndex);
             }
         }
     }

@@ -29,6 +29,9 @@ public final class VoterTracker {
     /** How long no voter of this cluster must have been ready before another cluster counts as its replacement. */
     static final Duration REPLACEMENT_DELAY = Duration.ofSeconds(3);
 
+    /** The time that a replica gets to resume after the voters have regained their quorum. */
+    private static final Duration RESUME_TIME = Duration.ofSeconds(5);
+
     private static final class Voter {
         /** The last response, or null if the last report failed or reached another cluster. */
         private @Nullable ReplicaReportResponse response;
@@ -61,7 +64,7 @@ public final class VoterTracker {
         checkQuorum();
         Voter voter = voter(id);
         voter.timedOut = false;
-        voter.outsideQuorum = !response.getHasLeader();
+        voter.outsideQuorum = !response.getReady();
         voter.response = cluster.accepts(response) ? response : null;
         voter.current = response.getReady() && response.getLogIndex() >= expectedIndex;
         voter.problem = response.getReady() ? "" : "is not ready";
@@ -134,7 +137,7 @@ public final class VoterTracker {
                 .toList();
     }
 
-    /** Returns false if most voters are down or know no leader. A voter that is silent may be part of a quorum. */
+    /** Returns false if most voters are down or not ready. A voter that is silent may be part of a quorum. */
     public synchronized boolean mayHaveQuorum() {
         List<ClusterMember> members = cluster.members();
         return 2
@@ -142,6 +145,10 @@ public final class VoterTracker {
                                 .filter(member -> !voter(member.id()).outsideQuorum)
                                 .count()
                 > members.size();
+    }
+
+    public synchronized boolean lackedQuorumRecently() {
+        return clock.monotonicNanos() - noQuorumSeenNanos < RESUME_TIME.toNanos();
     }
 
     /** Returns the last monotonic time at which the voters were known to have no quorum, or the time of this replica's start. */

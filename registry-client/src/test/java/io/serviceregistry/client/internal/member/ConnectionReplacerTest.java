@@ -106,6 +106,19 @@ class ConnectionReplacerTest {
         assertThat(connection.sent()).isEmpty();
     }
 
+    @Test
+    void aReplicaKeepsItsClientWhileTheVotersHaveNoQuorumUnlessItHangs() {
+        fail(
+                FakeNodeTransport.response(status("replica:r1", false).toBuilder()
+                        .setAwaitsQuorum(true)
+                        .build()),
+                Duration.ofMinutes(1));
+        assertThat(dialed).isEmpty();
+
+        fail(new Reply.NoResponse(), Duration.ofMinutes(1));
+        assertThat(dialed).isNotEmpty();
+    }
+
     private void fail(Reply status, Duration wait) {
         connection.node(ADDRESS, request -> status);
         replacer.onFailure();

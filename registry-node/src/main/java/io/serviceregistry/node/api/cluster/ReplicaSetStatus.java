@@ -2,9 +2,18 @@ package io.serviceregistry.node.api.cluster;
 
 import java.util.List;
 
-/** The read replicas that a voter knows, sorted by id, and the number that its configuration requires. */
-public record ReplicaSetStatus(List<ReplicaReport> reports, int minReady) {
+/**
+ * What a node's status says about read replicas.
+ *
+ * @param reports the replicas that a voter knows, sorted by id
+ * @param awaitsQuorum true on a replica that knows that the voters have no quorum, or had none seconds ago
+ */
+public record ReplicaSetStatus(List<ReplicaReport> reports, int minReady, boolean awaitsQuorum) {
     public static final ReplicaSetStatus NONE = new ReplicaSetStatus(List.of(), 0);
+
+    public ReplicaSetStatus(List<ReplicaReport> reports, int minReady) {
+        this(reports, minReady, false);
+    }
 
     public List<String> ids() {
         return reports.stream().map(ReplicaReport::nodeId).toList();
