@@ -239,7 +239,8 @@ class ArchitectureTest {
             .because("every private member of Ratis must be resolved at startup");
 
     @ArchTest
-    static final ArchRule grpcStaysInTransports = onlyIn("protocol.grpc peer federation boot net.listener", "io.grpc..")
+    static final ArchRule grpcStaysInTransports = onlyIn(
+                    "protocol.grpc peer replica federation boot net.listener", "io.grpc..")
             .because("an API operation must be usable from every protocol");
 
     @ArchTest
@@ -251,7 +252,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule protobufStaysInCodecAndTransports = onlyIn(
-                    "codec mapper peer federation net.listener protocol",
+                    "codec mapper peer replica federation net.listener protocol",
                     "com.google.protobuf..",
                     "com.google.rpc..",
                     "io.serviceregistry.proto..")
@@ -262,7 +263,7 @@ class ArchitectureTest {
             .because("the disk format changes more slowly than the public API; peers forward encoded commands");
 
     @ArchTest
-    static final ArchRule onlyPeerUsesThePeerSchema = onlyIn("peer", "io.serviceregistry.proto.peer..");
+    static final ArchRule onlyPeerUsesThePeerSchema = onlyIn("peer replica", "io.serviceregistry.proto.peer..");
 
     @ArchTest
     static final ArchRule micrometerStaysInMetrics = noClasses()

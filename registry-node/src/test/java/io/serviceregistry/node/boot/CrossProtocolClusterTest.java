@@ -22,12 +22,14 @@ class CrossProtocolClusterTest {
     private static final String SERVICE = "matrix";
 
     private static InProcessCluster nodes;
+    private static List<String> ids;
     private static List<ProtocolClient> clients;
     private static ClusterHttpClient http;
 
     @BeforeAll
     static void connect(@Shared SharedCluster cluster) {
         nodes = cluster.nodes();
+        ids = cluster.allIds();
         clients = ProtocolClient.of(nodes);
         http = new ClusterHttpClient(nodes);
     }
@@ -36,7 +38,7 @@ class CrossProtocolClusterTest {
     void aWriteThroughOneProtocolIsVisibleThroughAllAtTheSameRevision() throws Exception {
         List<String> expected = new ArrayList<>();
         for (ProtocolClient writer : clients) {
-            for (String node : nodes.ids()) {
+            for (String node : ids) {
                 String address = "http://10.0.0.7:" + (8000 + expected.size());
                 expected.add(address);
                 long before = revision(node);
@@ -46,9 +48,9 @@ class CrossProtocolClusterTest {
             }
         }
         // so that each protocol deregisters instances that another one registered
-        Collections.rotate(expected, nodes.ids().size());
+        Collections.rotate(expected, ids.size());
         for (ProtocolClient writer : clients) {
-            for (String node : nodes.ids()) {
+            for (String node : ids) {
                 String address = expected.remove(0);
                 writer.deregister(node, SERVICE, address);
                 assertEveryProtocolReturns(expected, writer + " of " + node + " took out " + address);
@@ -82,7 +84,7 @@ class CrossProtocolClusterTest {
 
     private void assertEveryProtocolReturns(List<String> expected, String after) throws Exception {
         for (ProtocolClient reader : clients) {
-            for (String node : nodes.ids()) {
+            for (String node : ids) {
                 assertThat(reader.addresses(node, SERVICE))
                         .as("%s of %s, after %s", reader, node, after)
                         .containsExactlyInAnyOrderElementsOf(expected);
@@ -92,7 +94,7 @@ class CrossProtocolClusterTest {
 
     /** Asserts that the registration created exactly one revision, and that HTTP and gRPC watches on every node report that revision. */
     private void assertTheSameCommitIsWatched(long before, String address) throws Exception {
-        for (String node : nodes.ids()) {
+        for (String node : ids) {
             JsonNode polled = http.ok(
                             "GET",
                             node,

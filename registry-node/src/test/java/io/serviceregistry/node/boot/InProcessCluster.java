@@ -66,6 +66,7 @@ final class InProcessCluster implements AutoCloseable {
     private final Optional<StableLeaderElections> stableLeader;
     private final String clusterId;
     private final List<String> ids = new ArrayList<>();
+    private final Map<String, List<Integer>> replicaPorts = new ConcurrentHashMap<>();
     private final List<Integer> ports = new ArrayList<>();
     private final Map<String, Node> running = Collections.synchronizedMap(new TreeMap<>());
     private final List<Thread> starters = new ArrayList<>();
@@ -197,6 +198,13 @@ final class InProcessCluster implements AutoCloseable {
         startAsync(id);
     }
 
+    /** Starts a read replica, which {@link #ids} does not list. */
+    void startReplica(String id) throws StartException {
+        replicaPorts.put(id, FreePorts.find(2));
+        Optional.ofNullable(channels.put(id, newChannel(id))).ifPresent(ManagedChannel::shutdownNow);
+        running.put(id, launch(id));
+    }
+
     /** Starts a node on another thread, because the start may block until the node joins the cluster. */
     void startAsync(String id) {
         Thread starter = new Thread(() -> {
@@ -249,8 +257,14 @@ final class InProcessCluster implements AutoCloseable {
         return AdminServiceGrpc.newBlockingStub(channel(id)).withDeadlineAfter(20, TimeUnit.SECONDS);
     }
 
+    /** Returns the gRPC port and the HTTP port. */
+    private List<Integer> clientPorts(String id) {
+        int first = PORTS * ids.indexOf(id);
+        return first < 0 ? replicaPorts.get(id) : List.of(ports.get(first), ports.get(first + 3));
+    }
+
     private ManagedChannel newChannel(String id) {
-        return NettyChannelBuilder.forAddress("127.0.0.1", ports.get(PORTS * ids.indexOf(id)))
+        return NettyChannelBuilder.forAddress("127.0.0.1", clientPorts(id).get(0))
                 .usePlaintext()
                 .build();
     }
@@ -299,6 +313,7 @@ final class InProcessCluster implements AutoCloseable {
 
     /** Stops all running nodes concurrently. */
     void stopAll() {
+        replicaPorts.keySet().forEach(this::stopOnly);
         Concurrently.forEach(ids, this::stopOnly);
     }
 
@@ -352,7 +367,7 @@ final class InProcessCluster implements AutoCloseable {
 
     /** Returns the base URL of a node's HTTP port. */
     String http(String id) {
-        return "http://127.0.0.1:" + ports.get(PORTS * ids.indexOf(id) + 3);
+        return "http://127.0.0.1:" + clientPorts(id).get(1);
     }
 
     /** Returns the routes of a node's first HTTP server. */
@@ -431,6 +446,11 @@ final class InProcessCluster implements AutoCloseable {
             yaml.append(" http: \"127.0.0.1:%d\"}\n".formatted(ports.get(first + 3)));
         }
         return yaml.append("node:\n  id: %s\n  data-dir: %s\n".formatted(id, directory.resolve(id)))
+                .append(
+                        ids.contains(id)
+                                ? ""
+                                : "  role: replica\n  grpc-address: 127.0.0.1:%d\n  http-address: 127.0.0.1:%d\n"
+                                        .formatted(clientPorts(id).toArray()))
                 .append(settings.apply(id))
                 .toString();
     }

@@ -21,7 +21,7 @@ class ProtocolMatrixClusterTest {
     static void connect(@Shared SharedCluster cluster) {
         InProcessCluster nodes = cluster.nodes();
         ClusterHttpClient http = new ClusterHttpClient(nodes);
-        endpoints = nodes.ids().stream()
+        endpoints = cluster.allIds().stream()
                 .map(id -> new NodeEndpoints(nodes, http, id, cluster.dnsPort(id)))
                 .toList();
     }
@@ -34,9 +34,9 @@ class ProtocolMatrixClusterTest {
         assertEveryReaderFinds(1, writer, service, "registered");
         writer.setInService(endpoints.get(1), service, false);
         assertEveryReaderFinds(0, writer, service, "out of service");
-        writer.setInService(endpoints.get(2), service, true);
+        writer.setInService(endpoints.get(0), service, true);
         assertEveryReaderFinds(1, writer, service, "in service again");
-        writer.deregister(endpoints.get(1), service);
+        writer.deregister(endpoints.get(2), service);
         assertEveryReaderFinds(0, writer, service, "deregistered");
     }
 

@@ -7,8 +7,10 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Three nodes with every protocol enabled and a stable leader, started once per JVM. Inject it with {@link Shared}. It is for tests of
@@ -20,6 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 final class SharedCluster implements AutoCloseable {
     /** A cluster id that no other test uses, because Ratis registers its metrics and MBeans JVM-wide by group and node id. */
     static final String CLUSTER_ID = "shared-cluster";
+
+    static final String REPLICA = "r1";
 
     private static final String SETTINGS = """
             eureka: {enabled: true}
@@ -35,14 +39,20 @@ final class SharedCluster implements AutoCloseable {
     SharedCluster() throws Exception {
         nodes = InProcessCluster.stableLeader(
                 directory.path(), CLUSTER_ID, id -> SETTINGS.formatted(dnsPort(id)), id -> FeatureLevel.NEWEST);
+        nodes.startReplica(REPLICA);
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(nodes.ids().stream().map(nodes::status))
+                .untilAsserted(() -> assertThat(allIds().stream().map(nodes::status))
                         .allMatch(StatusResponse::getReady)
                         .allMatch(status -> status.getFeatureLevel() == status.getSupportedFeatureLevel()));
     }
 
     InProcessCluster nodes() {
         return nodes;
+    }
+
+    /** Returns the read replica and the voters. */
+    List<String> allIds() {
+        return Stream.concat(Stream.of(REPLICA), nodes.ids().stream()).toList();
     }
 
     int dnsPort(String nodeId) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.consistency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.core.cluster.CompareStates;
 import io.serviceregistry.node.core.cluster.DigestReport;
 import io.serviceregistry.node.core.command.LogEntryHeader;
@@ -119,6 +120,19 @@ class LocalStateVerifierTest {
         assertThat(digests.at(30)).isPresent();
         assertThat(digests.at(35)).isEmpty();
         assertThat(digests.newestIndex()).isEqualTo(10 * (DigestHistory.MAX_DIGESTS + 2));
+    }
+
+    @Test
+    void aReplicaIsUntrustedWhileTheVotersDisagreeWithoutAMajority() {
+        verifier = new LocalStateVerifier(ReplicaId.of("r1"), digests, notifications::add);
+        applyUpTo(12);
+
+        compare(10, digestAt(10), WRONG, null);
+        assertThat(verifier.isTrusted()).isFalse();
+
+        applyUpTo(23);
+        compare(20, digestAt(20), WRONG, digestAt(20));
+        assertThat(verifier.isTrusted()).isTrue();
     }
 
     private void restartFromSnapshot() {

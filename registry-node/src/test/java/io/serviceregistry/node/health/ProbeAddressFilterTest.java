@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.config.value.HostPort;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -61,6 +62,14 @@ class ProbeAddressFilterTest {
         assertThat(rules("").findRejection(new InetSocketAddress(mapped, 80))).isPresent();
     }
 
+    @Test
+    void blocksThePortsOfReplicas() {
+        assertThat(rules("").findRejection(new InetSocketAddress("203.0.113.9", 7406)))
+                .isPresent();
+        assertThat(rules("").findRejection(new InetSocketAddress("203.0.113.9", 80)))
+                .isEmpty();
+    }
+
     private static ProbeAddressFilter rules(String allow) {
         NodeConfig config = NodeConfigLoader.parse("""
                 cluster:
@@ -70,7 +79,8 @@ class ProbeAddressFilterTest {
                 node: {id: n1, data-dir: data}
                 consul: {enabled: true, port: 8500}
                 """, Map.of("REGISTRY_CHECKS_ALLOW", allow));
-        ProbeAddressFilter rules = new ProbeAddressFilter(config, config.cluster(), List::of);
+        ProbeAddressFilter rules =
+                new ProbeAddressFilter(config, config.cluster(), () -> List.of(new HostPort("203.0.113.9", 7406)));
         rules.updateAddresses("n1", Set.of("198.51.100.1"));
         return rules;
     }

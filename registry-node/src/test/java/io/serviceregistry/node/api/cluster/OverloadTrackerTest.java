@@ -2,12 +2,14 @@ package io.serviceregistry.node.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.replication.write.MemberOverload;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,5 +72,23 @@ class OverloadTrackerTest {
 
         assertThat(tracker.onReport("n2")).isFalse();
         assertThat(suspensions).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a, a, true, false",
+        "a b, a, true, true",
+        "a b, a b, false, false",
+        "a b c d, a b, true, true",
+        "a b c, a b, false, false"
+    })
+    void oneReplicaCountsLikeAFollowerAndShedsItsClientsOnlyToOtherReplicas(
+            String ready, String behind, boolean minority, boolean sheds) {
+        List<String> replicas = Stream.of(ready.split(" ")).map(ReplicaId::of).toList();
+        List<String> reporters = Stream.of(behind.split(" ")).map(ReplicaId::of).toList();
+        OverloadTracker nodes = new OverloadTracker(consensus, id -> true, () -> replicas, suspensions::add, clock);
+
+        assertThat(reporters.stream().map(nodes::onReport).toList()).endsWith(sheds);
+        assertThat(suspensions).endsWith(new MemberOverload(reporters, minority));
     }
 }

@@ -88,6 +88,22 @@ class CoalescedReadBarrierTest {
     @Nested
     class Rounds {
         @Test
+        void aRateLimitCollectsTheReadsOfAnIntervalIntoOneRound() {
+            barrier.limitRate(Duration.ofMillis(20));
+            barrier.await(TIMEOUT);
+            respond(0, new ReadIndexResult.Index(0));
+
+            CompletableFuture<CatalogView> early = barrier.await(TIMEOUT);
+            clock.advance(Duration.ofMillis(19));
+            CompletableFuture<CatalogView> late = barrier.await(TIMEOUT);
+            assertThat(peers.readIndexes()).hasSize(1);
+
+            clock.advance(Duration.ofMillis(1));
+            respond(1, new ReadIndexResult.Index(0));
+            assertThat(List.of(early, late)).allMatch(CompletableFuture::isDone);
+        }
+
+        @Test
         void aLateReadDoesNotJoinARunningRound() {
             barrier.await(TIMEOUT);
             CompletableFuture<CatalogView> second = barrier.await(TIMEOUT);

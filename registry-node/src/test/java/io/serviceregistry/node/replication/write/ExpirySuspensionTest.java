@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ExpirySuspensionTest {
@@ -116,6 +117,13 @@ class ExpirySuspensionTest {
         configured.onStall();
 
         assertThat(configured.elapse(60 * SECOND)).isEqualTo(55 * SECOND);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BRIEF, 3250, 3280", "LASTING, 2990, 3020", "OUTAGE, 0, 0"})
+    void onlyAnOutageOfAllReplicasSuspendsExpiryWithoutALimit(ReplicaShortage.Severity severity, long min, long max) {
+        assertThat(registrySeconds(3_600, () -> suspension.onShortage(new ReplicaShortage(0, 1, severity))))
+                .isBetween(min, max);
     }
 
     private long registrySeconds(int seconds, Runnable eachSecond) {

@@ -1,0 +1,169 @@
+package io.serviceregistry.node.boot;
+
+import static io.serviceregistry.node.boot.RestNode.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.serviceregistry.node.testkit.Concurrently;
+import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.node.testkit.PartitionableTcpProxy;
+import io.serviceregistry.testkit.NodeEnvironment;
+import io.serviceregistry.testkit.NodeProcesses;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests read replicas as processes, on default settings unless a test names one. */
+class ReplicaFailureClusterTest {
+    private static final Duration TTL = Duration.ofSeconds(5);
+
+    @TempDir
+    private Path directory;
+
+    private NodeProcesses nodes;
+
+    @AfterEach
+    void killNodes() {
+        nodes.close();
+    }
+
+    @Test
+    void aReplicaReadsLinearizablyAndResumesWithoutAnImageWhenVotersFail() {
+        start(3, 1, "");
+        RestNode replica = node("r1");
+        assertReadsEveryWriteOf("n1", "first");
+
+        String source = await().until(
+                        () -> node("n1").status().at("/replicas/0/source_id").asText(),
+                        id -> !id.isEmpty() && !id.equals(leader()));
+        nodes.process(source).pause();
+        assertReadsEveryWriteOf(leader(), "paused");
+        nodes.process(source).resume();
+
+        String killed = leader();
+        nodes.kill(killed);
+        eventually(() -> assertThat(leader()).isNotIn("", killed));
+        assertReadsEveryWriteOf("r1", "elected");
+
+        nodes.ids().forEach(nodes::kill);
+        eventually(() -> assertThat(replica.get(RestNode.SERVICE + "/instances?read.consistency=local")
+                        .at("/header/age_millis")
+                        .asLong())
+                .isGreaterThan(2_000));
+        assertThat(replica.readLocally().body()).contains("elected-0-0");
+        nodes.start();
+        node("n2").awaitReady();
+        replica.awaitReady();
+        assertReadsEveryWriteOf("n2", "restarted");
+        assertThat(nodes.log("r1")).containsOnlyOnce("Loaded the state");
+    }
+
+    @Test
+    void leasesSurviveTheLossOfTheLastReplicaAndExpireOnceOneIsBack() {
+        start(1, 1, "");
+        node("r1").register("dead", TTL);
+
+        nodes.kill("r1");
+
+        assertStaysRegistered(node("n1"), "no replica is ready");
+        nodes.start("r1");
+        eventually(() -> assertThat(node("r1").instances()).isEmpty());
+    }
+
+    @Test
+    @LongForm
+    void oneHungReplicaSuspendsExpiryOnlyIfItIsRequired() {
+        start(1, 3, "replicas: {min-ready: 2}");
+        nodes.process("r1").pause();
+        node("r2").register("first", TTL);
+        eventually(() -> assertThat(node("r3").instances()).isEmpty());
+        node("r2").register("dead", TTL);
+
+        nodes.process("r2").pause();
+
+        assertStaysRegistered(node("n1"), "only 1 of the 2 required replicas are ready");
+        nodes.process("r2").resume();
+        eventually(() -> assertThat(node("r2").instances()).isEmpty());
+    }
+
+    @Test
+    @LongForm
+    void aReplicaThatIsCutOffServesOnlyLocalReadsAndNoneAfterItsRestart() {
+        nodes = NodeProcesses.planned(1, directory, NodeEnvironment.LOOPBACK)
+                .withHttp(1)
+                .withSettings(id -> id.equals("n1") ? "  bind-host: 127.0.0.2" : "");
+        int peerPort = nodes.member("n1").peerPort();
+        RestNode voter = new RestNode("http://127.0.0.2:" + nodes.member("n1").httpPort());
+        try (var link = new PartitionableTcpProxy(
+                new InetSocketAddress("127.0.0.1", peerPort), new InetSocketAddress("127.0.0.2", peerPort))) {
+            nodes.start();
+            nodes.start(nodes.addReplica());
+            RestNode replica = node("r1").awaitReady();
+            replica.register("dead", TTL);
+            assertThat(replica.instances()).containsExactly("dead");
+
+            link.cut();
+            voter.register("missed");
+
+            assertThat(replica.send("GET", RestNode.SERVICE + "/instances", "").body())
+                    .contains("NO_QUORUM");
+            assertThat(replica.readLocally().body())
+                    .contains("dead", "age_millis")
+                    .doesNotContain("missed");
+            eventually(
+                    () -> assertThat(replica.send("GET", "/readyz", "").body()).contains("n1 does not respond"));
+            assertStaysRegistered(voter, "no replica is ready");
+            nodes.kill("r1");
+            nodes.start("r1");
+            eventually(() ->
+                    assertThat(replica.send("GET", "/v1/members", "").body()).contains("NOT_READY", "permissions"));
+            await().during(Duration.ofSeconds(6))
+                    .atMost(RestNode.TIMEOUT)
+                    .until(() -> replica.readLocally().statusCode() == 503);
+            link.heal();
+            eventually(() -> assertThat(replica.instances()).containsExactly("missed"));
+        }
+    }
+
+    private void start(int voters, int replicas, String settings) {
+        nodes = NodeProcesses.planned(voters, directory, NodeEnvironment.LOOPBACK)
+                .withHttp(voters)
+                .withSettings(id -> settings);
+        nodes.start();
+        IntStream.range(0, replicas).forEach(i -> nodes.start(nodes.addReplica()));
+        nodes.ids().forEach(id -> node(id).awaitReady());
+        eventually(() -> assertThat(node("n1").status().get("replicas").findValuesAsText("ready"))
+                .hasSize(replicas)
+                .containsOnly("true"));
+    }
+
+    private void assertReadsEveryWriteOf(String writer, String prefix) {
+        Concurrently.forEach(List.of(0, 1, 2, 3), caller -> {
+            for (int i = 0; i < 5; i++) {
+                String id = prefix + '-' + caller + '-' + i;
+                node(writer).register(id);
+                assertThat(node("r1").instances()).contains(id);
+            }
+        });
+    }
+
+    private static void assertStaysRegistered(RestNode leader, String reason) {
+        await().during(TTL.multipliedBy(2))
+                .atMost(TTL.multipliedBy(4))
+                .untilAsserted(() -> assertThat(leader.instances()).contains("dead"));
+        assertThat(leader.status().get("expiry_suspended_reason").asText()).isEqualTo(reason);
+    }
+
+    private String leader() {
+        return node("r1").awaitReady().status().at("/header/leader_id").asText();
+    }
+
+    private RestNode node(String id) {
+        return new RestNode("http://" + nodes.member(id).http());
+    }
+}

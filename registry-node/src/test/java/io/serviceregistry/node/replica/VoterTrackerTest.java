@@ -1,0 +1,117 @@
+package io.serviceregistry.node.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.serviceregistry.node.config.cluster.ClusterConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.NodeAddresses;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.NodeConfigs;
+import io.serviceregistry.node.testkit.RecordingFaultHandler;
+import io.serviceregistry.proto.peer.v1.ReplicaReportResponse;
+import io.serviceregistry.proto.v1.NodeRole;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class VoterTrackerTest {
+    private static final List<String> IDS = List.of("n1", "n2", "n3");
+    private static final Throwable REFUSED = new ConnectException("Connection refused");
+    private static final Throwable TIMEOUT = Status.DEADLINE_EXCEEDED.asException();
+
+    private final ManualClock clock = new ManualClock();
+    private final RecordingFaultHandler faults = new RecordingFaultHandler();
+    private final VoterTracker voters = new VoterTracker(
+            new FollowedCluster(new ClusterConfig(
+                    "test",
+                    IDS.stream()
+                            .map(id -> new ClusterMember(id, NodeAddresses.parse(port -> "")))
+                            .toList())),
+            faults,
+            clock);
+
+    @BeforeEach
+    void allRespond() {
+        IDS.forEach(id -> voters.onResponse(id, response(id).build(), 0));
+    }
+
+    @Test
+    void followsTheLeaderOnlyWhileEveryFollowerLagsOrFails() {
+        assertThat(voters.sources()).containsExactly("n2", "n3");
+
+        voters.onResponse("n2", response("n2").setLogIndex(9).build(), 10);
+        assertThat(voters.prefersOtherThan("n2")).isTrue();
+        voters.onFeedFailure("n3");
+        assertThat(voters.sources()).containsExactly("n1");
+
+        clock.advance(VoterTracker.AVOIDANCE);
+        assertThat(voters.sources()).containsExactly("n3");
+    }
+
+    @Test
+    void votersThatRefuseConnectionsHaveNoQuorumUntilTheyAreReady() {
+        IDS.forEach(id -> voters.onFailure(id, REFUSED));
+        IDS.forEach(id -> voters.onFailure(id, TIMEOUT));
+        assertThat(voters.mayHaveQuorum()).isFalse();
+        IDS.forEach(id -> voters.onResponse(id, response(id).setReady(false).build(), 0));
+        assertThat(voters.mayHaveQuorum()).isFalse();
+
+        clock.advance(Duration.ofMinutes(1));
+        allRespond();
+
+        assertThat(voters.mayHaveQuorum()).isTrue();
+        assertThat(voters.noQuorumSeenNanos()).isEqualTo(clock.monotonicNanos());
+    }
+
+    @Test
+    void votersBehindANewFirewallRuleMayHaveAQuorum() {
+        IDS.forEach(id -> voters.onFailure(id, TIMEOUT));
+        IDS.forEach(id -> voters.onFailure(id, REFUSED));
+
+        assertThat(voters.mayHaveQuorum()).isTrue();
+        assertThat(voters.mayLead("n1", 1)).isFalse();
+    }
+
+    @Test
+    void aForeignNodeAtTheAddressOfOneVoterIsIgnoredWhileMostVotersRespond() {
+        clock.advance(Duration.ofMinutes(1));
+
+        voters.onResponse("n3", response("n3").setBootstrapHash("other").build(), 0);
+
+        assertThat(faults.faults()).isEmpty();
+        assertThat(voters.sources()).containsExactly("n2");
+    }
+
+    @Test
+    void anOlderReleaseIsNamedAsTheProblem() {
+        voters.onFailure("n1", Status.UNIMPLEMENTED.asException());
+
+        assertThat(voters.problems()).singleElement().asString().startsWith("n1 runs a release before 1.2.0");
+    }
+
+    @Test
+    void anUnreachableVoterIsTriedAtItsLearnedAndItsConfiguredAddressInTurn() {
+        FollowedCluster cluster = new FollowedCluster(NodeConfigs.with("").cluster());
+        cluster.setVoters(List.of(new ClusterMember("n1", NodeAddresses.parse(port -> "learned:1"))));
+        VoterTracker tracker = new VoterTracker(cluster, faults, clock);
+
+        for (String host : List.of("learned", "h", "learned")) {
+            assertThat(cluster.findPeerAddress("n1").map(HostPort::host)).contains(host);
+            tracker.onFailure("n1", TIMEOUT);
+        }
+    }
+
+    private static ReplicaReportResponse.Builder response(String id) {
+        return ReplicaReportResponse.newBuilder()
+                .setClusterId("test")
+                .setBootstrapHash("own")
+                .setReady(true)
+                .setHasLeader(true)
+                .setTerm(1)
+                .setRole(id.equals("n1") ? NodeRole.NODE_ROLE_LEADER : NodeRole.NODE_ROLE_FOLLOWER);
+    }
+}

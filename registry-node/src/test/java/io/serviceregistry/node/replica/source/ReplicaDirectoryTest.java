@@ -1,0 +1,111 @@
+package io.serviceregistry.node.replica.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.api.cluster.PeerStatusSource;
+import io.serviceregistry.node.config.cluster.ReplicasConfig;
+import io.serviceregistry.node.mapper.NodeStatusMapper;
+import io.serviceregistry.node.replication.write.ReplicaShortage;
+import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ManualConsensus;
+import io.serviceregistry.proto.v1.ReplicaStatus;
+import io.serviceregistry.proto.v1.StatusResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReplicaDirectoryTest {
+    private final ManualClock clock = new ManualClock();
+    private final List<ReplicaShortage> shortages = new ArrayList<>();
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, LASTING", "1, 0, OUTAGE", "2, 1, LASTING"})
+    void aShortageIsBriefAtFirstAndEndsWhenEnoughReplicasReturn(
+            int minReady, int left, ReplicaShortage.Severity later) {
+        ReplicaDirectory directory = new ReplicaDirectory(minReady, shortages::add, clock);
+        assertThat(tickAfter(Duration.ZERO, directory, 2)).isEmpty();
+        assertThat(tickAfter(ReplicaDirectory.MAX_SILENCE, directory, left)).isEmpty();
+
+        assertThat(tickAfter(ReplicaDirectory.TICK, directory, left)).containsExactly(ReplicaShortage.Severity.BRIEF);
+        assertThat(tickAfter(ReplicaDirectory.BRIEF_SHORTAGE, directory, left)).containsExactly(later);
+        assertThat(tickAfter(ReplicaDirectory.TICK, directory, left + 1)).isEmpty();
+    }
+
+    @Test
+    void lostReplicasAreForgottenUnlessSomeAreRequired() {
+        ReplicaDirectory directory = new ReplicaDirectory(0, shortages::add, clock);
+        tickAfter(Duration.ZERO, directory, 1);
+
+        assertThat(tickAfter(ReplicaDirectory.RETENTION.plusSeconds(1), directory, 0))
+                .isEmpty();
+        assertThat(directory.status().reports()).isEmpty();
+        assertThat(tickAfter(Duration.ofDays(1), new ReplicaDirectory(1, shortages::add, clock), 0))
+                .containsExactly(ReplicaShortage.Severity.OUTAGE);
+    }
+
+    @Test
+    void aReplicaThatHasNeverCaughtUpSuspendsNothing() {
+        ReplicaDirectory directory = new ReplicaDirectory(0, shortages::add, clock);
+        directory.onReport(
+                report(0).toBuilder()
+                        .clearAgeMillis()
+                        .setNotReadyReason("starting")
+                        .build(),
+                List.of());
+
+        assertThat(tickAfter(Duration.ofMinutes(1), directory, 0)).isEmpty();
+    }
+
+    @Test
+    void atTheLimitANewReplicaDisplacesOnlySilentOnes() {
+        ReplicaDirectory directory = new ReplicaDirectory(0, shortages::add, clock);
+        tickAfter(Duration.ZERO, directory, ReplicasConfig.MAX_REPLICAS);
+        assertThat(directory.onReport(report(-1), List.of())).isFalse();
+
+        tickAfter(Duration.ofSeconds(2), directory, ReplicasConfig.MAX_REPLICAS - 1);
+
+        assertThat(directory.onReport(report(-1), List.of())).isTrue();
+    }
+
+    @Test
+    void aLeaderThatNoReplicaReachesHandsOverToAFollowerThatOneReaches() {
+        ReplicaDirectory directory = new ReplicaDirectory(1, shortages::add, clock);
+        List<String> transfers = new ArrayList<>();
+        PeerStatusSource peers = (id, timeout) ->
+                CompletableFuture.completedFuture(NodeStatusMapper.fromSchema(StatusResponse.newBuilder()
+                        .setReady(true)
+                        .setStateDigest("0")
+                        .addAllReplicas(id.equals("n3") ? List.of(report(0)) : List.of())
+                        .build()));
+        var monitor = new ReplicaReachabilityMonitor(
+                new ManualConsensus("n1", "n1", "n2", "n3").becomeLeader(1), directory, peers, transfers::add);
+        tickAfter(Duration.ofSeconds(1), directory, 0);
+        monitor.tick();
+        assertThat(transfers).isEmpty();
+
+        tickAfter(ReplicaDirectory.BRIEF_SHORTAGE, directory, 0);
+        monitor.tick();
+
+        assertThat(transfers).containsExactly("n3");
+    }
+
+    private List<ReplicaShortage.Severity> tickAfter(Duration time, ReplicaDirectory directory, int reporting) {
+        clock.advance(time);
+        IntStream.range(0, reporting).forEach(i -> directory.onReport(report(i), List.of()));
+        shortages.clear();
+        directory.tick();
+        return shortages.stream().map(ReplicaShortage::severity).toList();
+    }
+
+    private static ReplicaStatus report(int number) {
+        return ReplicaStatus.newBuilder()
+                .setNodeId("replica:r" + number)
+                .setAgeMillis(1)
+                .build();
+    }
+}
