@@ -4,6 +4,7 @@ import io.grpc.ConnectivityState;
 import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.internal.ExponentialDelay;
 import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +44,9 @@ public final class NodeSelector {
     private static final long PROBATION_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int MAX_LEARNED = 64; // bounds the addresses taken from responses
 
+    /** How long a replica's report of a lost quorum counts. Twice the longest interval between two status requests. */
+    private static final long AWAIT_QUORUM_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     /** Notified when a node responds or fails. Called on any thread, and must return quickly. */
     public interface HealthListener {
         default void onNodeResponse() {}
@@ -62,6 +67,7 @@ public final class NodeSelector {
     private String sticky; // the preferred node; always in the ring
     private @Nullable Preference preference; // null until the preferred node has served a request
     private long decisions;
+    private volatile OptionalLong noQuorumAtNanos = OptionalLong.empty();
     private final Random random;
     private final Set<String> connected = new HashSet<>();
     private @Nullable String disconnected; // the node whose connection ended last
@@ -237,6 +243,17 @@ public final class NodeSelector {
             }
         }
         listener.onNodeResponse();
+    }
+
+    /** Records the status of the node behind the only address. */
+    public void observeStatus(StatusResponse status, long nowNanos) {
+        noQuorumAtNanos = status.getAwaitsQuorum() ? OptionalLong.of(nowNanos) : OptionalLong.empty();
+    }
+
+    /** Returns true if the node is a read replica whose voters have no quorum, so that no other node is better. */
+    public boolean awaitsQuorum(long nowNanos) {
+        OptionalLong reported = noQuorumAtNanos;
+        return reported.isPresent() && nowNanos - reported.getAsLong() < AWAIT_QUORUM_NANOS;
     }
 
     /** Records the version of the member list in a response, which is 0 if the node reports none. */

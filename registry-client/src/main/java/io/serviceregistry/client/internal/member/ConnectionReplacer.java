@@ -46,9 +46,6 @@ public final class ConnectionReplacer {
     /** The wait for a client's first handshake, which may be queued behind those of a starting fleet. The rounds add jitter. */
     private static final long FIRST_HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** How long a replica keeps its client after reporting a lost quorum. Outlasts a round, and the burst when the quorum returns. */
-    private static final long STAY_NANOS = MAX_INTERVAL_NANOS + CONNECT_NANOS;
-
     /** Tries a new connection, and uses it from then on if the predicate accepts the status of its node. */
     public interface Dialer {
         void replaceIf(String address, long timeoutNanos, Predicate<StatusResponse> isBetter);
@@ -61,7 +58,6 @@ public final class ConnectionReplacer {
     private final SerialScheduler scheduler;
     private final RandomGenerator random;
     private final AtomicReference<@Nullable Search> current = new AtomicReference<>();
-    private volatile long stayUntilNanos;
 
     public ConnectionReplacer(
             NodeSelector selector,
@@ -76,7 +72,6 @@ public final class ConnectionReplacer {
         this.hasConnected = hasConnected;
         this.scheduler = scheduler;
         this.random = random;
-        this.stayUntilNanos = scheduler.nowNanos();
     }
 
     /** Starts a search, unless one is running or the client has other addresses to try. */
@@ -101,7 +96,7 @@ public final class ConnectionReplacer {
             long timeoutNanos = CONNECT_NANOS + intervalNanos;
             var unused = findFailedNode(ring.get(0), HUNG_AFTER_NANOS + timeoutNanos)
                     .thenAccept(failed -> {
-                        if (isRunning() && scheduler.nowNanos() - stayUntilNanos >= 0 && mayDial()) {
+                        if (isRunning() && !selector.awaitsQuorum(scheduler.nowNanos()) && mayDial()) {
                             handshakeDeadlineNanos = scheduler.nowNanos() + timeoutNanos;
                             dialer.replaceIf(
                                     ring.get(0), timeoutNanos, status -> isOtherReadyNode(status, failed) && end());
@@ -120,7 +115,7 @@ public final class ConnectionReplacer {
                     .send(address, AdminServiceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), timeoutNanos)
                     .whenComplete((status, error) -> {
                         if (error == null) {
-                            stayUntilNanos = scheduler.nowNanos() + (status.getAwaitsQuorum() ? STAY_NANOS : 0);
+                            selector.observeStatus(status, scheduler.nowNanos());
                         }
                         if (error == null && !status.getReady()) {
                             failed.complete(status.getHeader().getNodeId());

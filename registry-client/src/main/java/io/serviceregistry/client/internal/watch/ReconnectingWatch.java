@@ -433,7 +433,9 @@ public final class ReconnectingWatch {
                 ? cluster.isFailover() && header.getLeaderId().isEmpty()
                 : WatchFreshness.ageNanos(header) > STALE_NANOS;
         // Also with a single address, which may be a proxy.
-        if (suspect && lastResponseNanos - movedAtNanos >= STALE_NANOS) {
+        if (suspect
+                && lastResponseNanos - movedAtNanos >= STALE_NANOS
+                && !env.nodes().awaitsQuorum(lastResponseNanos)) {
             log.info("Node {} is stale and may be partitioned; moving the watch to another node", node);
             movedAtNanos = lastResponseNanos;
             env.nodes().markFailed(node, lastResponseNanos);
