@@ -73,6 +73,21 @@ class ReplicaApiClusterTest {
     }
 
     @Test
+    void theOverviewOfANewClusterLoadsOnBothKindsOfNode(@TempDir Path directory) throws Exception {
+        try (InProcessCluster nodes = new InProcessCluster(1, directory, InProcessCluster.QUICK_STOP)) {
+            nodes.startReplica("r1");
+
+            for (String id : List.of("n1", "r1")) {
+                assertThat(new RestNode(nodes.http(id))
+                                .awaitReady()
+                                .send("GET", "/v1/ui/overview", "")
+                                .statusCode())
+                        .isEqualTo(200);
+            }
+        }
+    }
+
+    @Test
     void theSharedCertificateAdmitsAReplicaButNoVoter(@TempDir Path directory) throws Exception {
         TestCertificateAuthority authority = new TestCertificateAuthority();
         NodeTlsFiles.issued(directory, authority, "test", "n1");

@@ -216,7 +216,8 @@ public final class ServiceHealthScan {
     }
 
     private long completeSinceWallMillis() {
-        var oldest = from.view().image().history().firstEntry();
+        var history = from.view().image().history();
+        var oldest = history.isEmpty() ? null : history.firstEntry(); // PCollections throws if the map is empty.
         return oldest != null && oldest.getKey() > 1 && oldest.getValue().wallMillis() > sinceWallMillis
                 ? oldest.getValue().wallMillis()
                 : 0;
