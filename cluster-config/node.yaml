@@ -55,7 +55,7 @@ membership:
 replicas:
   # The number of replicas that the clients need. While fewer are ready, the leader suspends lease expiry
   # (docs/operations/replicas.md#if-replicas-fail). Set it on every voter.
-  min-ready: 0  # 0 to 100
+  min-ready: 0  # 0 to 50
 
 # Upgrade.
 upgrade:

@@ -74,7 +74,7 @@ class ArchitectureTest {
         mirror:      core feed
         engine:      core feed replication lease consistency watch traffic
         raft:        core codec config fault identity net replication storage
-        api:         core feed auth config consistency consumer fault mirror net engine replication watch traffic
+        api:         core feed auth config consistency consumer mirror net engine replication watch traffic
         health:      core feed api config consistency net engine replication
         membership:  core api config identity replication
         mapper:      core api config consumer net replication

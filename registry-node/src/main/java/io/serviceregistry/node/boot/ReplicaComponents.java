@@ -23,6 +23,7 @@ import io.serviceregistry.node.replica.RelayedConsumerReports;
 import io.serviceregistry.node.replica.ReplicaConsensusView;
 import io.serviceregistry.node.replica.ReplicaMembershipControl;
 import io.serviceregistry.node.replica.ReplicaReporter;
+import io.serviceregistry.node.replica.VoterExitDetector;
 import io.serviceregistry.node.replica.VoterTracker;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.LogApplier;
@@ -54,6 +55,7 @@ final class ReplicaComponents implements RoleComponents {
     private final ReplicaConsensusView consensus;
     private final LogFeedFollower follower;
     private final ReplicaReporter reporter;
+    private final VoterExitDetector exits;
     private final RegistryEngine engine;
     private final Thread applyThread;
     private final Set<String> hostAddresses = ProbeAddressFilter.localAddresses();
@@ -69,6 +71,7 @@ final class ReplicaComponents implements RoleComponents {
                 clusterId, config.cluster().members(), config.cluster().configuredId()));
         this.peers = cluster.newClient(id, resources.tls, resources.clock);
         this.voters = new VoterTracker(cluster, resources.faults, resources.clock);
+        this.exits = new VoterExitDetector(cluster.newClient(id, resources.tls, resources.clock), voters);
         this.consensus = new ReplicaConsensusView(id, cluster, voters, resources.state.views(), applier);
         this.follower = new LogFeedFollower(peers, voters, consensus, applier, resources.faults, new SecureRandom());
         this.reporter = new ReplicaReporter(
@@ -164,6 +167,7 @@ final class ReplicaComponents implements RoleComponents {
     public void close() throws InterruptedException {
         applyThread.interrupt();
         applyThread.join();
+        exits.close();
         peers.close();
     }
 
@@ -171,6 +175,7 @@ final class ReplicaComponents implements RoleComponents {
         if (!reporting) {
             return;
         }
+        cluster.members().forEach(voter -> exits.watch(voter.id()));
         NodeStatusReport own = node.self.status();
         NodeAddresses addresses = node.config.self().addresses();
         reporter.tick(

@@ -1,6 +1,5 @@
 package io.serviceregistry.node.fault;
 
-import java.net.ConnectException;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -16,12 +15,5 @@ public final class Causes {
     /** Returns the innermost cause, or the exception itself if it has none. */
     public static Throwable root(Throwable failure) {
         return of(failure).reduce(failure, (outer, inner) -> inner);
-    }
-
-    /** Returns true if nothing listened at the address. Checks the message too, because a timeout has the same exception class. */
-    public static boolean isConnectionRefused(Throwable failure) {
-        return of(failure)
-                .anyMatch(cause -> cause instanceof ConnectException
-                        && String.valueOf(cause.getMessage()).contains("refused"));
     }
 }

@@ -40,6 +40,7 @@ public final class VoterTracker {
         private boolean current;
         private boolean outsideQuorum;
         private boolean timedOut;
+        private boolean closed;
         private OptionalLong feedFailedNanos = OptionalLong.empty();
     }
 
@@ -64,6 +65,7 @@ public final class VoterTracker {
         checkQuorum();
         Voter voter = voter(id);
         voter.timedOut = false;
+        voter.closed = false;
         voter.outsideQuorum = !response.getReady();
         voter.response = cluster.accepts(response) ? response : null;
         voter.current = response.getReady() && response.getLogIndex() >= expectedIndex;
@@ -76,17 +78,19 @@ public final class VoterTracker {
         }
     }
 
-    /**
-     * Records a failed report. A voter that refuses connections is down, unless a timeout came first, as with a new firewall rule. It then
-     * counts as down until it responds, because a starting voter is slow.
-     */
+    /** Records that a voter has closed its idle connection. After a timeout, it is this replica's keepalive that has closed it. */
+    synchronized void onOrderlyClose(String id) {
+        voter(id).closed = !voter(id).timedOut;
+    }
+
+    /** Records a failed report. A voter that has exited counts as down until it is ready. */
     synchronized void onFailure(String id, Throwable failure) {
         Status status = Status.fromThrowable(failure);
         Voter voter = voter(id);
         voter.response = null;
         cluster.onUnreachable(id);
         voter.timedOut |= status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-        voter.outsideQuorum |= !voter.timedOut && Causes.isConnectionRefused(failure);
+        voter.outsideQuorum |= voter.closed;
         voter.problem = describe(status, failure);
         if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && !cluster.isIdentified()) {
             faults.onFault(FaultKind.REPLICA_REJECTED, id + " rejects this replica: " + status.getDescription(), null);

@@ -9,6 +9,7 @@ import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +57,7 @@ class ReplicaFailureClusterTest {
                         .asLong())
                 .isGreaterThan(2_000));
         assertThat(replica.readLocally().body()).contains("elected-0-0");
+        assertThat(replica.status().get("awaits_quorum").asBoolean()).isTrue();
         nodes.start();
         node("n2").awaitReady();
         replica.awaitReady();
@@ -94,15 +96,9 @@ class ReplicaFailureClusterTest {
     @Test
     @LongForm
     void aReplicaThatIsCutOffServesOnlyLocalReadsAndNoneAfterItsRestart() {
-        nodes = NodeProcesses.planned(1, directory, NodeEnvironment.LOOPBACK)
-                .withHttp(1)
-                .withSettings(id -> id.equals("n1") ? "  bind-host: 127.0.0.2" : "");
-        int peerPort = nodes.member("n1").peerPort();
-        RestNode voter = new RestNode("http://127.0.0.2:" + nodes.member("n1").httpPort());
-        try (var link = new PartitionableTcpProxy(
-                new InetSocketAddress("127.0.0.1", peerPort), new InetSocketAddress("127.0.0.2", peerPort))) {
-            nodes.start();
-            nodes.start(nodes.addReplica());
+        try (PartitionableTcpProxy link = startWithProxy()) {
+            RestNode voter =
+                    new RestNode("http://127.0.0.2:" + nodes.member("n1").httpPort());
             RestNode replica = node("r1").awaitReady();
             replica.register("dead", TTL);
             assertThat(replica.instances()).containsExactly("dead");
@@ -128,6 +124,34 @@ class ReplicaFailureClusterTest {
             link.heal();
             eventually(() -> assertThat(replica.instances()).containsExactly("missed"));
         }
+    }
+
+    @Test
+    @LongForm
+    void aReplicaThatAFirewallRejectsDoesNotTellItsClientsToStay() throws IOException {
+        try (PartitionableTcpProxy link = startWithProxy()) {
+            RestNode replica = node("r1").awaitReady();
+            eventually(() -> assertThat(replica.status().get("awaits_quorum").asBoolean())
+                    .isFalse());
+
+            link.reject();
+
+            eventually(() -> assertThat(replica.status().get("not_ready_reason").asText())
+                    .contains("refused"));
+            assertThat(replica.status().get("awaits_quorum").asBoolean()).isFalse();
+        }
+    }
+
+    /** Starts a voter, and a replica that reaches it through the returned proxy. */
+    private PartitionableTcpProxy startWithProxy() {
+        nodes = NodeProcesses.planned(1, directory, NodeEnvironment.LOOPBACK)
+                .withHttp(1)
+                .withSettings(id -> id.equals("n1") ? "  bind-host: 127.0.0.2" : "");
+        nodes.start();
+        nodes.start(nodes.addReplica());
+        int port = nodes.member("n1").peerPort();
+        return new PartitionableTcpProxy(
+                new InetSocketAddress("127.0.0.1", port), new InetSocketAddress("127.0.0.2", port));
     }
 
     private void start(int voters, int replicas, String settings) {

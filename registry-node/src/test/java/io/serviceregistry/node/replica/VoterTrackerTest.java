@@ -53,7 +53,8 @@ class VoterTrackerTest {
     }
 
     @Test
-    void votersThatRefuseConnectionsHaveNoQuorumUntilTheyAreReady() {
+    void votersThatHaveExitedHaveNoQuorumUntilTheyAreReady() {
+        IDS.forEach(voters::onOrderlyClose);
         IDS.forEach(id -> voters.onFailure(id, REFUSED));
         IDS.forEach(id -> voters.onFailure(id, TIMEOUT));
         assertThat(voters.mayHaveQuorum()).isFalse();
@@ -69,7 +70,9 @@ class VoterTrackerTest {
 
     @Test
     void votersBehindANewFirewallRuleMayHaveAQuorum() {
+        IDS.forEach(id -> voters.onFailure(id, REFUSED));
         IDS.forEach(id -> voters.onFailure(id, TIMEOUT));
+        IDS.forEach(voters::onOrderlyClose);
         IDS.forEach(id -> voters.onFailure(id, REFUSED));
 
         assertThat(voters.mayHaveQuorum()).isTrue();

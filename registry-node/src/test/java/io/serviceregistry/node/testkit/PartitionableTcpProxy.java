@@ -69,6 +69,16 @@ public final class PartitionableTcpProxy implements AutoCloseable {
         closeConnections();
     }
 
+    /** Resets the open connections and refuses new ones, like a firewall rule that rejects with TCP resets. */
+    public void reject() throws IOException {
+        for (Socket socket : sockets) {
+            if (!socket.isClosed()) {
+                socket.setSoLinger(true, 0);
+            }
+        }
+        close();
+    }
+
     @Override
     public void close() {
         try {

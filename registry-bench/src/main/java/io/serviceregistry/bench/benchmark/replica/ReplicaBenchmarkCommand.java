@@ -32,8 +32,8 @@ import picocli.CommandLine.Option;
             "Exits with 1 if a lease expires, or the term changes after the registrations. A missed target is only reported."
         })
 public final class ReplicaBenchmarkCommand extends BenchmarkCommand {
-    /** Leaves room for the real replica and the unread feeds below the voters' limit of 100 replicas. */
-    private static final int MAX_SIMULATED = 90;
+    /** Leaves room for the real replica and the unread feeds below the voters' limit of 50 replicas. */
+    private static final int MAX_SIMULATED = 40;
 
     private static final double TARGET_LEADER_CORES = 0.5;
     private static final double TARGET_LAST_WATCHER_SECONDS = 1;

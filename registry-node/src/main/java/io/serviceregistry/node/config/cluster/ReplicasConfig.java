@@ -5,8 +5,8 @@ import io.serviceregistry.node.config.value.TypedConfigReader;
 
 /** The voters' settings for read replicas. */
 public record ReplicasConfig(int minReady) {
-    /** Each replica takes one of the 256 connections of a voter's peer port, and two while it replaces one. */
-    public static final int MAX_REPLICAS = 100;
+    /** Each replica takes two of the 256 connections of a voter's peer port, and four while it replaces them. */
+    public static final int MAX_REPLICAS = 50;
 
     public static ReplicasConfig read(TypedConfigReader values) {
         SettingsSection section = values.section("replicas", "Read replicas", "");
