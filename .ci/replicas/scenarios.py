@@ -126,12 +126,14 @@ class Fleet:
 
         before = network.connections_to([network.GRPC_PORT])
         assert before, "no Java client is connected"
+        java = [each for each in self.libraries if each.name.startswith("java")]
+        attempts = {each.name: each.group.attempts_at_balancer() for each in java}
         self.cluster.kill_voters()
         throughout(FAULT_SECONDS, stale_read_works)
         equal([self.cluster.send(node, "GET", "/readyz", {})[0] for node in self.cluster.replicas], [503, 503])
         self.cluster.start()
-        # The current client also opens further connections, to look for a node that has a leader.
         throughout(TTL_SECONDS, lambda: before - network.connections_to([network.GRPC_PORT]), set())
+        equal({each.name: each.group.attempts_at_balancer() for each in java}, attempts)
         return f"{len(before)} Java connections stayed open"
 
     def kill_replica(self) -> str:
