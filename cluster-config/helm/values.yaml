@@ -137,7 +137,7 @@ serviceMonitor:
 # Read replicas, behind the Service NAME-replicas: see docs/operations/replicas.md. They share the nodes' config, resources and
 # pod settings, except podAntiAffinity.
 readReplicas:
-  # Up to 99, because an update starts one more.
+  # Up to 49, because an update starts one more.
   count: 0
   # The leader suspends lease expiry while fewer replicas are ready. Default: half of the count, rounded up.
   # A change restarts the voters one at a time, so set a number if you want to change the count without that.

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/** Two feeds of each voter that nobody reads: one stops in an image, and one in the entries. Not thread-safe. */
+/** Two unread feeds of each voter: one stops in an image, and one in the entries. Not thread-safe. */
 final class UnreadFeeds implements AutoCloseable {
     /** Far below the window of a real replica, which the entries would take about 20 s to fill. */
     private static final int WINDOW_BYTES = 16 << 10;
