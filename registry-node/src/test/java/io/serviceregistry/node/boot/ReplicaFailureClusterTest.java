@@ -175,7 +175,7 @@ class ReplicaFailureClusterTest {
 
     @Test
     @LongForm
-    void aReplicaThatAFirewallRejectsDoesNotTellItsClientsToStay() throws IOException {
+    void aReplicaThatAFirewallRejectsDoesNotTellItsClientsToStay() {
         try (PartitionableTcpProxy link = startWithProxy()) {
             RestNode replica = node("r1").awaitReady();
             eventually(() -> assertThat(replica.status().get("awaits_quorum").asBoolean())

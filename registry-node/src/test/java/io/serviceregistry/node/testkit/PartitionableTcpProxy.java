@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -70,10 +71,12 @@ public final class PartitionableTcpProxy implements AutoCloseable {
     }
 
     /** Resets the open connections and refuses new ones, like a firewall rule that rejects with TCP resets. */
-    public void reject() throws IOException {
+    public void reject() {
         for (Socket socket : sockets) {
-            if (!socket.isClosed()) {
+            try {
                 socket.setSoLinger(true, 0);
+            } catch (SocketException e) {
+                // The socket is closed, or could not connect.
             }
         }
         close();
