@@ -33,23 +33,23 @@ import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.testkit.SystemCommand;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.ref.Reference;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import javax.management.JMException;
-import javax.management.ObjectName;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -128,13 +128,11 @@ class HeapEstimateIntegrationTest {
 
     @ParameterizedTest
     @MethodSource("kinds")
-    void theEstimateIsCloseToTheHeap(IntFunction<Command> commands, TestInfo test) throws IOException {
-        byte[] snapshot = snapshot(commands);
-        long before = liveBytes();
-        RegistryState state = new RegistryState(StateImageCodec.read(new ByteArrayInputStream(snapshot), "test"));
-        long measured = liveBytes() - before;
-        long estimated = state.image().quotas().bytes();
-        Reference.reachabilityFence(snapshot);
+    void theEstimateIsCloseToTheHeap(IntFunction<Command> commands, TestInfo test, @TempDir Path directory)
+            throws IOException {
+        Path snapshot = Files.write(directory.resolve("snapshot"), snapshot(commands));
+        long measured = HeapMeter.measure(snapshot);
+        long estimated = HeapMeter.load(snapshot).image().quotas().bytes();
 
         LoggerFactory.getLogger(getClass())
                 .info("{}: {} bytes, estimated {}", test.getDisplayName(), measured, estimated);
@@ -190,26 +188,39 @@ class HeapEstimateIntegrationTest {
         return bytes.toByteArray();
     }
 
-    /** The serial collector leaves dead objects in place in three of four collections. */
-    private static long liveBytes() {
-        return LongStream.generate(HeapEstimateIntegrationTest::histogramBytes)
-                .limit(4)
-                .min()
-                .orElseThrow();
-    }
+    /** Runs in a JVM of its own, because earlier tests still release memory in the shared one. */
+    static final class HeapMeter {
+        private HeapMeter() {}
 
-    private static long histogramBytes() {
-        try {
-            String histogram = (String) ManagementFactory.getPlatformMBeanServer()
-                    .invoke(
-                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
-                            "gcClassHistogram",
-                            new Object[] {new String[0]},
-                            new String[] {String[].class.getName()});
-            return Long.parseLong(
-                    histogram.substring(histogram.lastIndexOf(' ')).strip());
-        } catch (JMException e) {
-            throw new IllegalStateException(e);
+        static long measure(Path snapshot) {
+            String output = SystemCommand.run(List.of(
+                    System.getProperty("java.home") + "/bin/java",
+                    "-XX:+UseSerialGC",
+                    // Otherwise the used heap includes dead objects and allocation buffers.
+                    "-XX:MarkSweepAlwaysCompactCount=1",
+                    "-XX:-UseTLAB",
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    HeapMeter.class.getName(),
+                    snapshot.toString()));
+            return Long.parseLong(output.substring(output.lastIndexOf('\n') + 1));
+        }
+
+        public static void main(String[] arguments) throws IOException {
+            AtomicReference<RegistryState> state = new AtomicReference<>(load(Path.of(arguments[0])));
+            long withState = liveBytes();
+            state.set(null);
+            System.out.println(withState - liveBytes());
+        }
+
+        static RegistryState load(Path snapshot) throws IOException {
+            return new RegistryState(
+                    StateImageCodec.read(new ByteArrayInputStream(Files.readAllBytes(snapshot)), "test"));
+        }
+
+        private static long liveBytes() {
+            System.gc();
+            return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
         }
     }
 }
