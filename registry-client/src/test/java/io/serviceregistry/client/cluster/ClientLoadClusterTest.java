@@ -46,7 +46,7 @@ class ClientLoadClusterTest {
     }
 
     @Test
-    void anIdleClientHasOneConnectionAndGetsOneBookmarkForAllWatches() {
+    void anIdleClientHasOneConnectionAndGetsAtMostOneBookmarkMessageForAllWatches() {
         startNodes(1);
         startClient();
         awaitBookmarks("first");
@@ -56,7 +56,8 @@ class ClientLoadClusterTest {
         awaitBookmarks("second");
 
         long intervals = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds() / 5 + 1;
-        assertThat(sum(WATCH_RESPONSES) - before).isBetween(1.0, (double) intervals);
+        // There is no such message if a renewal response carries the bookmarks.
+        assertThat(sum(WATCH_RESPONSES) - before).isLessThanOrEqualTo((double) intervals);
         assertThat(clients.get(0).stats().streams().reconnects()).isZero();
         await().atMost(WAIT_TIMEOUT).untilAsserted(this::assertOneConnectionPerClient);
     }
