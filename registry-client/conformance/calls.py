@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable
 
 from harness import PATIENCE, equal, free_port
@@ -99,11 +98,9 @@ def five_deadlines_eject_a_hung_instance(client: Session, offer: Offer) -> None:
     servers = ScriptedNodes(2)
     offer(servers.urls)
     # Both instances hang, so that no call has to finish within the deadline. Only one of two is ejected.
-    calls = []
+    # The calls must not overlap: a deadline of asyncio is a cancellation, and a burst of those counts once.
     for _ in range(10):
-        calls.append(client.start("call", body="42", timeout=2))
-        time.sleep(0.4)  # a deadline of asyncio is a cancellation, and a burst of those counts once
-    assert all(call.exception(PATIENCE) for call in calls)
+        client.error("call", body="42", timeout=2)
     equal(len(client("choose", count=2)), 1)
 
 
