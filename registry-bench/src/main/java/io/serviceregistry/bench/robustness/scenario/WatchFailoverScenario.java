@@ -49,6 +49,7 @@ public final class WatchFailoverScenario extends RobustnessScenario {
               snapshot-interval: 24h
             """;
 
+    private static final WatchQuery LIBRARY_QUERY = WatchQuery.of().withFilter(InstanceFilter.ALL);
     private static final int WATCHERS = 100;
     private static final int SLOW = 10;
     private static final long SLOW_MILLIS = 400;
@@ -79,7 +80,7 @@ public final class WatchFailoverScenario extends RobustnessScenario {
         onClose(timer::shutdownNow);
         onClose(() -> watches.forEach(tracked -> tracked.watcher().stop()));
         try (RegistryClient client = cluster.cluster().client().build();
-                InstanceWatch library = client.watch(WatchQuery.of().withFilter(InstanceFilter.ALL))) {
+                InstanceWatch library = client.watch(LIBRARY_QUERY)) {
             library.awaitSynced(Polling.TIMEOUT);
             InstanceChurnWorkload load = new InstanceChurnWorkload(cluster.addresses(), plan.seed());
             onClose(load::close);
@@ -194,10 +195,11 @@ public final class WatchFailoverScenario extends RobustnessScenario {
     /** Compares the final state of the client library's watch, which ran through all kills, with the expected state. */
     private void compareLibrary(WatchedInstances cached, ExpectedWatchEvents expectedEvents, long last) {
         Map<String, Long> expected = new TreeMap<>();
-        expectedEvents
-                .at(Math.max(last, cached.revision()))
-                .forEach((key, instance) ->
-                        expected.put(key.getService() + '/' + key.getInstanceId(), instance.getModifiedRevision()));
+        expectedEvents.at(Math.max(last, cached.revision())).forEach((key, instance) -> {
+            if (key.getNamespace().equals(LIBRARY_QUERY.namespace())) {
+                expected.put(key.getService() + '/' + key.getInstanceId(), instance.getModifiedRevision());
+            }
+        });
         Map<String, Long> tracked = new TreeMap<>();
         cached.all()
                 .forEach(instance -> tracked.put(
