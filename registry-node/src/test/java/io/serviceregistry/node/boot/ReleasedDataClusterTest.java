@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.Released;
 import io.serviceregistry.proto.v1.BackupRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
+import io.serviceregistry.proto.v1.DrainRequest;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceFilter;
 import io.serviceregistry.proto.v1.InstanceSpec;
@@ -15,16 +16,22 @@ import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.ListKeysRequest;
 import io.serviceregistry.proto.v1.ListOverridesRequest;
 import io.serviceregistry.proto.v1.ListServicesRequest;
+import io.serviceregistry.proto.v1.ListUsageRequest;
 import io.serviceregistry.proto.v1.ListWeightOverridesRequest;
+import io.serviceregistry.proto.v1.NamespaceUsage;
 import io.serviceregistry.proto.v1.Override;
 import io.serviceregistry.proto.v1.PutKeyRequest;
+import io.serviceregistry.proto.v1.QuotaServiceGrpc;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewalStatus;
 import io.serviceregistry.proto.v1.ServiceSummary;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
+import io.serviceregistry.proto.v1.SetQuotaRequest;
 import io.serviceregistry.proto.v1.SetWeightOverrideRequest;
+import io.serviceregistry.proto.v1.ShiftTrafficRequest;
+import io.serviceregistry.proto.v1.TrafficServiceGrpc;
 import io.serviceregistry.proto.v1.WeightOverride;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -91,9 +98,22 @@ class ReleasedDataClusterTest {
             service: "search" instance_id: "warming" weight: 3 reason: "slow disk" owner: "ana\"""", """
             service: "search" selector: "version=2" weight: 11 expires_after_millis: 2592000000""");
 
-    private static final String WARMING_INSTANCE = """
+    private static final List<String> WEIGHTED_INSTANCES = List.of("""
             key { service: "search" instance_id: "warming" } lease { no_ttl: true }
-            metadata { key: "registry-warmup-millis" value: "600000" }""";
+            metadata { key: "registry-warmup-millis" value: "600000" }""", """
+            key { service: "cart" instance_id: "stable" } endpoints { uri: "http://10.0.0.2:80" } lease { no_ttl: true }""", """
+            key { service: "cart" instance_id: "canary" } metadata { key: "version" value: "2" } lease { no_ttl: true }""");
+
+    private static final String SHARE = """
+            service: "cart" selector: "version=2" share_percent: 2.5 reason: "canary" owner: "ana\"""";
+
+    private static final List<String> DRAINS = List.of("""
+            group { all_namespaces: true host: "10.0.0.2" } except_services { namespace: "default" service: "cart" }
+            status: EFFECTIVE_STATUS_DRAINING expires_after_millis: 2592000000""", """
+            group { namespace: "billing" service: "invoices" selector: "version=2.1" } status: EFFECTIVE_STATUS_DRAINING""");
+
+    private static final String QUOTA = """
+            namespace: "billing" max_instances: 50 max_size_bytes: 1048576""";
 
     private static final String KEY = """
             namespace: "billing" key: "invoices/city" value: "Zürich" flags: 7""";
@@ -154,7 +174,7 @@ class ReleasedDataClusterTest {
         }
     }
 
-    /** Returns the catalog as text: every service with its self-preservation state, its instances, and all keys and overrides. */
+    /** Returns the catalog as text: every service with its self-preservation state, its instances, and all keys, overrides and quotas. */
     private static String catalogText(InProcessCluster nodes) {
         StringBuilder text = new StringBuilder();
         for (String namespace : NAMESPACES) {
@@ -188,7 +208,19 @@ class ReleasedDataClusterTest {
                 .getOverridesList()) {
             text.append("override ").append(TextFormat.printer().printToString(override));
         }
+        for (NamespaceUsage usage :
+                quotas(nodes).listUsage(ListUsageRequest.getDefaultInstance()).getNamespacesList()) {
+            if (usage.getMaxInstances() > 0 || usage.getMaxSizeBytes() > 0) {
+                text.append("quota ")
+                        .append(TextFormat.printer()
+                                .printToString(usage.toBuilder().clearSizeBytes()));
+            }
+        }
         return text.toString();
+    }
+
+    private static QuotaServiceGrpc.QuotaServiceBlockingStub quotas(InProcessCluster nodes) {
+        return QuotaServiceGrpc.newBlockingStub(nodes.channel("n1")).withDeadlineAfter(TIMEOUT);
     }
 
     private static KeyValueServiceGrpc.KeyValueServiceBlockingStub keys(InProcessCluster nodes) {
@@ -265,13 +297,21 @@ class ReleasedDataClusterTest {
             TextFormat.merge(each, override);
             nodes.admin("n1").setOverride(override.build());
         }
-        nodes.registration("n1")
-                .register(RegisterRequest.newBuilder()
-                        .setInstance(TextFormat.parse(WARMING_INSTANCE, InstanceSpec.class))
-                        .build());
+        for (String each : WEIGHTED_INSTANCES) {
+            nodes.registration("n1")
+                    .register(RegisterRequest.newBuilder()
+                            .setInstance(TextFormat.parse(each, InstanceSpec.class))
+                            .build());
+        }
         for (String each : WEIGHT_OVERRIDES) {
             nodes.admin("n1").setWeightOverride(TextFormat.parse(each, SetWeightOverrideRequest.class));
         }
+        var traffic = TrafficServiceGrpc.newBlockingStub(nodes.channel("n1")).withDeadlineAfter(TIMEOUT);
+        traffic.shiftTraffic(TextFormat.parse(SHARE, ShiftTrafficRequest.class));
+        for (String each : DRAINS) {
+            traffic.drain(TextFormat.parse(each, DrainRequest.class));
+        }
+        quotas(nodes).setQuota(TextFormat.parse(QUOTA, SetQuotaRequest.class));
         keys(nodes).putKey(TextFormat.parse(KEY, PutKeyRequest.class));
         for (String service : PARTITIONED_SERVICES) {
             for (int i = 1; i <= INSTANCES_PER_SERVICE; i++) {

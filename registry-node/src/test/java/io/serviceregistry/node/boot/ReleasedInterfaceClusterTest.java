@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.metrics.MetricDefinition;
 import io.serviceregistry.node.testkit.JavaSignatures;
 import io.serviceregistry.node.testkit.ReleasedNames;
 import java.nio.file.Path;
@@ -72,6 +73,10 @@ class ReleasedInterfaceClusterTest {
             while (label.find()) {
                 current.add(name + " by " + label.group(1));
             }
+        }
+        // An idle node has no samples of some metrics, such as those of replicas and quotas.
+        for (MetricDefinition metric : MetricDefinition.values()) {
+            current.add(metric.exposedName() + " is declared");
         }
         ReleasedNames.assertKept("metrics.txt", current);
     }
