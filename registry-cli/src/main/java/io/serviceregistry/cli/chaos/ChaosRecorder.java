@@ -1,6 +1,8 @@
 package io.serviceregistry.cli.chaos;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -15,6 +17,18 @@ final class ChaosRecorder {
     /** Records a violation. The text gives the name of the guarantee and how it was violated. */
     void addViolation(String description) {
         violations.add(description);
+    }
+
+    /** Returns the counts of the workload, in display order. The JSON keys are derived from their names. */
+    Map<String, Long> counts(long leases, long renewals) {
+        Map<String, Long> counts = new LinkedHashMap<>();
+        counts.put("writes acknowledged", writes.sum());
+        counts.put("writes that failed", failedWrites.sum());
+        counts.put("linearizable reads answered", reads.sum());
+        counts.put("reads that failed", failedReads.sum());
+        counts.put("leases kept", leases);
+        counts.put("renewals", renewals);
+        return counts;
     }
 
     List<String> violations() {

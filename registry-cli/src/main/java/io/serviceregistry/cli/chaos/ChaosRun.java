@@ -290,12 +290,7 @@ public final class ChaosRun implements AutoCloseable {
     private ChaosReport report() {
         Map<String, Long> counts = new LinkedHashMap<>();
         injected.forEach((kind, times) -> counts.put(kind.toString(), times));
-        counts.put("writes acknowledged", recorder.writes.sum());
-        counts.put("writes that failed", recorder.failedWrites.sum());
-        counts.put("linearizable reads answered", recorder.reads.sum());
-        counts.put("reads that failed", recorder.failedReads.sum());
-        counts.put("leases kept", (long) load.renewed());
-        counts.put("renewals", load.renewals());
+        counts.putAll(recorder.counts(load.renewed(), load.renewals()));
         expiry.addTo(counts, recorder);
         return new ChaosReport(counts, skipped, recorder.violations());
     }

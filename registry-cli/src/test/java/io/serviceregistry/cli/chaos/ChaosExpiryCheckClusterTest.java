@@ -10,12 +10,14 @@ import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.internal.expiry.AbandonedLeaseChecker.LeaseState;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import io.serviceregistry.node.testkit.ReleasedNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
@@ -62,6 +64,8 @@ class ChaosExpiryCheckClusterTest {
         assertThat(counts)
                 .hasSize(6)
                 .allSatisfy((name, count) -> assertThat(count).as(name).isPositive());
+        counts.putAll(recorder.counts(0, 0));
+        ReleasedNames.assertKept("chaos-counts.txt", new TreeSet<>(counts.keySet()));
         assertThat(client.discover(ServiceQuery.of("judged").withFilter(InstanceFilter.ALL))
                         .instances())
                 .isEmpty();

@@ -6,8 +6,11 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.cli.cluster.ClusterStatusReport;
+import io.serviceregistry.cli.cluster.MemberDescriptor;
 import io.serviceregistry.cli.command.common.InstallationPaths;
 import io.serviceregistry.cli.command.common.ProcessContext;
+import io.serviceregistry.cli.output.json.NodeStatusJson;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
@@ -114,7 +117,14 @@ class ReleasedCommandsClusterTest {
                         .forEach(object -> ReleasedNames.addKeys(command + ": ", object, current));
             }
         }
+        ReleasedNames.addKeys("cluster status: ", statusWithReplica(), current);
         ReleasedNames.assertKept("json.txt", current);
+    }
+
+    private static JsonNode statusWithReplica() {
+        MemberDescriptor replica = new MemberDescriptor("replica:r1", "127.0.0.1:1", null, "", null, null);
+        return NodeStatusJson.of(new ClusterStatusReport(List.of(), ClusterStatusReport.DigestComparison.AGREE)
+                .withLocalReplicas(List.of(replica)));
     }
 
     /** Lets the leases of two services expire, so that {@code losses} and {@code hold list} have entries. */

@@ -19,10 +19,14 @@ import io.serviceregistry.cli.chaos.probe.ProbeSummary;
 import io.serviceregistry.cli.chaos.probe.ShellCommandProbe;
 import io.serviceregistry.cli.compose.ContainerFault;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.node.testkit.ReleasedNames;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class ChaosResultTest {
@@ -67,6 +71,20 @@ class ChaosResultTest {
         assertThat(ChaosResultJson.of(result).fieldNames())
                 .toIterable()
                 .containsExactly("seed", "clean", "packet_loss", "skipped", "violations");
+    }
+
+    @Test
+    void hasEveryReleasedJsonKey() {
+        SortedSet<String> current = new TreeSet<>();
+        ReleasedNames.addKeys(
+                "chaos: ", ChaosResultJson.of(result(List.of(), List.of(), ApplicationVerdict.FAILED)), current);
+        Map<String, Long> counts = new HashMap<>();
+        for (ContainerFault kind : ContainerFault.values()) {
+            counts.put(kind.toString(), 1L);
+        }
+        ChaosResult counted = new ChaosResult(7, new ChaosReport(counts, List.of(), List.of()), null, "");
+        ReleasedNames.addKeys("chaos: ", ChaosResultJson.of(counted), current);
+        ReleasedNames.assertKept("chaos-json.txt", current);
     }
 
     private static ChaosResult result(
