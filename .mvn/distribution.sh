@@ -8,7 +8,7 @@ is_built() {
   for module in "$1" registry-proto registry-checks registry-client registry-testkit; do
     case $1:$module in
       # The module on the left does not contain the one on the right.
-      registry-node:registry-client | registry-bench:registry-checks | */examples:registry-checks) ;;
+      registry-node:registry-client | */examples:registry-checks) ;;
       # Only registry-bench contains the test kit.
       registry-node:registry-testkit | registry-cli:registry-testkit | */examples:registry-testkit) ;;
       *) sources+=("$checkout/$module/pom.xml" "$checkout/$module/src/main") ;;

@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>io.serviceregistry</groupId>
+      <artifactId>registry-checks</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.serviceregistry</groupId>
       <artifactId>registry-testkit</artifactId>
     </dependency>
     <dependency>
