@@ -43,6 +43,10 @@ class ArchitectureTest {
             noClasses().should().dependOnClassesThat().resideInAnyPackage("io.serviceregistry.node..");
 
     @ArchTest
+    static final ArchRule applyAndTheAgentAreIndependent =
+            slices().matching("io.serviceregistry.cli.(apply|agent)..").should().notDependOnEachOther();
+
+    @ArchTest
     static final ArchRule onlyTheTerminalPrints = noClasses()
             .that()
             .doNotBelongToAnyOf(Terminal.class)

@@ -1,11 +1,11 @@
 package io.serviceregistry.cli.agent;
 
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
-import io.serviceregistry.cli.agent.definition.DefinitionException;
-import io.serviceregistry.cli.agent.definition.DefinitionReader;
-import io.serviceregistry.cli.agent.definition.InstanceDefinition;
-import io.serviceregistry.cli.agent.definition.InstanceDefinitionSet;
-import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
+import io.serviceregistry.cli.definition.DefinitionException;
+import io.serviceregistry.cli.definition.DefinitionReader;
+import io.serviceregistry.cli.definition.InstanceDefinition;
+import io.serviceregistry.cli.definition.InstanceDefinitionSet;
+import io.serviceregistry.cli.definition.YamlOrJsonParser;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.InstanceKey;

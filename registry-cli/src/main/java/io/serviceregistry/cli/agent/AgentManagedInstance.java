@@ -2,7 +2,7 @@ package io.serviceregistry.cli.agent;
 
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
 import io.serviceregistry.cli.agent.check.InstanceHealthChecks;
-import io.serviceregistry.cli.agent.definition.InstanceDefinition;
+import io.serviceregistry.cli.definition.InstanceDefinition;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.RegistryClient;

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.agent;
 
-import io.serviceregistry.cli.agent.definition.InstanceDefinition;
+import io.serviceregistry.cli.definition.InstanceDefinition;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.InstanceKey;

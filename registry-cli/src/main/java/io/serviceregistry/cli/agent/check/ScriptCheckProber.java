@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.serviceregistry.checks.HealthProber;
 import io.serviceregistry.checks.ProbeFuture;
 import io.serviceregistry.checks.ProbeResult;
-import io.serviceregistry.cli.agent.definition.CheckKind;
+import io.serviceregistry.cli.definition.CheckKind;
 import io.serviceregistry.cli.process.ChildSignalMask;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

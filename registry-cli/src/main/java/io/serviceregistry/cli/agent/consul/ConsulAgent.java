@@ -9,7 +9,7 @@ import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulReply;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamNodeFinder;
-import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.CheckStatus;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.serviceregistry.cli.agent.consul;
 
 import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
 import io.serviceregistry.cli.agent.consul.config.ConsulAgentConfig;
-import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.definition.DefinitionException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
 import io.serviceregistry.cli.agent.consul.config.AgentServiceDefinition;
 import io.serviceregistry.cli.agent.consul.config.ConsulFields;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
-import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.io.StagedFiles;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.CheckStatus;

@@ -4,7 +4,7 @@ import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
-import io.serviceregistry.cli.agent.definition.CheckKind;
+import io.serviceregistry.cli.definition.CheckKind;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.CheckStatus;
 import java.time.Duration;

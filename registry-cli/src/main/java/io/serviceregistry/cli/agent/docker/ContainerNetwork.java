@@ -1,7 +1,7 @@
 package io.serviceregistry.cli.agent.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.definition.DefinitionException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

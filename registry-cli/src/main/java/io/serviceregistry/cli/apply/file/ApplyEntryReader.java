@@ -2,18 +2,18 @@ package io.serviceregistry.cli.apply.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.serviceregistry.cli.agent.definition.DefinitionException;
-import io.serviceregistry.cli.agent.definition.DefinitionLinter;
-import io.serviceregistry.cli.agent.definition.DefinitionReader;
-import io.serviceregistry.cli.agent.definition.PermanentInstanceReader;
-import io.serviceregistry.cli.agent.definition.YamlMapping;
-import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
-import io.serviceregistry.cli.agent.definition.YamlValue;
 import io.serviceregistry.cli.apply.ApplySet;
 import io.serviceregistry.cli.apply.GrantResource;
 import io.serviceregistry.cli.apply.InstanceResource;
 import io.serviceregistry.cli.apply.KeyResource;
 import io.serviceregistry.cli.apply.QuotaResource;
+import io.serviceregistry.cli.definition.DefinitionException;
+import io.serviceregistry.cli.definition.DefinitionLinter;
+import io.serviceregistry.cli.definition.DefinitionReader;
+import io.serviceregistry.cli.definition.PermanentInstanceReader;
+import io.serviceregistry.cli.definition.YamlMapping;
+import io.serviceregistry.cli.definition.YamlOrJsonParser;
+import io.serviceregistry.cli.definition.YamlValue;
 import io.serviceregistry.client.Grant;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;

@@ -1,16 +1,16 @@
 package io.serviceregistry.cli.apply.file;
 
-import io.serviceregistry.cli.agent.definition.DefinitionException;
-import io.serviceregistry.cli.agent.definition.DefinitionFileFilter;
-import io.serviceregistry.cli.agent.definition.DefinitionLinter;
-import io.serviceregistry.cli.agent.definition.DefinitionReader;
-import io.serviceregistry.cli.agent.definition.YamlAnchors;
-import io.serviceregistry.cli.agent.definition.YamlMapping;
-import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
-import io.serviceregistry.cli.agent.definition.YamlValue;
 import io.serviceregistry.cli.apply.ApplySet;
 import io.serviceregistry.cli.apply.ManagedResource;
 import io.serviceregistry.cli.apply.ResourceId;
+import io.serviceregistry.cli.definition.DefinitionException;
+import io.serviceregistry.cli.definition.DefinitionFileFilter;
+import io.serviceregistry.cli.definition.DefinitionLinter;
+import io.serviceregistry.cli.definition.DefinitionReader;
+import io.serviceregistry.cli.definition.YamlAnchors;
+import io.serviceregistry.cli.definition.YamlMapping;
+import io.serviceregistry.cli.definition.YamlOrJsonParser;
+import io.serviceregistry.cli.definition.YamlValue;
 import io.serviceregistry.cli.text.UserTextFileReader;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.apply.file;
 
-import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.text.UserTextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.serviceregistry.cli.apply.file;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.serviceregistry.cli.agent.definition.DefinitionFileFilter;
-import io.serviceregistry.cli.agent.definition.YamlValue;
+import io.serviceregistry.cli.definition.DefinitionFileFilter;
+import io.serviceregistry.cli.definition.YamlValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

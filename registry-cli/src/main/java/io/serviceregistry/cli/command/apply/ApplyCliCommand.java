@@ -1,6 +1,5 @@
 package io.serviceregistry.cli.command.apply;
 
-import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.apply.ApplySet;
 import io.serviceregistry.cli.apply.ChangePlanner;
 import io.serviceregistry.cli.apply.CheckRestartGuard;
@@ -14,6 +13,7 @@ import io.serviceregistry.cli.apply.file.ApplyFileReader;
 import io.serviceregistry.cli.apply.file.ApplyFiles;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.InputFile;
+import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;

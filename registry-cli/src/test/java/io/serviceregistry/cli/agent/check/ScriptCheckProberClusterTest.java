@@ -8,7 +8,7 @@ import io.serviceregistry.checks.ProbeFuture;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.cli.agent.TestProcesses;
-import io.serviceregistry.cli.agent.definition.CheckKind;
+import io.serviceregistry.cli.definition.CheckKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.serviceregistry.cli.agent.definition.CheckDefinition;
-import io.serviceregistry.cli.agent.definition.InstanceDefinitionSet;
+import io.serviceregistry.cli.definition.CheckDefinition;
+import io.serviceregistry.cli.definition.InstanceDefinitionSet;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import io.serviceregistry.node.testkit.ParserFuzzer.NeverThrown;
 import java.util.HashMap;

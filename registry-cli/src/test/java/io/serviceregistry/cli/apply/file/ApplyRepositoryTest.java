@@ -3,9 +3,9 @@ package io.serviceregistry.cli.apply.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.apply.ApplySet;
 import io.serviceregistry.cli.apply.ManagedResource;
+import io.serviceregistry.cli.definition.DefinitionException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -22,7 +22,7 @@ import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulReply;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest;
-import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.client.CheckStatus;
 import java.net.URLDecoder;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.serviceregistry.cli.agent.consul.config;
 
 import io.serviceregistry.checks.ProbeSchedule;
-import io.serviceregistry.cli.agent.definition.CheckKind;
-import io.serviceregistry.cli.agent.definition.DefinitionException;
-import io.serviceregistry.cli.agent.definition.YamlValue;
+import io.serviceregistry.cli.definition.CheckKind;
+import io.serviceregistry.cli.definition.DefinitionException;
+import io.serviceregistry.cli.definition.YamlValue;
 import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.internal.consul.ConsulCheckTiming;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.serviceregistry.cli.agent.consul.config;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.internal.consul.ConsulServiceDefinition;
 import java.util.LinkedHashMap;
 import java.util.List;

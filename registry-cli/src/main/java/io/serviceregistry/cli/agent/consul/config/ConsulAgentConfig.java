@@ -1,9 +1,9 @@
 package io.serviceregistry.cli.agent.consul.config;
 
 import io.netty.util.NetUtil;
-import io.serviceregistry.cli.agent.definition.DefinitionException;
-import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
-import io.serviceregistry.cli.agent.definition.YamlValue;
+import io.serviceregistry.cli.definition.DefinitionException;
+import io.serviceregistry.cli.definition.YamlOrJsonParser;
+import io.serviceregistry.cli.definition.YamlValue;
 import io.serviceregistry.cli.text.UserTextFileReader;
 import java.io.IOException;
 import java.net.NetworkInterface;

@@ -2,9 +2,9 @@ package io.serviceregistry.cli.agent.consul.config;
 
 import io.serviceregistry.checks.HttpProbeSpec;
 import io.serviceregistry.checks.ProbeTarget;
-import io.serviceregistry.cli.agent.definition.CheckKind;
-import io.serviceregistry.cli.agent.definition.DefinitionException;
-import io.serviceregistry.cli.agent.definition.YamlValue;
+import io.serviceregistry.cli.definition.CheckKind;
+import io.serviceregistry.cli.definition.DefinitionException;
+import io.serviceregistry.cli.definition.YamlValue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.serviceregistry.cli.agent.consul.config;
 
-import io.serviceregistry.cli.agent.definition.DefinitionException;
-import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
-import io.serviceregistry.cli.agent.definition.YamlValue;
+import io.serviceregistry.cli.definition.DefinitionException;
+import io.serviceregistry.cli.definition.YamlOrJsonParser;
+import io.serviceregistry.cli.definition.YamlValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.agent.consul.config;
 
-import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

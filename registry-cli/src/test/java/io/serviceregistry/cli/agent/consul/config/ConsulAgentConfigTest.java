@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.checks.HttpProbeSpec;
 import io.serviceregistry.checks.ProbeTarget;
-import io.serviceregistry.cli.agent.definition.CheckKind;
-import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.definition.CheckKind;
+import io.serviceregistry.cli.definition.DefinitionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.agent.definition;
+package io.serviceregistry.cli.definition;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

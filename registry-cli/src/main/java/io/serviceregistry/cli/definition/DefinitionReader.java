@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.agent.definition;
+package io.serviceregistry.cli.definition;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

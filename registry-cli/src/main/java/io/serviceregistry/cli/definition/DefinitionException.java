@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.agent.definition;
+package io.serviceregistry.cli.definition;
 
 /** Thrown if an instance definition is invalid. The one-line message gives the location, the value, and the expected form. */
 public final class DefinitionException extends RuntimeException {

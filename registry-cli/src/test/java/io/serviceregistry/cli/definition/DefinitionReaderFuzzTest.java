@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.agent.definition;
+package io.serviceregistry.cli.definition;
 
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.agent.definition;
+package io.serviceregistry.cli.definition;
 
 import com.fasterxml.jackson.core.io.IOContext;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;

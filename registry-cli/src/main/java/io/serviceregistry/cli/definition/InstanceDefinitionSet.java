@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.agent.definition;
+package io.serviceregistry.cli.definition;
 
 import io.serviceregistry.client.InstanceKey;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.agent.definition;
+package io.serviceregistry.cli.definition;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
