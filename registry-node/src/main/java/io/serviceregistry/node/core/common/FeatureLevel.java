@@ -96,8 +96,11 @@ public final class FeatureLevel {
     /** The feature level that adds shares of the calls, status overrides on any group of instances, and their exceptions and condition. */
     public static final int TRAFFIC_CONTROL = 12;
 
+    /** The feature level from which an expired instance justifies no drain, blocks no fallback of a share, and is evicted at a limit. */
+    public static final int LIVE_INSTANCES_FIRST = 13;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
-    public static final int NEWEST = 12;
+    public static final int NEWEST = 13;
 
     private FeatureLevel() {}
 }
