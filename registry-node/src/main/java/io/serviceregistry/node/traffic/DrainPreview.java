@@ -64,7 +64,7 @@ public record DrainPreview(int registered, List<HealthyChange> services, SortedM
                     && !InstanceGroup.isReserved(namespace)
                     && visible.test(service.key())) {
                 view.views(service).stream()
-                        .filter(instance -> instance.countsAsHealthy()
+                        .filter(instance -> instance.isOffered()
                                 && scope.selects(instance.instance().spec()))
                         .forEach(instance -> counts.merge(namespace, 1, Integer::sum));
             }

@@ -11,9 +11,8 @@ public record HealthyChange(ServiceKey service, int before, int after) {
     static HealthyChange of(
             ServiceKey service, List<InstanceView> current, ServiceWeights weights, List<InstanceView> overridden) {
         return new HealthyChange(
-                service,
-                (int) current.stream().filter(InstanceView::countsAsHealthy).count(),
-                (int) weights.healthy(overridden::stream).count());
+                service, (int) current.stream().filter(InstanceView::isOffered).count(), (int)
+                        weights.healthy(overridden::stream).count());
     }
 
     public boolean empties() {

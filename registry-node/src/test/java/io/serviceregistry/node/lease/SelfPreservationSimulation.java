@@ -219,7 +219,7 @@ class SelfPreservationSimulation {
                 assertThat(view().isPreserved(service))
                         .as("%s lost %s of %s", service, lost, all.size())
                         .isEqualTo(needed);
-                assertThat(view().instancesOf(service).stream().filter(InstanceView::countsAsHealthy))
+                assertThat(view().instancesOf(service).stream().filter(InstanceView::isOffered))
                         .hasSize((int) (needed ? all.size() : all.size() - lost));
             }
             runFor(random.nextLong(REMOVE_AFTER_MILLIS - LONGEST_TTL - 2 * SLACK_MILLIS));

@@ -217,7 +217,7 @@ class TurnoverSimulation {
 
         long offered(String service) {
             return view().instancesOf(Fixtures.service(service)).stream()
-                    .filter(InstanceView::countsAsHealthy)
+                    .filter(InstanceView::isOffered)
                     .count();
         }
 

@@ -221,7 +221,7 @@ public final class StateMachineDriver {
     /** Returns the ids of the service's instances that a query for healthy instances returns. */
     public List<String> healthy(String service) {
         return view().instancesOf(Fixtures.service(service)).stream()
-                .filter(InstanceView::countsAsHealthy)
+                .filter(InstanceView::isOffered)
                 .map(view -> view.instance().key().instanceId())
                 .toList();
     }

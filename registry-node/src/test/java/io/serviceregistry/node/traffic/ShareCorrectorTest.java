@@ -177,8 +177,8 @@ class ShareCorrectorTest {
 
     private long weightOf(String idPrefix) {
         return view().instancesOf(service("web")).stream()
-                .filter(each -> each.countsAsHealthy()
-                        && each.instance().key().instanceId().startsWith(idPrefix))
+                .filter(each ->
+                        each.isOffered() && each.instance().key().instanceId().startsWith(idPrefix))
                 .mapToLong(each -> each.instance().spec().weight())
                 .sum();
     }

@@ -22,7 +22,7 @@ final class WatchScenario {
     private static final int MAX_READERS = 6;
     private static final List<Predicate<InstanceView>> PREDICATES = List.of(
             instance -> true,
-            InstanceView::countsAsHealthy,
+            InstanceView::isOffered,
             instance -> instance.status() != EffectiveStatus.LAPSED,
             instance -> instance.instance().spec().weight() % 2 == 0,
             instance -> instance.instance().key().instanceId().hashCode() % 3 == 0);

@@ -239,7 +239,7 @@ class ModelMatchesNodeTest {
                         view.instance().modifiedRevision(),
                         view.status(),
                         view.preserved(),
-                        view.countsAsHealthy(),
+                        view.isOffered(),
                         view.override() == null ? "" : view.override().scope());
     }
 

@@ -307,7 +307,7 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
                 healthyAtLeast = Math.max(0, healthyAtLeast - 1);
             }
             InstanceView after = event.instance();
-            if (after != null && after.countsAsHealthy()) {
+            if (after != null && after.isOffered()) {
                 healthyAtLeast++;
             }
         }

@@ -49,7 +49,7 @@ public final class DiscoveryOperations {
 
         boolean includes(InstanceView instance) {
             return switch (this) {
-                case HEALTHY -> instance.countsAsHealthy();
+                case HEALTHY -> instance.isOffered();
                 case ALIVE -> instance.preserved() || !instance.instance().expired();
                 case ALL -> true;
             };

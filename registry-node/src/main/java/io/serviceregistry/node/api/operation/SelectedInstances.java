@@ -92,7 +92,7 @@ public record SelectedInstances(
             return Optional.of(List.of(Group.MATCHING));
         }
         return Optional.of(
-                instance.countsAsHealthy()
+                instance.isOffered()
                         ? List.of(Group.MATCHING, Group.IN_ZONE, Group.HEALTHY_IN_ZONE)
                         : List.of(Group.MATCHING, Group.IN_ZONE));
     }

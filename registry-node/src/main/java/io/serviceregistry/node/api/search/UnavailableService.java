@@ -71,7 +71,7 @@ public record UnavailableService(ServiceKey key, Cause cause) {
         Cause cause = Cause.MAINTENANCE;
         while (instances.hasNext()) {
             InstanceView instance = instances.next();
-            if (instance.countsAsHealthy()) {
+            if (instance.isOffered()) {
                 return Optional.empty();
             }
             if (isPlanned(EffectiveStatus.of(instance.instance(), null))) {

@@ -108,6 +108,6 @@ public record FailoverCandidates(List<AuthorizedReadView> views, long maxLocalAg
     }
 
     private static List<InstanceView> healthy(List<InstanceView> instances) {
-        return instances.stream().filter(InstanceView::countsAsHealthy).toList();
+        return instances.stream().filter(InstanceView::isOffered).toList();
     }
 }

@@ -13,7 +13,7 @@ public enum TrafficGroup {
     UNHEALTHY;
 
     public static TrafficGroup of(InstanceView instance) {
-        if (!instance.countsAsHealthy()) {
+        if (!instance.isOffered()) {
             return UNHEALTHY;
         }
         return instance.preserved() ? PRESERVED : LIVE;

@@ -28,8 +28,16 @@ public record InstanceView(Instance instance, @Nullable StatusOverride override,
      * Returns true if queries for healthy instances should include this one. Self-preservation ignores only the lease expiry: an instance
      * that is draining, down or taken out of service by an operator stays excluded.
      */
-    public boolean countsAsHealthy() {
+    public boolean isOffered() {
         return (preserved ? EffectiveStatus.ignoringExpiry(instance, override) : status()).healthy();
+    }
+
+    /**
+     * Returns true if the instance is healthy and has a valid lease. An instance that is only {@linkplain #isOffered offered} may be dead, so
+     * use this test for any decision that takes calls away from other instances.
+     */
+    public boolean isKnownAlive() {
+        return status().healthy();
     }
 
     /** Returns true if the instance is healthy, or would be with a valid lease. */

@@ -82,7 +82,7 @@ public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rul
             if (share != null && share.basisPoints() == WeightOverride.Share.ALL) {
                 InstanceView before = change.before();
                 InstanceView after = change.after();
-                boolean serves = after != null && rule.matches(after.instance().spec()) && after.countsAsHealthy();
+                boolean serves = after != null && rule.matches(after.instance().spec()) && after.isOffered();
                 if (share.restFactor() == 0
                         ? !serves
                                 && before != null
@@ -163,7 +163,7 @@ public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rul
     private boolean leavesHealthy(InstanceView instance) {
         WeightOverride applied =
                 rules.isEmpty() ? null : appliedTo(instance.instance().spec());
-        return instance.ignoringShares().countsAsHealthy()
+        return instance.ignoringShares().isOffered()
                 && (applied == null || applied.share() == null || applied.hasPartialShare());
     }
 

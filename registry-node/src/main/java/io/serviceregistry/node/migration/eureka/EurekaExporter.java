@@ -112,7 +112,7 @@ final class EurekaExporter implements Reconciler.Adapter<Name, EurekaListEntry, 
                 int status = statuses.getOrDefault(listed.name(), HTTP_OK);
                 boolean shadowed = status == HTTP_CONFLICT
                         && !EurekaMapper.isEurekaRegistered(listed.instance())
-                        && listed.view().countsAsHealthy();
+                        && listed.view().isOffered();
                 if (shadowed) {
                     var unused = send(List.of(listed), "Cancel");
                 }

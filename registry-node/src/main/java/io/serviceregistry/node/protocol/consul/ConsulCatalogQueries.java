@@ -201,7 +201,7 @@ public record ConsulCatalogQueries(
 
     private static Stream<InstanceView> withTrafficRule(List<InstanceView> service) {
         List<InstanceView> healthy =
-                service.stream().filter(InstanceView::countsAsHealthy).toList();
+                service.stream().filter(InstanceView::isOffered).toList();
         return TrafficRule.excludesPreserved(healthy, InstanceView::preserved)
                 ? service.stream().map(TrafficGroup::expiredIfPreserved)
                 : service.stream();

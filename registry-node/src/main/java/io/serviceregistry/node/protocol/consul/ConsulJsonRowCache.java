@@ -137,7 +137,7 @@ final class ConsulJsonRowCache {
                 new ClusterService(remoteName, service),
                 view,
                 service,
-                instance -> instance.countsAsHealthy()
+                instance -> instance.isOffered()
                         ? Optional.of(new InstanceRows.Row<>(
                                 instance, List.of(TrafficGroup.of(instance)), InstanceSizeEstimator.of(instance)))
                         : Optional.empty());

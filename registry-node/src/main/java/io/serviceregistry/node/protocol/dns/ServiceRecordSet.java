@@ -148,7 +148,7 @@ final class ServiceRecordSet {
 
     /** Returns true if DNS lists the instance. Reads the check results, because under self-preservation the status is always LAPSED. */
     private boolean isListed(InstanceView instance) {
-        return instance.countsAsHealthy()
+        return instance.isOffered()
                 && (!config.onlyPassing()
                         || instance.instance().spec().checks().stream()
                                 .allMatch(check -> check.status() == CheckStatus.PASSING));

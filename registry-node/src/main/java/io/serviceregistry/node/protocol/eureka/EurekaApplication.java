@@ -78,7 +78,7 @@ record EurekaApplication(String name, List<ServiceVersion> versions, CatalogView
         return TrafficRule.excludesPreserved(
                 all.stream()
                         .map(EurekaListEntry::view)
-                        .filter(InstanceView::countsAsHealthy)
+                        .filter(InstanceView::isOffered)
                         .toList(),
                 InstanceView::preserved);
     }

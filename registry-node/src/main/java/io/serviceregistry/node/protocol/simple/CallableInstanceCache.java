@@ -45,7 +45,7 @@ final class CallableInstanceCache {
 
     private static Optional<InstanceRows.Row<InstanceView>> row(InstanceView instance, InstanceSelector selector) {
         InstanceSpec spec = instance.instance().spec();
-        if (!instance.countsAsHealthy() || !SimpleInstanceJson.hasAddress(instance) || !selector.matches(spec)) {
+        if (!instance.isOffered() || !SimpleInstanceJson.hasAddress(instance) || !selector.matches(spec)) {
             return Optional.empty();
         }
         WeightClass weights = new WeightClass(2L * Integer.highestOneBit(spec.weight()));

@@ -24,7 +24,7 @@ record XdsMember(InstanceView instance, @Nullable XdsOmission omission, ByteStri
 
     /** Returns the member for an instance, or empty if that is not healthy. An empty name selects the default endpoint. */
     static Optional<XdsMember> of(InstanceView instance, String endpointName) {
-        if (!instance.countsAsHealthy()) {
+        if (!instance.isOffered()) {
             return Optional.empty();
         }
         InstanceSpec spec = instance.instance().spec();

@@ -223,7 +223,7 @@ class FederatedWatchSimulation {
         }
 
         private static boolean hasHealthy(Collection<InstanceView> instances) {
-            return instances.stream().anyMatch(InstanceView::countsAsHealthy);
+            return instances.stream().anyMatch(InstanceView::isOffered);
         }
 
         private static Map<InstanceKey, InstanceView> instances(CatalogView view) {

@@ -83,7 +83,7 @@ class InstanceRowCacheTest {
     private Optional<InstanceRows.Row<InstanceView>> row(InstanceView view) {
         InstanceSpec spec = view.instance().spec();
         derived.add(spec.key().instanceId());
-        return view.countsAsHealthy()
+        return view.isOffered()
                 ? Optional.of(
                         new InstanceRows.Row<>(view, List.of(TrafficGroup.of(view), spec.zone()), spec.textLength()))
                 : Optional.empty();

@@ -32,7 +32,7 @@ class RemoteMessageDecoderTest {
             InstanceView preserved = decode(change.andThen(
                     it -> it.setHeld(true).setStatus(InstanceProtoMapper.status(EffectiveStatus.LAPSED))));
             assertThat(preserved.status()).isEqualTo(EffectiveStatus.LAPSED);
-            assertThat(preserved.countsAsHealthy()).isFalse();
+            assertThat(preserved.isOffered()).isFalse();
         }
     }
 
@@ -42,7 +42,7 @@ class RemoteMessageDecoderTest {
                 it -> it.getSpecBuilder().getChecksBuilder(0).getProbeBuilder().setKindValue(UNKNOWN));
 
         assertThat(view.instance().spec().checks()).containsExactly(new HealthCheck("http", CheckStatus.PASSING, ""));
-        assertThat(view.countsAsHealthy()).isTrue();
+        assertThat(view.isOffered()).isTrue();
     }
 
     private static InstanceView decode(Consumer<Instance.Builder> change) {

@@ -107,7 +107,7 @@ class ConsulBridgeTest {
         registry.advanceAndExpire(Duration.ofMinutes(2));
         registry.node.barrier = failedFuture(new NoQuorumException("alone"));
         bridge.runRound();
-        assertThat(registry.instances("web")).hasSize(2).allMatch(InstanceView::countsAsHealthy);
+        assertThat(registry.instances("web")).hasSize(2).allMatch(InstanceView::isOffered);
         assertThat(consul.entries).hasSize(2);
     }
 

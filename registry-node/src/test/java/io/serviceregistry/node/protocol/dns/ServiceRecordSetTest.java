@@ -52,8 +52,8 @@ class ServiceRecordSetTest {
 
     private Optional<ServiceRecordSet.Selection> scan(ServiceView service, String tag) {
         List<InstanceView> listed = service.instances().stream()
-                .filter(each -> each.countsAsHealthy()
-                        && SrvTarget.of(each.instance().spec()).isPresent())
+                .filter(each ->
+                        each.isOffered() && SrvTarget.of(each.instance().spec()).isPresent())
                 .filter(each ->
                         tag.isEmpty() || each.instance().spec().tags().stream().anyMatch(tag::equalsIgnoreCase))
                 .toList();

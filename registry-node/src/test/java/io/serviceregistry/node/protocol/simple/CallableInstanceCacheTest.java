@@ -24,7 +24,7 @@ class CallableInstanceCacheTest {
                 for (String text : List.of("", "blue")) {
                     InstanceSelector selector = SelectorParser.parse("selector", text);
                     List<InstanceView> healthy = view.instancesOf(SERVICE).stream()
-                            .filter(each -> each.countsAsHealthy()
+                            .filter(each -> each.isOffered()
                                     && selector.matches(each.instance().spec()))
                             .filter(SimpleInstanceJson::hasAddress)
                             .toList();

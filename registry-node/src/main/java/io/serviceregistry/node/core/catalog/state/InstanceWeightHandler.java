@@ -105,7 +105,7 @@ record InstanceWeightHandler(
     /** Returns true if a service has a healthy instance, and would have none with the given weights and status overrides. */
     boolean wouldEmpty(ServiceKey service, ServiceWeights weights, Function<Instance, InstanceView> view) {
         return weights.healthy(() -> instancesOf(service).map(view)).findAny().isEmpty()
-                && instancesOf(service).map(changes::view).anyMatch(InstanceView::countsAsHealthy);
+                && instancesOf(service).map(changes::view).anyMatch(InstanceView::isOffered);
     }
 
     /**

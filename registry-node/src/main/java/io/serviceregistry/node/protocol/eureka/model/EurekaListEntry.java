@@ -146,7 +146,7 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
     }
 
     public static EurekaStatus statusOf(InstanceView view) {
-        if (view.countsAsHealthy()) {
+        if (view.isOffered()) {
             return EurekaStatus.UP;
         }
         boolean unknown = view.status() == EffectiveStatus.DOWN

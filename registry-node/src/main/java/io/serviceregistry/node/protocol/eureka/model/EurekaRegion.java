@@ -17,7 +17,7 @@ public record EurekaRegion(String name, long generation) {
      * others of a full fetch among its local instances.
      */
     public boolean lists(InstanceView view) {
-        return listsUnhealthy() || view.countsAsHealthy();
+        return listsUnhealthy() || view.isOffered();
     }
 
     public boolean listsUnhealthy() {

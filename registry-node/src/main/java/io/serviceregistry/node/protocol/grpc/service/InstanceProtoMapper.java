@@ -44,7 +44,7 @@ public final class InstanceProtoMapper {
                 .setLeaseId(instance.leaseId())
                 .setStatus(status(view.status()))
                 .setHeld(view.preserved())
-                .setHealthy(view.countsAsHealthy())
+                .setHealthy(view.isOffered())
                 .setRegisteredRevision(instance.registeredRevision())
                 .setModifiedRevision(instance.modifiedRevision())
                 .setRegisteredAtMillis(instance.registeredAtMillis())

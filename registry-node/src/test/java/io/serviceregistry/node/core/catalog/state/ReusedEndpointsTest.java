@@ -280,7 +280,7 @@ class ReusedEndpointsTest {
                     header.term(), header.logIndex() + 2, header.term(), header.timeMillis() + 1_000, 0));
             apply(node, new ExpireLeases(header.term(), pay.subList(5, 7)));
             assertThat(new CatalogView(node.image()).instancesOf(service("pay")))
-                    .filteredOn(view -> !view.countsAsHealthy())
+                    .filteredOn(view -> !view.isOffered())
                     .extracting(view -> view.instance().key())
                     .containsExactly(key("pay/i-0"), key("pay/i-5"));
         }
