@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import contextlib
-import itertools
 import os
 import signal
 import socket
 import subprocess
+import threading
 import time
 import traceback
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any, TypeVar
@@ -37,12 +37,24 @@ ENVIRONMENT = {
 
 cleanup = contextlib.ExitStack()
 results: list[bool] = []
-_ports = itertools.count(21000)  # below the ephemeral range, so that no outgoing connection takes one
+_reservations: list[socket.socket] = []  # open until the process exits
+
+
+def reserve_ports() -> Iterator[int]:
+    """Yields ports that no other test process uses. As in the Java class FreePorts, a listener on its first port reserves a block."""
+    block = 64
+    for first in range(10240, 32768, block):  # below the ephemeral range, so that no outgoing connection takes a port
+        with contextlib.suppress(OSError):
+            _reservations.append(socket.create_server(("127.0.0.1", first)))
+            yield from range(first + 1, first + block)
+
+
+_ports, _ports_lock = reserve_ports(), threading.Lock()
 
 
 def free_port() -> int:
     while True:
-        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port := next(_ports))):
+        with _ports_lock, contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port := next(_ports))):
             return port
 
 

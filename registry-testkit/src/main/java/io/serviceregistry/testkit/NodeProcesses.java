@@ -1,5 +1,6 @@
 package io.serviceregistry.testkit;
 
+import io.serviceregistry.internal.port.FreePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -75,14 +76,14 @@ public class NodeProcesses implements AutoCloseable {
     /** Adds a member to the configuration of nodes that start from now on, and returns its id. Does not start it. */
     public final String addMember() {
         String id = "n" + (members.size() + 1);
-        members.add(MemberAddresses.of(id, environment.host(id), PortAllocator.find(3)));
+        members.add(MemberAddresses.of(id, environment.host(id), FreePorts.find(3)));
         return id;
     }
 
     /** Allocates a read replica with HTTP, and returns its name: r1, r2 and so on. Methods that take no id cover only the voters. */
     public final String addReplica() {
         String id = "r" + (replicas.size() + 1);
-        replicas.put(id, MemberAddresses.ofReplica(id, environment.host(id), PortAllocator.find(2)));
+        replicas.put(id, MemberAddresses.ofReplica(id, environment.host(id), FreePorts.find(2)));
         return id;
     }
 
@@ -113,7 +114,7 @@ public class NodeProcesses implements AutoCloseable {
     /** Enables HTTP on the first {@code nodes} nodes. */
     public final NodeProcesses withHttp(int nodes) {
         members.subList(0, nodes)
-                .replaceAll(member -> member.withHttpPort(PortAllocator.find(1).get(0)));
+                .replaceAll(member -> member.withHttpPort(FreePorts.find(1).get(0)));
         return this;
     }
 

@@ -4,8 +4,8 @@ import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.TwoDatacenters;
 import io.serviceregistry.bench.robustness.harness.MonitoredCluster;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.testkit.NodeJvmCommand;
-import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.ServerProcess;
 import io.serviceregistry.testkit.Unchecked;
 import java.net.InetSocketAddress;
@@ -49,7 +49,7 @@ final class SoakClusters implements AutoCloseable {
         remote = secured(new RegistryCluster(REMOTE, 1, directory.resolve(REMOTE), java, "", installation));
         local.cluster().withSettings(id -> SETTINGS.formatted(backupDirectory(id)));
         for (String id : local.allNodes()) {
-            int port = PortAllocator.find(1).get(0);
+            int port = FreePorts.find(1).get(0);
             dnsPorts.put(id, port);
             local.cluster().withDns(id, port);
         }

@@ -3,7 +3,7 @@ package io.serviceregistry.bench.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.grpc.ManagedChannel;
 import io.serviceregistry.client.testkit.ScriptedNode;
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import java.io.IOException;
 import java.net.InetAddress;

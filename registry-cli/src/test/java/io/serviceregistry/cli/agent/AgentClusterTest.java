@@ -29,7 +29,7 @@ import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewChange;
 import io.serviceregistry.client.ViewListener;
 import io.serviceregistry.client.ViewQuery;
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;

@@ -10,7 +10,7 @@ import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.Token;
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.boot.SharedFederation;
 import io.serviceregistry.node.config.NodeConfigLoader;

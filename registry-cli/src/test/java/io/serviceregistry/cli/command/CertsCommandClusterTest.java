@@ -7,7 +7,7 @@ import io.serviceregistry.cli.certs.CaBundle;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.time.SystemCliClock;
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;

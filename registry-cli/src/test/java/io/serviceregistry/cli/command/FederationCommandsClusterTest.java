@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.cli.agent.AgentProcess;
 import io.serviceregistry.cli.testkit.RunningCommand;
 import io.serviceregistry.cli.time.SystemCliClock;
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.SharedFederation;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;

@@ -7,11 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.federation.RemoteLink;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
-import io.serviceregistry.testkit.PortAllocator;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ class QuorumLossFailoverClusterTest {
 
     @Test
     void readersMoveToAFreshMirrorAndBackUnlessTheNodePrefersLocalInstances(@TempDir Path directory) throws Exception {
-        int dnsPort = PortAllocator.find(1).get(0);
+        int dnsPort = FreePorts.find(1).get(0);
         try (EmbeddedRegistry west = EmbeddedRegistry.start();
                 RegistryClient remote =
                         RegistryClient.builder().addresses(west.address()).build();

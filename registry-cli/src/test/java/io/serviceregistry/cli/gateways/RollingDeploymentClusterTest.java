@@ -12,7 +12,7 @@ import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ReportedStatus;
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.LongForm;

@@ -26,8 +26,8 @@ import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.testkit.NodeProcesses;
-import io.serviceregistry.testkit.PortAllocator;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -67,7 +67,7 @@ class ClusterSmokeTest implements ProtocolScenarios {
     @BeforeAll
     static void startCluster(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
         nodes = NodeProcesses.plannedWithoutClassArchive(3, directory).withHttp(3);
-        nodes.ids().forEach(id -> DNS_PORTS.put(id, PortAllocator.find(1).get(0)));
+        nodes.ids().forEach(id -> DNS_PORTS.put(id, FreePorts.find(1).get(0)));
         nodes.withSettings(id -> PROTOCOLS.formatted(DNS_PORTS.get(id)));
         observer = new ClusterObserver(nodes);
         client = RegistryClient.builder()

@@ -8,7 +8,7 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;

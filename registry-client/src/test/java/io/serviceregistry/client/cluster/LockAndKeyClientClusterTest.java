@@ -17,10 +17,10 @@ import io.serviceregistry.client.lock.LockHolder;
 import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.client.lock.LockWatch;
 import io.serviceregistry.client.lock.SessionSummary;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.Shared;
-import io.serviceregistry.testkit.PortAllocator;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -157,7 +157,7 @@ class LockAndKeyClientClusterTest {
     @Test
     void lockSurvivesAHungNodeWhileTheOthersAcceptNoNewConnections() {
         List<String> ids = cluster.nodes().ids();
-        String otherAddress = "127.0.0.1:" + PortAllocator.find(1).get(0);
+        String otherAddress = "127.0.0.1:" + FreePorts.find(1).get(0);
         LockSpec spec = LockSpec.of(JOB.name());
         // The other node becomes reachable only after the lock is acquired, so that the client starts on the hanging
         // one.

@@ -10,8 +10,8 @@ import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.testkit.NodeProcesses;
-import io.serviceregistry.testkit.PortAllocator;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ class ReusedEndpointClusterTest {
 
     @Test
     void noProtocolOffersAHeldInstanceWhoseEndpointWasReused(@TempDir Path directory) {
-        int dnsPort = PortAllocator.find(1).get(0);
+        int dnsPort = FreePorts.find(1).get(0);
         try (NodeProcesses nodes =
                 NodeProcesses.plannedWithoutClassArchive(1, directory).withHttp(1)) {
             nodes.withSettings(id -> PROTOCOLS.formatted(dnsPort));

@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

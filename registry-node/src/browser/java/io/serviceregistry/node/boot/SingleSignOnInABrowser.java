@@ -10,6 +10,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import java.net.Socket;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.internal.file.DurableFiles;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.logging.EmbeddedLogLevels;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;

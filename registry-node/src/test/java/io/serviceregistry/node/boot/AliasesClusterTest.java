@@ -6,12 +6,12 @@ import static io.serviceregistry.node.testkit.AuthFixtures.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
 import io.serviceregistry.node.testkit.AuthFixtures;
-import io.serviceregistry.testkit.PortAllocator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that, with access control enforced, a registrant cannot take over another team's Eureka VIP, DNS tag name or node name. */
 class AliasesClusterTest {
-    private final int dnsPort = PortAllocator.find(1).get(0);
+    private final int dnsPort = FreePorts.find(1).get(0);
 
     @Test
     void aRegistrantCannotHijackTheAliasOfAnotherService(@TempDir Path directory) throws Exception {

@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.migration.eureka.FakeEurekaServer;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
 import java.nio.file.Path;

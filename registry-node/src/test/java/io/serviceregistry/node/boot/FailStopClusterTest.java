@@ -2,6 +2,7 @@ package io.serviceregistry.node.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.FatalErrorInjector.Fault;
 import io.serviceregistry.node.boot.NodeProcessRunner.ExitResult;
 import io.serviceregistry.node.datadir.DataDirectory;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.grpc.StatusRuntimeException;
 import io.serviceregistry.checks.AddressFilter;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.metrics.MetricSamples;

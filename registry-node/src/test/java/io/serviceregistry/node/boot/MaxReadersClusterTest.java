@@ -9,6 +9,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.net.listener.FrozenClient;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.proto.v1.DiscoverRequest;

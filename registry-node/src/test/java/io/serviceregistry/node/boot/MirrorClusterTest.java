@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Context;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.Shared;

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.datadir.LogExporter;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.api.cluster.ViewFreshness;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.permission.AccessVerb;

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.datadir.MembershipFile;

@@ -3,6 +3,7 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.StatusResponse;

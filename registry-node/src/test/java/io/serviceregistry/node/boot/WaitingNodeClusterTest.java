@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.proto.v1.StatusRequest;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.NodeAddresses;
 import io.serviceregistry.node.config.cluster.PortType;

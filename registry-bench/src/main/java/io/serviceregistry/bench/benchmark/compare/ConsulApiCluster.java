@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.testkit.Polling;
-import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.ServerProcess;
 import io.serviceregistry.testkit.Unchecked;
 import java.io.File;
@@ -38,9 +38,9 @@ record ConsulApiCluster(String name, List<ServerProcess> processes, List<Integer
 
     /** Starts Consul in an existing directory and returns immediately. */
     static ConsulApiCluster start(Path directory, Path program) {
-        List<Integer> http = PortAllocator.find(3);
-        List<Integer> raft = PortAllocator.find(3);
-        List<Integer> gossip = PortAllocator.find(3);
+        List<Integer> http = FreePorts.find(3);
+        List<Integer> raft = FreePorts.find(3);
+        List<Integer> gossip = FreePorts.find(3);
         List<ServerProcess> processes = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             String id = "c" + (i + 1);

@@ -7,9 +7,9 @@ import io.grpc.stub.ServerCalls;
 import io.serviceregistry.bench.load.GrpcChannels;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.RegistryLoadTarget;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
-import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.ServerProcess;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -36,7 +36,7 @@ record EchoBaselineCluster(List<ServerProcess> processes, List<String> addresses
         Path directory = testbed.newDirectory("echo");
         List<ServerProcess> processes = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
-        for (int port : PortAllocator.find(3)) {
+        for (int port : FreePorts.find(3)) {
             String main = EchoBaselineCluster.class.getName();
             List<String> command = testbed.java().commandFor(classPath, main, Integer.toString(port), response);
             processes.add(ServerProcess.start("echo", command, directory, directory.resolve(port + ".log")));

@@ -12,7 +12,7 @@ import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.bench.load.GrpcChannels;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget;
-import io.serviceregistry.testkit.PortAllocator;
+import io.serviceregistry.internal.port.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ public final class EtcdCluster extends BenchmarkedGrpcCluster {
     public EtcdCluster(Path directory, List<String> program) {
         super(directory);
         this.program = program;
-        List<Integer> ports = PortAllocator.find(6);
+        List<Integer> ports = FreePorts.find(6);
         for (int i = 0; i < 3; i++) {
             members.add(new Member("e" + (i + 1), ports.get(2 * i), ports.get(2 * i + 1)));
         }

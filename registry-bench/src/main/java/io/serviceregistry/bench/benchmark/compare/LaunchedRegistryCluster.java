@@ -9,6 +9,7 @@ import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.RegistryLoadTarget;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -17,7 +18,6 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.testkit.MemberAddresses;
-import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.SystemCommand;
 import io.serviceregistry.testkit.Unchecked;
 import java.nio.file.Files;
@@ -87,7 +87,7 @@ public final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
     /** Configures a read replica with default settings, without starting it, and returns its id. */
     public String addReplica() {
         String id = "r" + (replicas.size() + 1);
-        MemberAddresses replica = MemberAddresses.ofReplica(id, "127.0.0.1", PortAllocator.find(2));
+        MemberAddresses replica = MemberAddresses.ofReplica(id, "127.0.0.1", FreePorts.find(2));
         List<MemberAddresses> voters = IDS.stream().map(this::voter).toList();
         Path data = directory().resolve("data").resolve(id).toAbsolutePath();
         Unchecked.run(() -> Files.writeString(config(id), replica.yaml(CLUSTER_ID, voters, data)));
@@ -147,7 +147,7 @@ public final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
 
     private String withFreePort(MatchResult address) {
         int port = freePortByShippedPort.computeIfAbsent(
-                address.group(2), shipped -> PortAllocator.find(1).get(0));
+                address.group(2), shipped -> FreePorts.find(1).get(0));
         portsByProtocol
                 .computeIfAbsent(address.group(1), protocol -> new LinkedHashSet<>())
                 .add(port);

@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.serviceregistry.bench.load.LoadTarget;
-import io.serviceregistry.testkit.PortAllocator;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.testkit.ServerProcess;
 import io.serviceregistry.testkit.Unchecked;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ record ZooKeeperCluster(List<ServerProcess> processes, List<String> addresses) i
 
     /** Starts the servers and returns immediately. */
     static ZooKeeperCluster start(BenchmarkClusterFactory testbed) {
-        List<Integer> ports = PortAllocator.find(9);
+        List<Integer> ports = FreePorts.find(9);
         List<ServerProcess> processes = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {

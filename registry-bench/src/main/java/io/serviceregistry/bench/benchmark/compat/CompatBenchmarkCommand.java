@@ -6,7 +6,7 @@ import io.serviceregistry.bench.benchmark.BenchmarkCommand;
 import io.serviceregistry.bench.benchmark.LoadDurationOptions;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.DaemonThreadFactories;
-import io.serviceregistry.testkit.PortAllocator;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.testkit.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +106,7 @@ public final class CompatBenchmarkCommand extends BenchmarkCommand {
             print(REGISTERED);
             return report(ours.measure(deltas));
         }
-        int port = PortAllocator.find(1).get(0);
+        int port = FreePorts.find(1).get(0);
         try (ServerProcess server = startEureka(port, data)) {
             EurekaFleetLoad theirs =
                     new EurekaFleetLoad(ours.fleet(), new BenchmarkedHttpServers(List.of(server), List.of(port), loop));

@@ -9,7 +9,7 @@ import io.serviceregistry.bench.report.ResultTable;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.testkit.PortAllocator;
+import io.serviceregistry.internal.port.FreePorts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -53,7 +53,7 @@ public final class DnsBenchmarkCommand extends BenchmarkCommand {
                 rate >= 1 && services >= 1 && instances >= 1 && seconds >= 1,
                 "--rate, --services, --instances and --seconds must be 1 or more");
         print(environment().text());
-        int port = PortAllocator.find(1).get(0);
+        int port = FreePorts.find(1).get(0);
         RegistryCluster cluster = newCluster(3, node(), "").withDns(NODE, port);
         List<String> names =
                 IntStream.range(0, services).mapToObj(i -> "service-" + i).toList();

@@ -10,8 +10,8 @@ import io.serviceregistry.bench.load.HttpClientConnection;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.report.ResultTable;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.testkit.NodeJvmCommand;
-import io.serviceregistry.testkit.PortAllocator;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -77,7 +77,7 @@ public final class GrowthBenchmarkCommand extends BenchmarkCommand {
                 "--dns-rate, --dns-changes and --dns-seconds must be 1 or more");
         print(environment().text());
         InetSocketAddress dnsAddress = new InetSocketAddress(
-                InetAddress.getLoopbackAddress(), PortAllocator.find(1).get(0));
+                InetAddress.getLoopbackAddress(), FreePorts.find(1).get(0));
         // With C1 alone, compilation ends during the warm-up and does not count as the cost of a reader.
         NodeJvmCommand java = node().plusFlags(List.of("-XX:TieredStopAtLevel=1"));
         RegistryCluster cluster = newCluster(1, java, SETTINGS).withHttp().withDns(NODE, dnsAddress.getPort());

@@ -2,7 +2,7 @@ package io.serviceregistry.bench.benchmark.visibility;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.bench.cluster.DirectoryDeleter;
-import io.serviceregistry.testkit.PortAllocator;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.testkit.ServerProcess;
 import io.serviceregistry.testkit.SystemCommand;
 import io.serviceregistry.testkit.Unchecked;
@@ -44,7 +44,7 @@ final class KubernetesControlPlane implements AutoCloseable {
     KubernetesControlPlane(Path checkout, Path directory) throws IOException {
         this.script = checkout.resolve(".ci/kubernetes/control-plane").toString();
         this.directory = directory;
-        List<Integer> ports = PortAllocator.find(3);
+        List<Integer> ports = FreePorts.find(3);
         SystemCommand.run(command("init", ports.stream().map(String::valueOf)));
         this.url = "https://127.0.0.1:" + ports.get(0);
         this.authorization = "Bearer " + Files.readString(tokenFile()).strip();

@@ -9,7 +9,7 @@ import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.testkit.Shared;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

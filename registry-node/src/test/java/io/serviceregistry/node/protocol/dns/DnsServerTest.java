@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.net.limits.PortLimits;
 import io.serviceregistry.node.net.limits.PortQuotas;

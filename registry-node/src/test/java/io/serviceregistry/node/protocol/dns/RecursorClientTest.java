@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.protocol.dns.wire.DnsQuery;
 import io.serviceregistry.node.protocol.dns.wire.DnsResponseWriter;
-import io.serviceregistry.testkit.PortAllocator;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -36,7 +36,7 @@ class RecursorClientTest {
     @SuppressWarnings("deprecation") // as in DnsServer
     private final EventLoopGroup thread = new NioEventLoopGroup(1);
 
-    private final List<InetSocketAddress> addresses = PortAllocator.find(2).stream()
+    private final List<InetSocketAddress> addresses = FreePorts.find(2).stream()
             .map(port -> new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
             .toList();
     private RecursorClient recursors =

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.boot;
+package io.serviceregistry.internal.port;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,7 +21,8 @@ import java.util.stream.IntStream;
  * binds it, and the node would exit.
  *
  * <p>A port is never returned twice, or to two live processes, because peers keep connecting to the port of a stopped member. A process
- * reserves a block of ports by listening on its first port, and allocates the others.
+ * reserves a block of ports by listening on its first port, and allocates the others. The Python harness of the conformance suite
+ * reserves the same blocks.
  */
 public final class FreePorts {
     private static final Path EPHEMERAL_RANGE_FILE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.boot;
+package io.serviceregistry.internal.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FreePortsTest {
@@ -34,19 +37,18 @@ class FreePortsTest {
                 .noneMatch(port -> port == FreePorts.blockStart(port));
     }
 
-    /** The test kit cannot depend on the node, so it has its own allocator that must reserve the same blocks. */
+    /** A class loader stands for a process. All of them start their search at the same block, which processes do only by chance. */
     @Test
-    void theTestKitAllocatesFromOtherBlocks() {
-        List<Integer> ofKit = io.serviceregistry.testkit.PortAllocator.find(100);
-        List<Integer> blocksOfNode =
-                FreePorts.find(100).stream().map(FreePorts::blockStart).toList();
-
-        assertThat(ofKit).doesNotHaveDuplicates().allSatisfy(port -> {
-            int block = FreePorts.blockStart(port);
-            assertThat(block).isNotEqualTo(port).isNotIn(blocksOfNode);
-            assertThatThrownBy(() -> new ServerSocket(block, 1, InetAddress.getByName("127.0.0.1")))
-                    .isInstanceOf(BindException.class);
-        });
+    void allocatorsThatRunAtOnceNeverReturnTheSamePort() throws Exception {
+        URL[] classes = {FreePorts.class.getProtectionDomain().getCodeSource().getLocation()};
+        try (URLClassLoader first = new URLClassLoader(classes, null);
+                URLClassLoader second = new URLClassLoader(classes, null)) {
+            assertThat(Stream.of(first, second, FreePorts.class.getClassLoader())
+                            .parallel()
+                            .<Object>flatMap(loader -> findWith(loader, 100).stream()))
+                    .hasSize(300)
+                    .doesNotHaveDuplicates();
+        }
     }
 
     @Test
@@ -55,6 +57,16 @@ class FreePortsTest {
             assertThat(FreePorts.find(100))
                     .as("the kernel gives %s", any.getLocalPort())
                     .allMatch(port -> port < 32_768 || any.getLocalPort() < 32_768);
+        }
+    }
+
+    private static List<?> findWith(ClassLoader loader, int count) {
+        try {
+            return (List<?>) loader.loadClass(FreePorts.class.getName())
+                    .getMethod("find", int.class)
+                    .invoke(null, count);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
         }
     }
 }
