@@ -8,12 +8,12 @@ import io.grpc.Status;
 import io.serviceregistry.client.internal.channel.NodeAddress;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.TestResponses;
-import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.proto.v1.WatchRequest;
+import io.serviceregistry.testkit.TcpProxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -25,8 +25,8 @@ class OneAddressIntegrationTest {
 
     private final ScriptedNode first = new ScriptedNode("n1");
     private final ScriptedNode second = new ScriptedNode("n2");
-    private final PartitionableTcpProxy balancer =
-            new PartitionableTcpProxy(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), addressOf(first));
+    private final TcpProxy balancer =
+            new TcpProxy(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), addressOf(first));
     private final RegistryClient client = RegistryClient.builder()
             .addresses("127.0.0.1:" + balancer.address().getPort())
             .learnMembers(false)

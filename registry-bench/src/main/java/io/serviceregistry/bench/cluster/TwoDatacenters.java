@@ -7,9 +7,11 @@ import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.Remote;
 import io.serviceregistry.proto.v1.SetRemoteRequest;
 import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.testkit.LinkConditions;
 import io.serviceregistry.testkit.MemberAddresses;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeJvmCommand;
+import io.serviceregistry.testkit.TcpProxy;
 import io.serviceregistry.testkit.Unchecked;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -17,12 +19,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 
 /**
  * The clusters {@code east} and {@code west}, with each node in its own network namespace, and a slow link between them that can be cut.
  *
- * <p>The nodes use each other's real addresses. Firewall rules redirect the connections between the clusters through a {@link DelayProxy},
+ * <p>The nodes use each other's real addresses. Firewall rules redirect the connections between the clusters through a {@link TcpProxy},
  * which works on kernels without netem too. Clients reach every node without delay, even while the link is cut. Not thread-safe.
  */
 public final class TwoDatacenters implements AutoCloseable {
@@ -37,7 +40,7 @@ public final class TwoDatacenters implements AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
     private final NetworkNamespaces network;
-    private final DelayProxy proxy = DelayProxy.withConstantDelay(ROUND_TRIP.dividedBy(2));
+    private final List<TcpProxy> proxies = new CopyOnWriteArrayList<>();
     private final int nodes;
     private final RegistryCluster east;
     private final RegistryCluster west;
@@ -108,7 +111,7 @@ public final class TwoDatacenters implements AutoCloseable {
 
     /** Returns the number of bytes that have entered the link so far, in both directions and without TCP headers. */
     public long linkBytes() {
-        return proxy.receivedBytes();
+        return proxies.stream().mapToLong(TcpProxy::receivedBytes).sum();
     }
 
     /** Measures the round-trip time of the link, as the shortest of several status requests that pass through it to a running node. */
@@ -135,16 +138,19 @@ public final class TwoDatacenters implements AutoCloseable {
     /** Kills the nodes and removes the network. Idempotent, and may be called by a shutdown hook. */
     @Override
     public synchronized void close() {
-        Unchecked.cleanUpAll(List.<Runnable>of(east::close, west::close, proxy::close, network::close), Runnable::run);
+        Unchecked.cleanUpAll(
+                List.<Runnable>of(east::close, west::close, () -> proxies.forEach(TcpProxy::close), network::close),
+                Runnable::run);
     }
 
     private void setUpLink() {
         for (RegistryCluster cluster : List.of(east, west)) {
             for (String id : cluster.ids()) {
                 MemberAddresses node = cluster.member(id);
-                proxy.listen(
+                proxies.add(new TcpProxy(
                         new InetSocketAddress(network.proxyHost(), node.grpcPort()),
-                        new InetSocketAddress(node.host(), node.grpcPort()));
+                        new InetSocketAddress(node.host(), node.grpcPort()),
+                        LinkConditions.delayed(ROUND_TRIP.dividedBy(2))));
             }
         }
         for (String inEast : hosts().subList(0, nodes)) {

@@ -22,10 +22,10 @@ import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.client.lock.LockWatch;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.node.testkit.LongForm;
-import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.SeededProperty;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ class CopyConvergenceClusterTest {
 
     private final Token operator = Token.generate("operator");
     private final Token reader = Token.generate("reader");
-    private final List<PartitionableTcpProxy> proxies = new ArrayList<>();
+    private final List<TcpProxy> proxies = new ArrayList<>();
     private final Map<String, List<Registration>> registrations = new HashMap<>();
     private final List<Fault> history = new ArrayList<>();
 
@@ -100,8 +100,8 @@ class CopyConvergenceClusterTest {
                 .startAndAwait();
         for (String id : nodes.ids()) {
             int port = nodes.member(id).grpcPort();
-            proxies.add(new PartitionableTcpProxy(
-                    new InetSocketAddress(PROXY_HOST, port), new InetSocketAddress("127.0.0.1", port)));
+            proxies.add(
+                    new TcpProxy(new InetSocketAddress(PROXY_HOST, port), new InetSocketAddress("127.0.0.1", port)));
         }
         writer = RegistryClient.builder()
                 .addresses(nodes.addresses())
@@ -116,7 +116,7 @@ class CopyConvergenceClusterTest {
     void stopCluster() {
         writer.close();
         nodes.close();
-        proxies.forEach(PartitionableTcpProxy::close);
+        proxies.forEach(TcpProxy::close);
     }
 
     @Test
@@ -214,12 +214,12 @@ class CopyConvergenceClusterTest {
                 nodes.process(node).resume();
             }
             case PARTITION_COPIES -> {
-                proxies.forEach(PartitionableTcpProxy::cut);
+                proxies.forEach(TcpProxy::cut);
                 changeData();
                 // Resets the connections, so that the changes in their buffers are lost.
                 proxies.forEach(proxy -> proxy.retarget(
                         new InetSocketAddress("127.0.0.1", proxy.address().getPort())));
-                proxies.forEach(PartitionableTcpProxy::heal);
+                proxies.forEach(TcpProxy::heal);
             }
             case RECOVER -> {
                 Path backup = Files.createFile(directory.resolve("backup"));

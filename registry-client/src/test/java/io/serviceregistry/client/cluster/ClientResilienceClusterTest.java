@@ -24,9 +24,9 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.grpc.RegistryNameResolverProvider;
 import io.serviceregistry.client.testkit.NameEchoServer;
 import io.serviceregistry.node.testkit.LongForm;
-import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,7 +54,7 @@ class ClientResilienceClusterTest {
     @TempDir
     private Path directory;
 
-    private final List<PartitionableTcpProxy> links = new ArrayList<>();
+    private final List<TcpProxy> links = new ArrayList<>();
     private NodeProcesses nodes;
     private RegistryClient outside;
     private RegistryClient client;
@@ -71,7 +71,7 @@ class ClientResilienceClusterTest {
                 .startAndAwait();
         for (String address : nodes.addresses()) {
             InetSocketAddress node = address(address);
-            links.add(new PartitionableTcpProxy(new InetSocketAddress(CLIENT_HOST, node.getPort()), node));
+            links.add(new TcpProxy(new InetSocketAddress(CLIENT_HOST, node.getPort()), node));
         }
         outside = RegistryClient.builder()
                 .addresses(nodes.addresses())
@@ -106,7 +106,7 @@ class ClientResilienceClusterTest {
         channel.shutdownNow();
         client.close();
         outside.close();
-        links.forEach(PartitionableTcpProxy::close);
+        links.forEach(TcpProxy::close);
         nodes.close();
     }
 
@@ -142,11 +142,11 @@ class ClientResilienceClusterTest {
                     .isZero();
 
             known = view.current().all();
-            links.forEach(PartitionableTcpProxy::cut);
+            links.forEach(TcpProxy::cut);
             changeInstances();
             elapse(TTL.multipliedBy(3));
             assertThat(view.current().all()).as("served from memory").isEqualTo(known);
-            links.forEach(PartitionableTcpProxy::heal);
+            links.forEach(TcpProxy::heal);
             awaitRegisteredAndInSync();
             assertThat(registration.counters().reRegistrations())
                     .as("it had been removed")

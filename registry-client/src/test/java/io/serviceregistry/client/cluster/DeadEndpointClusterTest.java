@@ -17,8 +17,8 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.grpc.RegistryNameResolverProvider;
 import io.serviceregistry.client.testkit.NameEchoServer;
 import io.serviceregistry.node.testkit.LongForm;
-import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.Shared;
+import io.serviceregistry.testkit.TcpProxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -69,7 +69,7 @@ class DeadEndpointClusterTest {
         try (NameEchoServer one = new NameEchoServer("one");
                 NameEchoServer two = new NameEchoServer("two");
                 NameEchoServer three = new NameEchoServer("three");
-                PartitionableTcpProxy toThree = new PartitionableTcpProxy(
+                TcpProxy toThree = new TcpProxy(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         new InetSocketAddress(
                                 InetAddress.getLoopbackAddress(),

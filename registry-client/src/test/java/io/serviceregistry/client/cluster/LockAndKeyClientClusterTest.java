@@ -19,8 +19,8 @@ import io.serviceregistry.client.lock.LockWatch;
 import io.serviceregistry.client.lock.SessionSummary;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
-import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.Shared;
+import io.serviceregistry.testkit.TcpProxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -72,7 +72,7 @@ class LockAndKeyClientClusterTest {
         List<Long> tokens = new CopyOnWriteArrayList<>();
         kv.put("counter", "0");
         // Both addresses of the watcher lead to the Raft leader until it is killed.
-        try (PartitionableTcpProxy link = proxyTo(leader);
+        try (TcpProxy link = proxyTo(leader);
                 RegistryClient watcher = RegistryClient.builder()
                         .addresses(
                                 cluster.nodes().address(leader),
@@ -127,7 +127,7 @@ class LockAndKeyClientClusterTest {
     void leaderThatIsCutOffIsRevokedBeforeItsSuccessorIsElectedAndCampaignsAgain() {
         List<String> events = new CopyOnWriteArrayList<>();
         // The proxy leads to the Raft leader, so that no response points the client to another address.
-        try (PartitionableTcpProxy link = proxyTo(cluster.observer().leader().orElseThrow());
+        try (TcpProxy link = proxyTo(cluster.observer().leader().orElseThrow());
                 RegistryClient remote = RegistryClient.builder()
                         .addresses("127.0.0.1:" + link.address().getPort())
                         .learnMembers(false)
@@ -161,15 +161,14 @@ class LockAndKeyClientClusterTest {
         LockSpec spec = LockSpec.of(JOB.name());
         // The other node becomes reachable only after the lock is acquired, so that the client starts on the hanging
         // one.
-        try (PartitionableTcpProxy hanging = proxyTo(ids.get(0));
+        try (TcpProxy hanging = proxyTo(ids.get(0));
                 RegistryClient holder = RegistryClient.builder()
                         .addresses("127.0.0.1:" + hanging.address().getPort(), otherAddress)
                         .learnMembers(false)
                         .closeTimeout(Duration.ofMillis(100))
                         .build();
                 DistributedLock lock = holder.locks(namespace).acquire(spec);
-                PartitionableTcpProxy other =
-                        new PartitionableTcpProxy(socketAddress(otherAddress), address(ids.get(1)))) {
+                TcpProxy other = new TcpProxy(socketAddress(otherAddress), address(ids.get(1)))) {
             // Less than the time after which a client returns to its first node, which would also connect to it.
             await().atMost(spec.ttl().multipliedBy(2)).until(other::hasConnections);
 
@@ -247,7 +246,7 @@ class LockAndKeyClientClusterTest {
                         .addresses(rebuilt.address())
                         .callDeadline(WAIT_TIMEOUT)
                         .build();
-                PartitionableTcpProxy link = proxyTo(cluster.nodes().ids().get(0));
+                TcpProxy link = proxyTo(cluster.nodes().ids().get(0));
                 RegistryClient watcher = RegistryClient.builder()
                         .addresses("127.0.0.1:" + link.address().getPort())
                         .learnMembers(false)
@@ -268,8 +267,8 @@ class LockAndKeyClientClusterTest {
                 .closeTimeout(WAIT_TIMEOUT);
     }
 
-    private PartitionableTcpProxy proxyTo(String node) {
-        return new PartitionableTcpProxy(new InetSocketAddress("127.0.0.1", 0), address(node));
+    private TcpProxy proxyTo(String node) {
+        return new TcpProxy(new InetSocketAddress("127.0.0.1", 0), address(node));
     }
 
     private InetSocketAddress address(String node) {

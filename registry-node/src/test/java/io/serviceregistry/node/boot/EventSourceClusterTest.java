@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.protocol.http.StandardEventSource;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.testkit.TcpProxy;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -23,6 +26,8 @@ class EventSourceClusterTest {
 
     private static InProcessCluster nodes;
     private static ClusterHttpClient http;
+
+    private volatile String chosenNode = "";
 
     @BeforeAll
     static void startCluster() throws Exception {
@@ -58,18 +63,36 @@ class EventSourceClusterTest {
     @Test
     void aWatchFailsOverToAnotherNodeBehindALoadBalancer() throws Exception {
         register("n2", "moves", "m1");
-        try (FakeLoadBalancer balancer = new FakeLoadBalancer(nodes);
-                StandardEventSource page = new StandardEventSource(balancer.url() + WATCH + "moves")) {
+        try (TcpProxy balancer = TcpProxy.balancing(this::chooseReadyNode);
+                StandardEventSource page =
+                        new StandardEventSource("http://" + balancer.hostAndPort() + WATCH + "moves")) {
             page.next("synced");
-            String former = balancer.lastNode();
+            String former = chosenNode;
             nodes.stop(former);
             register(nodes.others(former).get(0), "moves", "m2");
             assertThat(page.next("changes").data()).contains("\"instance_id\":\"m2\"");
-            assertThat(balancer.lastNode()).isNotEqualTo(former);
+            assertThat(chosenNode).isNotEqualTo(former);
             assertThat(page.failure()).isEmpty();
             nodes.start(former);
         }
         awaitReady();
+    }
+
+    private InetSocketAddress chooseReadyNode() {
+        chosenNode = nodes.ids().stream()
+                .filter(EventSourceClusterTest::isReady)
+                .findFirst()
+                .orElse("n1");
+        return new InetSocketAddress(
+                "127.0.0.1", URI.create(nodes.http(chosenNode)).getPort());
+    }
+
+    private static boolean isReady(String id) {
+        try {
+            return http.send("GET", id, "/readyz", "").statusCode() == 200;
+        } catch (Exception e) {
+            return false;
+        }
     }
 
     private static void register(String node, String service, String id) throws Exception {

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.LongForm;
-import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -143,7 +143,7 @@ class ReplicaFailureClusterTest {
     @Test
     @LongForm
     void aReplicaThatIsCutOffServesOnlyLocalReadsAndNoneAfterItsRestart() {
-        try (PartitionableTcpProxy link = startWithProxy()) {
+        try (TcpProxy link = startWithProxy()) {
             RestNode voter =
                     new RestNode("http://127.0.0.2:" + nodes.member("n1").httpPort());
             RestNode replica = node("r1").awaitReady();
@@ -176,7 +176,7 @@ class ReplicaFailureClusterTest {
     @Test
     @LongForm
     void aReplicaThatAFirewallRejectsDoesNotTellItsClientsToStay() {
-        try (PartitionableTcpProxy link = startWithProxy()) {
+        try (TcpProxy link = startWithProxy()) {
             RestNode replica = node("r1").awaitReady();
             eventually(() -> assertThat(replica.status().get("awaits_quorum").asBoolean())
                     .isFalse());
@@ -190,15 +190,14 @@ class ReplicaFailureClusterTest {
     }
 
     /** Starts a voter, and a replica that reaches it through the returned proxy. */
-    private PartitionableTcpProxy startWithProxy() {
+    private TcpProxy startWithProxy() {
         nodes = NodeProcesses.planned(1, directory, NodeEnvironment.LOOPBACK)
                 .withHttp(1)
                 .withSettings(id -> id.equals("n1") ? "  bind-host: 127.0.0.2" : "");
         nodes.start();
         nodes.start(nodes.addReplica());
         int port = nodes.member("n1").peerPort();
-        return new PartitionableTcpProxy(
-                new InetSocketAddress("127.0.0.1", port), new InetSocketAddress("127.0.0.2", port));
+        return new TcpProxy(new InetSocketAddress("127.0.0.1", port), new InetSocketAddress("127.0.0.2", port));
     }
 
     private void start(int voters, int replicas, String settings) {

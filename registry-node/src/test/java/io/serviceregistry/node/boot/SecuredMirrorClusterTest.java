@@ -17,7 +17,6 @@ import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.testkit.LogCapture;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.NodeTlsFiles;
-import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import io.serviceregistry.proto.v1.AccessMode;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
@@ -45,6 +44,7 @@ import io.serviceregistry.proto.v1.SetRemoteRequest;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.Verb;
 import io.serviceregistry.proto.v1.WatchRequest;
+import io.serviceregistry.testkit.TcpProxy;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +72,7 @@ class SecuredMirrorClusterTest {
     private Path directory;
     private InProcessCluster local;
     private InProcessCluster remote;
-    private PartitionableTcpProxy proxy;
+    private TcpProxy proxy;
 
     @BeforeAll
     void start(@TempDir Path temporary) throws Exception {
@@ -100,7 +100,7 @@ class SecuredMirrorClusterTest {
                         + "auth: {mode: closed, operators: %s/operators}\n".formatted(directory),
                 "exporter",
                 Optional.empty());
-        proxy = new PartitionableTcpProxy(
+        proxy = new TcpProxy(
                 new InetSocketAddress("127.0.0.1", 0),
                 new InetSocketAddress("127.0.0.1", remote.port(NODE, PortType.GRPC)));
         SharedFederation.awaitReady(local);

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ManagedChannel;
 import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.config.cluster.PortType;
-import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -26,6 +25,7 @@ import io.serviceregistry.proto.v1.RemoteStatus;
 import io.serviceregistry.proto.v1.RemoveRemoteRequest;
 import io.serviceregistry.proto.v1.SetRemoteRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.testkit.TcpProxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ public final class SharedFederation implements Shared.Restorable, AutoCloseable 
     private final TemporaryDirectory directory = TemporaryDirectory.create("shared-federation");
     private final int dnsPort = FreePorts.find(1).get(0);
     private final Map<String, InProcessCluster> clusters = new LinkedHashMap<>();
-    private final Map<String, PartitionableTcpProxy> proxies = new LinkedHashMap<>();
+    private final Map<String, TcpProxy> proxies = new LinkedHashMap<>();
 
     SharedFederation() throws Exception {
         for (String name : List.of(EAST, WEST, NORTH)) {
@@ -81,7 +81,7 @@ public final class SharedFederation implements Shared.Restorable, AutoCloseable 
         for (String name : List.of(WEST, NORTH)) {
             proxies.put(
                     name,
-                    new PartitionableTcpProxy(
+                    new TcpProxy(
                             new InetSocketAddress("127.0.0.1", 0), new InetSocketAddress("127.0.0.1", grpcPort(name))));
         }
         clusters.values().forEach(SharedFederation::awaitReady);
@@ -197,7 +197,7 @@ public final class SharedFederation implements Shared.Restorable, AutoCloseable 
 
     @Override
     public void restore() {
-        proxies.values().forEach(PartitionableTcpProxy::heal);
+        proxies.values().forEach(TcpProxy::heal);
         List<Remote> missing = new ArrayList<>(List.of(remote(WEST), remote(NORTH)));
         for (String cluster : clusters.keySet()) {
             for (RemoteStatus status : remotesOf(cluster)) {
@@ -225,7 +225,7 @@ public final class SharedFederation implements Shared.Restorable, AutoCloseable 
             for (InProcessCluster cluster : clusters.values()) {
                 cluster.close();
             }
-            proxies.values().forEach(PartitionableTcpProxy::close);
+            proxies.values().forEach(TcpProxy::close);
         }
     }
 

@@ -20,7 +20,6 @@ import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
-import io.serviceregistry.node.raft.ThrottledLink;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
@@ -30,7 +29,9 @@ import io.serviceregistry.node.testkit.DisconnectingServer;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
+import io.serviceregistry.testkit.TcpProxy;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
@@ -226,16 +227,16 @@ class PeerGrpcTest {
     @ParameterizedTest
     @CsvSource({"local, n3", "other, n1"})
     void aConnectionToTheWrongNodeIsReplaced(String clusterId, String recipient) throws Exception {
-        try (ThrottledLink link = ThrottledLink.to("127.0.0.1:" + server.peers.port());
+        try (TcpProxy link = TcpProxy.to(new InetSocketAddress("127.0.0.1", server.peers.port()));
                 PeerGrpcClient misled = new PeerGrpcClient(
                         OriginSource.unidentified(clusterId, "n2"),
-                        id -> Optional.of(HostPort.parse("peer", link.address())),
+                        id -> Optional.of(HostPort.parse("peer", link.hostAndPort())),
                         PlaintextFixtures.TLS,
                         clock)) {
             awaitAdvancingClock(() -> {
                 assertThat(failure(misled.currentTerm(recipient, TIMEOUT)).getCode())
                         .isEqualTo(Status.Code.FAILED_PRECONDITION);
-                assertThat(link.connections()).isGreaterThan(1);
+                assertThat(link.acceptedConnections()).isGreaterThan(1);
             });
         }
     }

@@ -7,6 +7,7 @@ import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,19 +87,19 @@ class MovedMembersClusterTest {
     @Test
     void aCandidateClosesAConnectionToTheWrongMember() throws IOException {
         TestRaftGroupConfig members = new TestRaftGroupConfig(directory, 2);
-        try (ThrottledLink nameOfN2 = ThrottledLink.to(members.address("n1"))) {
+        try (TcpProxy nameOfN2 = TcpProxy.to(TestRaftGroupConfig.socket(members.address("n1")))) {
             Duration timeout = Duration.ofMillis(300);
             List<ServerInterceptor> interceptors = new ArrayList<>(RatisNode.guards("n1"));
             interceptors.add(new MisdirectedCounter("n1"));
             TestRaftMember n1 =
                     new TestRaftMember(members.settings("n1", timeout, timeout.multipliedBy(2)), interceptors);
             running.add(n1);
-            n1.updateAddress("n2", nameOfN2.address());
+            n1.updateAddress("n2", nameOfN2.hostAndPort());
             await().atMost(MAX_WAIT).until(() -> misdirected.get() > 0);
             running.add(TestRaftMember.withManualElections(
                     members.settings("n2", timeout, timeout.multipliedBy(2)), RatisNode.guards("n2")));
 
-            nameOfN2.redirectTo(members.address("n2"));
+            nameOfN2.route(TestRaftGroupConfig.socket(members.address("n2")));
 
             await().atMost(MAX_WAIT).until(n1::isReadyLeader);
         }

@@ -8,6 +8,8 @@ import io.serviceregistry.node.raft.workaround.SnapshotTransfer;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.testkit.LinkConditions;
+import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +42,7 @@ class SlowLinkClusterTest {
     void aSnapshotArrivesAlthoughNoConnectionLastsLongEnough() throws IOException {
         startLeaderWithSnapshotOf(10);
 
-        TestRaftMember follower = addOver(new ThrottledLink(group.address("n2"), 1_000_000, 400_000), 10);
+        TestRaftMember follower = addOver(LinkConditions.throttled(1_000_000, 400_000), 10);
 
         assertThat(follower.node().snapshotIndex()).isEqualTo(leader.node().snapshotIndex());
     }
@@ -52,7 +54,7 @@ class SlowLinkClusterTest {
         startLeaderWithSnapshotOf(10);
         long progress = leader.node().memberStatus().progress();
 
-        TestRaftMember follower = addOver(new ThrottledLink(group.address("n2"), 70_000, Long.MAX_VALUE), 10);
+        TestRaftMember follower = addOver(LinkConditions.throttled(70_000, Long.MAX_VALUE), 10);
 
         assertThat(follower.node().snapshotIndex()).isEqualTo(leader.node().snapshotIndex());
         assertThat(leader.node().memberStatus().progress() - progress)
@@ -66,7 +68,7 @@ class SlowLinkClusterTest {
     void aLongLogThatMakesProgressDoesNotTimeOut() throws IOException {
         startLeader(100, NO_SNAPSHOT);
 
-        addOver(new ThrottledLink(group.address("n2"), 400_000, Long.MAX_VALUE), 100);
+        addOver(LinkConditions.throttled(400_000, Long.MAX_VALUE), 100);
     }
 
     private void startLeaderWithSnapshotOf(int instances) {
@@ -87,10 +89,10 @@ class SlowLinkClusterTest {
         }
     }
 
-    private TestRaftMember addOver(ThrottledLink link, int instances) throws IOException {
-        try (link) {
+    private TestRaftMember addOver(LinkConditions conditions, int instances) throws IOException {
+        try (TcpProxy link = TcpProxy.to(TestRaftGroupConfig.socket(group.address("n2")), conditions)) {
             TestRaftMember follower = start("n2", List.of(), NO_SNAPSHOT);
-            leader.updateAddress("n2", link.address());
+            leader.updateAddress("n2", link.hostAndPort());
             var unused = leader.node().changeVoters(group.all().subList(0, 1), group.all());
             await().atMost(MAX_WAIT)
                     .untilAsserted(() -> assertThat(follower.hasInstance("payments/p" + instances))

@@ -1,10 +1,11 @@
 package io.serviceregistry.bench.robustness.inject;
 
-import io.serviceregistry.bench.cluster.DelayProxy;
 import io.serviceregistry.bench.cluster.NetworkNamespaces;
 import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
+import io.serviceregistry.testkit.LinkConditions;
 import io.serviceregistry.testkit.MemberAddresses;
 import io.serviceregistry.testkit.Polling;
+import io.serviceregistry.testkit.TcpProxy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -181,11 +182,13 @@ public final class NetworkFaults {
         List<String> others = new ArrayList<>(target.nodes());
         others.remove(node);
         NetworkNamespaces network = target.network();
-        DelayProxy relay = new DelayProxy(FaultType.randomDuration(10, 200, random), random.nextLong());
+        List<TcpProxy> proxies = new ArrayList<>();
+        LinkConditions link =
+                LinkConditions.delayedWithJitter(FaultType.randomDuration(10, 200, random), random.nextLong());
         target.markFaulty(node);
         for (String each : target.nodes()) {
             for (InetSocketAddress address : target.cluster().listenAddresses(each)) {
-                relay.listen(new InetSocketAddress(network.proxyHost(), address.getPort()), address);
+                proxies.add(new TcpProxy(new InetSocketAddress(network.proxyHost(), address.getPort()), address, link));
             }
         }
         for (String other : others) {
@@ -198,7 +201,7 @@ public final class NetworkFaults {
         target.nodes().forEach(network::heal);
         return InjectedFault.of(FaultType.randomDuration(2_000, MAX_MILLIS, random), () -> {
             target.nodes().forEach(network::clearRedirects);
-            relay.close();
+            proxies.forEach(TcpProxy::close);
         });
     }
 }

@@ -11,11 +11,11 @@ import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.lock.DistributedLock;
 import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.node.testkit.LongForm;
-import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.testkit.MemberAddresses;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.ServerProcess;
+import io.serviceregistry.testkit.TcpProxy;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,8 +60,7 @@ class StarvedFollowerClusterTest {
         MemberAddresses follower = nodes.member(leader.id().equals("n1") ? "n2" : "n1");
         RegistryClient atLeader =
                 connect(RegistryClient.builder().addresses(leader.grpc()).learnMembers(false));
-        try (PartitionableTcpProxy balancer =
-                new PartitionableTcpProxy(new InetSocketAddress("127.0.0.1", 0), grpcOf(follower))) {
+        try (TcpProxy balancer = new TcpProxy(new InetSocketAddress("127.0.0.1", 0), grpcOf(follower))) {
             List<Registration> registrations = new ArrayList<>();
             List<DistributedLock> locks = new ArrayList<>();
             for (int i = 0; i < 10; i++) {

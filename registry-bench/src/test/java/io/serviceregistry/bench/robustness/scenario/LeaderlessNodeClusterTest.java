@@ -17,7 +17,6 @@ import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.lock.DistributedLock;
 import io.serviceregistry.client.lock.LockSpec;
-import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
@@ -27,6 +26,7 @@ import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import io.serviceregistry.testkit.MemberAddresses;
 import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -74,8 +74,8 @@ class LeaderlessNodeClusterTest {
                             id -> !id.isEmpty());
             MemberAddresses follower = nodes.member(leader.equals("n1") ? "n2" : "n1");
             await().atMost(TIMEOUT).until(() -> direct.status(follower.grpc()).ready());
-            try (PartitionableTcpProxy grpc = balancer(follower.host(), follower.grpcPort());
-                    PartitionableTcpProxy http = balancer(follower.host(), follower.httpPort());
+            try (TcpProxy grpc = balancer(follower.host(), follower.grpcPort());
+                    TcpProxy http = balancer(follower.host(), follower.httpPort());
                     RegistryClient client = RegistryClient.builder()
                             .addresses("127.0.0.1:" + grpc.address().getPort())
                             .learnMembers(false)
@@ -121,8 +121,8 @@ class LeaderlessNodeClusterTest {
         return "\"node_id\":\"" + id + '"';
     }
 
-    private static PartitionableTcpProxy balancer(String host, int port) {
-        return new PartitionableTcpProxy(new InetSocketAddress("127.0.0.1", 0), new InetSocketAddress(host, port));
+    private static TcpProxy balancer(String host, int port) {
+        return new TcpProxy(new InetSocketAddress("127.0.0.1", 0), new InetSocketAddress(host, port));
     }
 
     /** Reconnects only if the node makes it, as the libraries of release 1.1.0 do. */
@@ -133,7 +133,7 @@ class LeaderlessNodeClusterTest {
         private final ManagedChannel channel;
         private final String url;
 
-        PassiveClient(PartitionableTcpProxy grpc, PartitionableTcpProxy rest) {
+        PassiveClient(TcpProxy grpc, TcpProxy rest) {
             url = "http://127.0.0.1:" + rest.address().getPort();
             channel = NettyChannelBuilder.forAddress("127.0.0.1", grpc.address().getPort())
                     .usePlaintext()

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.internal.port.FreePorts;
+import io.serviceregistry.testkit.LinkConditions;
+import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class DelayProxyTest {
+class TcpProxyTest {
     private static final long DELAY_MILLIS = 60;
 
     private static InetSocketAddress anyPort() {
@@ -31,20 +33,24 @@ class DelayProxyTest {
         return server;
     }
 
-    private static DelayProxy relay() {
-        return new DelayProxy(Duration.ofMillis(DELAY_MILLIS), 1);
+    private static InetSocketAddress addressOf(ServerSocket server) {
+        return (InetSocketAddress) server.getLocalSocketAddress();
     }
 
-    private static Socket connect(DelayProxy relay, ServerSocket server) throws IOException {
-        InetSocketAddress at = relay.listen(anyPort(), (InetSocketAddress) server.getLocalSocketAddress());
+    private static TcpProxy relay(ServerSocket server) {
+        return TcpProxy.to(addressOf(server), LinkConditions.delayedWithJitter(Duration.ofMillis(DELAY_MILLIS), 1));
+    }
+
+    private static Socket connect(TcpProxy relay) throws IOException {
+        InetSocketAddress at = relay.address();
         return new Socket(at.getAddress(), at.getPort());
     }
 
     @Test
     void delaysBothDirections() throws IOException {
         try (ServerSocket server = server();
-                DelayProxy relay = relay();
-                Socket near = connect(relay, server);
+                TcpProxy relay = relay(server);
+                Socket near = connect(relay);
                 Socket far = server.accept()) {
             long startNanos = System.nanoTime();
 
@@ -52,6 +58,7 @@ class DelayProxyTest {
             far.getOutputStream().write(far.getInputStream().read() + 1);
 
             assertThat(near.getInputStream().read()).isEqualTo(2);
+            assertThat(relay.receivedBytes()).isEqualTo(2);
             assertThat(System.nanoTime() - startNanos)
                     .isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(2 * DELAY_MILLIS));
         }
@@ -62,8 +69,8 @@ class DelayProxyTest {
         byte[] data = new byte[1_000_000];
         new Random(1).nextBytes(data);
         try (ServerSocket server = server();
-                DelayProxy relay = relay();
-                Socket near = connect(relay, server);
+                TcpProxy relay = relay(server);
+                Socket near = connect(relay);
                 Socket far = server.accept()) {
             for (int at = 0; at < data.length; at += 10_000) {
                 near.getOutputStream().write(data, at, 10_000);
@@ -78,30 +85,57 @@ class DelayProxyTest {
     void closesTheConnectionIfTheServerIsDown() throws IOException {
         InetSocketAddress unbound = new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), FreePorts.find(1).get(0));
-        try (DelayProxy relay = relay()) {
-            InetSocketAddress at = relay.listen(anyPort(), unbound);
-            try (Socket near = new Socket(at.getAddress(), at.getPort());
-                    InputStream data = near.getInputStream()) {
-                assertThat(data.read()).isEqualTo(-1);
-            }
+        try (TcpProxy relay = TcpProxy.to(unbound);
+                Socket near = connect(relay)) {
+            assertThat(near.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void deliversTheDataOfAPartitionAfterItHeals() throws IOException {
+        try (ServerSocket server = server();
+                TcpProxy relay = TcpProxy.to(addressOf(server));
+                Socket near = connect(relay);
+                Socket far = server.accept()) {
+            relay.cut();
+            near.getOutputStream().write(7);
+            far.setSoTimeout(100);
+            assertThatThrownBy(() -> far.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
+
+            relay.heal();
+
+            far.setSoTimeout(0);
+            assertThat(far.getInputStream().read()).isEqualTo(7);
+        }
+    }
+
+    @Test
+    void limitsTheBandwidthAndTheBytesOfAConnection() throws IOException {
+        long startNanos = System.nanoTime();
+        try (ServerSocket server = server();
+                TcpProxy relay = TcpProxy.to(addressOf(server), LinkConditions.throttled(50_000, 10_000));
+                Socket near = connect(relay);
+                Socket far = server.accept()) {
+            near.getOutputStream().write(new byte[20_000]);
+
+            assertThat(far.getInputStream().readAllBytes().length).isBetween(10_000, 12_000);
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(200));
         }
     }
 
     @Test
     void namesTheAddressIfBindFails() throws IOException {
-        try (ServerSocket server = server();
-                DelayProxy relay = relay()) {
-            InetSocketAddress taken = (InetSocketAddress) server.getLocalSocketAddress();
+        try (ServerSocket server = server()) {
+            InetSocketAddress taken = addressOf(server);
 
-            assertThatThrownBy(() -> relay.listen(taken, taken))
-                    .isInstanceOf(IllegalStateException.class)
+            assertThatThrownBy(() -> new TcpProxy(taken, taken))
                     .hasMessageContaining("failed to bind the proxy to " + taken);
         }
     }
 
     @Test
     void rejectsAZeroDelay() {
-        assertThatThrownBy(() -> new DelayProxy(Duration.ZERO, 1))
+        assertThatThrownBy(() -> LinkConditions.delayed(Duration.ZERO))
                 .hasMessageContaining("delay: PT0S (expected: >= 1 ms)");
     }
 }
