@@ -43,6 +43,7 @@ class CiScheduleTest {
     void createCheckout() throws Exception {
         Path scripts = Files.createDirectory(checkout.resolve(".ci"));
         Files.copy(DeploymentFiles.file(".ci/run"), scripts.resolve("run"));
+        Files.copy(DeploymentFiles.file(".ci/library"), scripts.resolve("library"));
         Files.writeString(scripts.resolve("lanes"), LANES);
     }
 
