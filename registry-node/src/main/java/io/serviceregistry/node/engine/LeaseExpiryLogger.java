@@ -30,11 +30,7 @@ final class LeaseExpiryLogger implements ChangeSubscriber {
 
     @Override
     public boolean accepts(ChangeSet changes) {
-        return !changes.changes().isEmpty()
-                && switch (changes.changes().get(0).reason()) {
-                    case LAPSED, EXPIRED, HELD -> isCaughtUp.getAsBoolean();
-                    default -> false;
-                };
+        return changes.changes().stream().anyMatch(LeaseExpiryLogger::isLogged) && isCaughtUp.getAsBoolean();
     }
 
     @Override
@@ -42,9 +38,20 @@ final class LeaseExpiryLogger implements ChangeSubscriber {
         changes.forEach(LeaseExpiryLogger::log);
     }
 
+    /** The same revision may also change live instances, for example if a share falls back to them. */
+    private static boolean isLogged(InstanceChange change) {
+        return switch (change.reason()) {
+            case LAPSED, EXPIRED, HELD -> true;
+            default -> false;
+        };
+    }
+
     private static void log(ChangeSet changes) {
         Map<ServiceKey, List<String>> services = new TreeMap<>();
         for (InstanceChange change : changes.changes()) {
+            if (!isLogged(change)) {
+                continue;
+            }
             services.computeIfAbsent(change.key().service(), service -> new ArrayList<>())
                     .add(change.key().instanceId()
                             + ' '

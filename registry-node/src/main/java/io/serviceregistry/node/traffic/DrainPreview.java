@@ -3,7 +3,6 @@ package io.serviceregistry.node.traffic;
 import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
-import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -43,8 +42,7 @@ public record DrainPreview(int registered, List<HealthyChange> services, SortedM
                 }
                 after.add(then);
             }
-            services.add(HealthyChange.of(
-                    service.key(), before, ServiceWeights.of(view.image().weightOverrides(), service.key()), after));
+            services.add(HealthyChange.of(service.key(), before, view.weightsOf(service.key()), after));
         }
         return new DrainPreview(
                 registered,

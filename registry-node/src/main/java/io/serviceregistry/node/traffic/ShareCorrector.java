@@ -94,7 +94,7 @@ public final class ShareCorrector implements LeaderTask {
     }
 
     private List<CorrectShare> corrections(CatalogView view, ServiceKey service) {
-        ServiceWeights current = ServiceWeights.of(view.image().weightOverrides(), service);
+        ServiceWeights current = view.weightsOf(service);
         return ShareSolver.solve(current, view.instancesOf(service)).rules().stream()
                 .map(ServiceWeights.Rule::override)
                 .filter(solved -> !solved.equals(current.all().get(solved.scope())))

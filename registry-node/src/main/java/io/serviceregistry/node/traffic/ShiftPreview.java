@@ -47,8 +47,7 @@ public record ShiftPreview(
     public static ShiftPreview of(CatalogView view, WeightOverride requested) {
         ServiceKey service = requested.scope().service();
         List<InstanceView> instances = view.instancesOf(service);
-        ServiceWeights weights = ShareSolver.solve(
-                ServiceWeights.of(view.image().weightOverrides(), service).with(requested), instances);
+        ServiceWeights weights = ShareSolver.solve(view.weightsOf(service).with(requested), instances);
         WeightOverride override = Objects.requireNonNull(weights.all().get(requested.scope()));
         ServiceWeights.Rule rule = new ServiceWeights.Rule(override);
         List<Row> selected = new ArrayList<>();

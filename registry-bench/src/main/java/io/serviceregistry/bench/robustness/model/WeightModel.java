@@ -15,6 +15,7 @@ import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel reads) {
     static final int LEVEL = 11;
     static final int SHARES_LEVEL = 12;
+    static final int LIVE_FIRST_LEVEL = 13;
     private static final int ALL_CALLS = 10_000;
 
     private static final int MAX_OVERRIDES = 10_000;
@@ -88,22 +90,24 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
         return ModelOutcomes.DONE;
     }
 
-    /** Returns the number of services that would lose their last healthy instance if a table of overrides had this row. */
+    /** Returns the number of services that would lose their last healthy, or last live and healthy, instance if a table of overrides had this row. */
     <K, V> long countEmptied(Map<K, V> table, K key, V row) {
-        Set<List<String>> before = availableServices();
+        Set<List<String>> offered = servicesOf(healthy());
+        Set<List<String>> reliable = servicesOf(reliable());
         V previous = table.put(key, row);
         updateFallbacks(state.weights.keySet());
-        Set<List<String>> after = availableServices();
+        offered.removeAll(servicesOf(healthy()));
+        reliable.removeAll(servicesOf(reliable()));
         table.compute(key, (same, assumed) -> previous);
         updateFallbacks(state.weights.keySet());
-        return before.stream().filter(service -> !after.contains(service)).count();
+        return Stream.concat(offered.stream(), reliable.stream()).distinct().count();
     }
 
-    private Set<List<String>> availableServices() {
-        return healthy()
+    private static Set<List<String>> servicesOf(Stream<InstanceSpec> instances) {
+        return instances
                 .map(InstanceSpec::getKey)
                 .map(key -> List.of(key.getNamespace(), key.getService()))
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     private Outcome put(WeightOverrideRecord override) {
@@ -167,7 +171,7 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
                     namespace.equals(scope.getNamespace()) && service.equals(scope.getService());
             if (hasShare(share, ALL_CALLS)
                     && scopes.stream().anyMatch(each -> inService.test(each.getNamespace(), each.getService()))) {
-                boolean serves = healthy()
+                boolean serves = reliable()
                         .anyMatch(spec -> inService.test(
                                         spec.getKey().getNamespace(),
                                         spec.getKey().getService())
@@ -180,6 +184,13 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
             }
         }
         return changed;
+    }
+
+    /** Returns the instances on whose account others may be drained. */
+    private Stream<InstanceSpec> reliable() {
+        return healthy()
+                .filter(spec -> state.level < LIVE_FIRST_LEVEL
+                        || !state.instance(ModelInstanceKey.of(spec.getKey())).hasLapsedAtMillis());
     }
 
     private Stream<InstanceSpec> healthy() {
@@ -217,7 +228,14 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
                 if (isWithoutShare(instance) != isWithoutShare(weighted.build())) {
                     derive(Optional.of(instance).filter(this::isReady), weighted);
                 }
-                changes.modify(weighted, ChangeReason.CHANGE_REASON_OVERRIDDEN);
+                boolean keepsReason = state.level >= LIVE_FIRST_LEVEL
+                        && instance.getModifiedRevision() == changes.revisionAfter()
+                        && instance.getReason() != ChangeReason.CHANGE_REASON_HELD_VALUE;
+                changes.modify(
+                        weighted,
+                        keepsReason
+                                ? ChangeReason.forNumber(instance.getReason())
+                                : ChangeReason.CHANGE_REASON_OVERRIDDEN);
             }
         }
     }

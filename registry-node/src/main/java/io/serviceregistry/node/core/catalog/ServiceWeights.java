@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.catalog;
 
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,8 +16,9 @@ import org.pcollections.TreePMap;
  *
  * @param all the weight overrides of all services
  * @param rules the service's overrides that have a selector or a share, sorted by scope. Every instance is tested against each
+ * @param featureLevel the level of the cluster, which decides whether an expired instance can justify a drain
  */
-public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rule> rules) {
+public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rule> rules, int featureLevel) {
     public static final int MAX_WEIGHT = 1_000_000;
 
     /** An override with its parsed selector. */
@@ -36,13 +38,14 @@ public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rul
     }
 
     /** Reads all overrides of the service. */
-    public static ServiceWeights of(TreePMap<WeightScope, WeightOverride> all, ServiceKey service) {
+    public static ServiceWeights of(TreePMap<WeightScope, WeightOverride> all, ServiceKey service, int featureLevel) {
         return new ServiceWeights(
                 all,
                 overridesOf(all, service).stream()
                         .filter(Rule::isNeededFor)
                         .map(Rule::new)
-                        .toList());
+                        .toList(),
+                featureLevel);
     }
 
     public static Collection<WeightOverride> overridesOf(
@@ -58,17 +61,19 @@ public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rul
             changed.add(new Rule(override));
             changed.sort(Comparator.comparing(rule -> rule.override().scope()));
         }
-        return new ServiceWeights(all.plus(override.scope(), override), List.copyOf(changed));
+        return new ServiceWeights(all.plus(override.scope(), override), List.copyOf(changed), featureLevel);
     }
 
-    /** Returns these weights, in which each share of all calls drains the other instances if and only if one of its own is healthy. */
+    /** Returns these weights, in which each share of all calls drains the other instances if and only if one of its own justifies that. */
     public ServiceWeights withFallback(Supplier<Stream<InstanceView>> instances) {
         ServiceWeights weights = this;
         for (Rule rule : rules) {
             if (rule.override().hasShare(WeightOverride.Share.ALL)) {
                 boolean serves = instances
                         .get()
-                        .anyMatch(each -> rule.matches(each.instance().spec()) && leavesHealthy(each));
+                        .anyMatch(each -> rule.matches(each.instance().spec())
+                                && justifiesDrain(each.ignoringShares())
+                                && leavesHealthy(each));
                 weights = weights.with(rule.override().corrected(0, serves ? 0 : 1));
             }
         }
@@ -82,7 +87,7 @@ public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rul
             if (share != null && share.basisPoints() == WeightOverride.Share.ALL) {
                 InstanceView before = change.before();
                 InstanceView after = change.after();
-                boolean serves = after != null && rule.matches(after.instance().spec()) && after.isOffered();
+                boolean serves = after != null && rule.matches(after.instance().spec()) && justifiesDrain(after);
                 if (share.restFactor() == 0
                         ? !serves
                                 && before != null
@@ -98,6 +103,25 @@ public record ServiceWeights(TreePMap<WeightScope, WeightOverride> all, List<Rul
     /** Returns the instances that would be healthy with these weights, whichever weights they have now. */
     public Stream<InstanceView> healthy(Supplier<Stream<InstanceView>> instances) {
         return instances.get().filter(withFallback(instances)::leavesHealthy);
+    }
+
+    /**
+     * Returns true if a change takes the last offered instance of a service, or the last one that is known to be alive.
+     *
+     * @param current the instances before the change
+     * @param changed the instances with their status overrides after the change, to which these weights apply
+     */
+    public boolean wouldEmpty(Supplier<Stream<InstanceView>> current, Supplier<Stream<InstanceView>> changed) {
+        if (current.get().anyMatch(this::justifiesDrain)) {
+            return healthy(changed).map(InstanceView::ignoringShares).noneMatch(this::justifiesDrain);
+        }
+        return current.get().anyMatch(InstanceView::isOffered)
+                && healthy(changed).findAny().isEmpty();
+    }
+
+    /** Returns true if the instance can be relied on to take the calls of drained instances. */
+    public boolean justifiesDrain(InstanceView instance) {
+        return featureLevel >= FeatureLevel.LIVE_INSTANCES_FIRST ? instance.isKnownAlive() : instance.isOffered();
     }
 
     public List<Rule> rulesExcept(WeightScope scope) {

@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.view;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.federation.FederationImage;
@@ -60,6 +61,11 @@ public record CatalogView(StateImage image) {
     /** Returns the quotas and the usage of the namespaces. */
     public QuotaImage quotas() {
         return image.quotas();
+    }
+
+    /** Returns the weight overrides of a service. */
+    public ServiceWeights weightsOf(ServiceKey service) {
+        return ServiceWeights.of(image.weightOverrides(), service, image.featureLevel());
     }
 
     /** Returns the total number of instances. */

@@ -47,6 +47,9 @@ public final class CatalogDomain implements Domain {
     private final OverrideCommandHandler overrideCommands;
     private final InstanceWeightHandler weights;
 
+    /** The feature level before the current command. */
+    private int featureLevel;
+
     public CatalogDomain(
             ApplyContext context,
             LeaseDomain leases,
@@ -59,6 +62,7 @@ public final class CatalogDomain implements Domain {
             TreePMap<Long, ChangeHistoryRecord> history) {
         this.context = context;
         this.quotas = quotas;
+        this.featureLevel = context.featureLevel();
         this.catalog = new InstanceCatalog(services, quotas);
         this.overrides = new OverrideTable(overrides, quotas);
         this.preservation = new SelfPreservation(expiries, preserved, catalog.liveness(), quotas, context.timeMillis());
@@ -72,7 +76,7 @@ public final class CatalogDomain implements Domain {
                 .forEach(endpoints::onRetained);
         expiry = new InstanceLeaseHandler(context, catalog, leases, preservation, endpoints, collector);
         weights = new InstanceWeightHandler(
-                context, catalog, new WeightOverrideTable(weightOverrides, quotas), collector);
+                context, catalog, new WeightOverrideTable(context, weightOverrides, quotas), collector);
         instanceCommands =
                 new InstanceCommandHandler(context, catalog, leases.table(), collector, expiry, weights, this.history);
         overrideCommands = new OverrideCommandHandler(context, catalog, this.overrides, collector, weights);
@@ -117,6 +121,11 @@ public final class CatalogDomain implements Domain {
 
     @Override
     public void collectChanges(LoggedCommand command, List<Change> changes) {
+        if (featureLevel < FeatureLevel.LIVE_INSTANCES_FIRST
+                && context.featureLevel() >= FeatureLevel.LIVE_INSTANCES_FIRST) {
+            weights.updateAllFallbacks();
+        }
+        featureLevel = context.featureLevel();
         List<InstanceChange> collected = weights.withFallbacks(collector.drain());
         if (!collected.isEmpty()) {
             changes.addAll(collected);

@@ -102,14 +102,22 @@ record InstanceWeightHandler(
                 : after.withWarmup(context.timeMillis(), millis);
     }
 
-    /** Returns true if a service has a healthy instance, and would have none with the given weights and status overrides. */
+    /** Applies {@link ServiceWeights#wouldEmpty} to a service with the given weights and status overrides. */
     boolean wouldEmpty(ServiceKey service, ServiceWeights weights, Function<Instance, InstanceView> view) {
-        return weights.healthy(() -> instancesOf(service).map(view)).findAny().isEmpty()
-                && instancesOf(service).map(changes::view).anyMatch(InstanceView::isOffered);
+        return weights.wouldEmpty(
+                () -> instancesOf(service).map(changes::view),
+                () -> instancesOf(service).map(view));
+    }
+
+    /** Evaluates every share of all calls again, after a new feature level has changed which instances justify its drain. */
+    void updateAllFallbacks() {
+        SortedSet<ServiceKey> services = new TreeSet<>();
+        overrides.map().keySet().forEach(scope -> services.add(scope.service()));
+        updateWithin(updateFallbacks(services));
     }
 
     /**
-     * Completes the changes of a command. If they take the last healthy instance from a share of all calls, the other instances return in the
+     * Completes the changes of a command. If they take the last live, healthy instance from a share of all calls, the other instances return in the
      * same revision, so that no reader sees an empty service.
      */
     List<InstanceChange> withFallbacks(List<InstanceChange> collected) {
@@ -189,12 +197,21 @@ record InstanceWeightHandler(
                 return null;
             }
             InstanceView before = changes.view(instance);
-            Instance touched = instance.weighted(declared, weight).touched(context.stamp(), ChangeReason.OVERRIDDEN);
+            ChangeReason reason = reasonOfNewWeight(instance);
+            Instance touched = instance.weighted(declared, weight).touched(context.stamp(), reason);
             if (touched.weighting().withoutShare() != instance.weighting().withoutShare()) {
                 touched = withWarmup(before, touched);
             }
-            changes.add(new InstanceChange(instance.key(), before, changes.view(touched), ChangeReason.OVERRIDDEN));
+            changes.add(new InstanceChange(instance.key(), before, changes.view(touched), reason));
             return touched;
         });
+    }
+
+    /** Keeps the reason of an instance that this command has already changed, so that a fallback does not hide its expiry or recovery. */
+    private ChangeReason reasonOfNewWeight(Instance instance) {
+        boolean keeps = context.featureLevel() >= FeatureLevel.LIVE_INSTANCES_FIRST
+                && instance.modifiedRevision() == context.stamp().revision()
+                && instance.reason() != ChangeReason.HELD;
+        return keeps ? instance.reason() : ChangeReason.OVERRIDDEN;
     }
 }

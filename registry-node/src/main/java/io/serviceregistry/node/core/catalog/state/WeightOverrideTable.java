@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
 import io.serviceregistry.node.core.quota.state.QuotaDomain;
 import java.util.List;
@@ -24,12 +25,14 @@ final class WeightOverrideTable {
 
     private static final int WEIGHT_OVERRIDE = 28;
 
+    private final ApplyContext context;
     private final FingerprintedMap<WeightScope, WeightOverride> overrides;
 
     /** Derived from {@link #overrides}. */
     private final SortedMap<ServiceKey, List<ServiceWeights.Rule>> rules = new TreeMap<>();
 
-    WeightOverrideTable(TreePMap<WeightScope, WeightOverride> overrides, QuotaDomain quotas) {
+    WeightOverrideTable(ApplyContext context, TreePMap<WeightScope, WeightOverride> overrides, QuotaDomain quotas) {
+        this.context = context;
         this.overrides = new FingerprintedMap<>(
                 WEIGHT_OVERRIDE,
                 overrides,
@@ -38,7 +41,7 @@ final class WeightOverrideTable {
     }
 
     ServiceWeights of(ServiceKey service) {
-        return new ServiceWeights(map(), rules.getOrDefault(service, List.of()));
+        return new ServiceWeights(map(), rules.getOrDefault(service, List.of()), context.featureLevel());
     }
 
     /** See {@link ServiceWeights#effectiveFor}. */

@@ -139,7 +139,7 @@ class InstanceWeightHandlerTest {
     void limitsOnlyNewOverrides() {
         ApplyContext context = new ApplyContext(1, 1, 0, 1, 0, ClusterSettings.DEFAULT, FeatureLevel.NEWEST);
         WeightOverrideTable table =
-                new WeightOverrideTable(TreePMap.empty(), new QuotaDomain(context, QuotaImage.EMPTY));
+                new WeightOverrideTable(context, TreePMap.empty(), new QuotaDomain(context, QuotaImage.EMPTY));
         for (int i = 0; i < WeightOverrideTable.MAX_OVERRIDES; i++) {
             table.put(new WeightOverride(scope("i-" + i, ""), 5, "", "", 0));
         }
