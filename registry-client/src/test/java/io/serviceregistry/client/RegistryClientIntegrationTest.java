@@ -10,6 +10,7 @@ import io.serviceregistry.client.testkit.RunsConcurrently;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.client.testkit.TestResponses;
 import io.serviceregistry.internal.port.FreePorts;
+import io.serviceregistry.node.testkit.RealSocketErrors;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
@@ -184,7 +185,9 @@ class RegistryClientIntegrationTest {
             // hide its error.
             assertThatThrownBy(() -> client(unusedAddress).status(unusedAddress))
                     .isInstanceOf(UnavailableException.class)
-                    .hasMessageEndingWith(": Connection refused: nothing is listening at this address");
+                    .hasMessageEndingWith(
+                            ": " + RealSocketErrors.refusedConnection().getMessage()
+                                    + ": nothing is listening at this address");
         }
 
         @Test

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.balance;
 
+import io.serviceregistry.internal.SystemErrors;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.net.BindException;
@@ -85,7 +86,7 @@ public final class ConnectFailures {
                 || root instanceof BindException
                 || root.getClass().getName().contains("com.fasterxml.jackson.")
                 || POOL_TIMEOUTS.contains(root.getClass().getSimpleName())
-                || String.valueOf(root.getMessage()).contains("Too many open files");
+                || SystemErrors.isOutOfDescriptors(root);
     }
 
     /** HttpURLConnection resends a request while it reads the response. OkHttp attaches the earlier failure. */
@@ -96,7 +97,10 @@ public final class ConnectFailures {
                         .anyMatch(earlier -> earlier instanceof IOException && !isConnectFailure(earlier));
     }
 
-    /** The HTTP clients of the JDK and of Apache have classes of their own. A socket's connect timeout differs only in its message. */
+    /**
+     * The HTTP clients of the JDK and of Apache have classes of their own. A socket's connect timeout differs only in its message, which the JDK
+     * never translates.
+     */
     private static boolean isConnectTimeout(Throwable cause) {
         return cause.getClass().getName().endsWith("ConnectTimeoutException")
                 || (cause instanceof SocketTimeoutException

@@ -111,11 +111,14 @@ class BalancerDefaultsTest {
     }
 
     static Stream<Exception> errorsOfTheCaller() {
+        SocketException noDescriptor = new SocketException("Zu viele offene Dateien");
+        noDescriptor.setStackTrace(
+                new StackTraceElement[] {new StackTraceElement("sun.nio.ch.Net", "socket0", null, -2)});
         return Stream.of(
                 new UncheckedIOException(new NoSuchFileException("upload")),
                 new FileNotFoundException("upload"),
                 new MalformedURLException(),
-                new SocketException("Too many open files"),
+                noDescriptor,
                 new ConnectionRequestTimeoutException(),
                 Status.INVALID_ARGUMENT.asRuntimeException(),
                 new IllegalArgumentException());

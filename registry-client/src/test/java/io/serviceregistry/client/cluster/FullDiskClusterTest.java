@@ -2,6 +2,7 @@ package io.serviceregistry.client.cluster;
 
 import static io.serviceregistry.client.cluster.ClusterObserver.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchIOException;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +15,7 @@ import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.SmallDisk;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -74,7 +76,9 @@ class FullDiskClusterTest {
             assertThat(nodes.isRunning(leaderId)).isFalse();
         });
         assertThat(nodes.awaitExit(leaderId, WAIT_TIMEOUT)).isEqualTo(DISK_FAILED);
-        assertThat(nodes.log(leaderId)).contains("No space left on device").contains("exit code " + DISK_FAILED);
+        String noSpace = catchIOException(() -> Files.write(Path.of("/dev/full"), new byte[1]))
+                .getMessage();
+        assertThat(nodes.log(leaderId)).contains(noSpace).contains("exit code " + DISK_FAILED);
         register();
 
         disk.orElseThrow().empty();

@@ -77,8 +77,10 @@ record ListenerCheck(NodeConfig config, List<ListenerSettings> listeners) {
             } catch (PortInUseException e) {
                 busy.add(listener);
             } catch (IOException e) {
+                String hint =
+                        listener.address().getPort() < 1024 ? " (a port below 1024 needs CAP_NET_BIND_SERVICE)" : "";
                 warnings.accept(listener.key() + ": this process cannot bind " + text(listener) + ": "
-                        + Causes.root(e).getMessage() + " (a port below 1024 needs CAP_NET_BIND_SERVICE)");
+                        + Causes.root(e).getMessage() + hint);
             }
         }
         if (busy.contains(listeners.get(0))

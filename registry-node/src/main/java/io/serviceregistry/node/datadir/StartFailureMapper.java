@@ -1,5 +1,6 @@
 package io.serviceregistry.node.datadir;
 
+import io.serviceregistry.internal.SystemErrors;
 import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.fault.Causes;
@@ -15,10 +16,7 @@ public final class StartFailureMapper {
 
     /** Returns an exception with the exit code and the operator-facing message for a startup failure. */
     public static StartException explain(NodeConfig config, Throwable failure) {
-        // A busy port is detected by the message text, because the native transport throws its own exception class.
-        if (Causes.of(failure)
-                        .anyMatch(cause -> String.valueOf(cause.getMessage()).contains("Address already in use"))
-                && config.node().replica().isEmpty()) {
+        if (SystemErrors.isAddressInUse(failure) && config.node().replica().isEmpty()) {
             return new StartException(
                     ExitCode.PORT_BUSY,
                     "raft address of " + config.node().id() + ": "

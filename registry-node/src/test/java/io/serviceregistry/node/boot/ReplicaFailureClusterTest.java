@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.node.testkit.RealSocketErrors;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import io.serviceregistry.testkit.TcpProxy;
@@ -184,7 +185,7 @@ class ReplicaFailureClusterTest {
             link.reject();
 
             eventually(() -> assertThat(replica.status().get("not_ready_reason").asText())
-                    .contains("refused"));
+                    .contains(RealSocketErrors.refusedConnection().getMessage()));
             assertThat(replica.status().get("awaits_quorum").asBoolean()).isFalse();
         }
     }

@@ -7,6 +7,7 @@ import io.serviceregistry.checks.ProbeFuture;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.cli.definition.CheckKind;
 import io.serviceregistry.cli.process.ChildSignalMask;
+import io.serviceregistry.internal.SystemErrors;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,8 +48,6 @@ final class ScriptCheckProber implements HealthProber {
     private static final int MAX_OUTPUT_BYTES = 4 * ProbeResult.MAX_OUTPUT;
     private static final int PIPE_BYTES = 64 << 10;
     private static final long MAX_PAUSE_MILLIS = 50;
-    /** Matches the error numbers of EAGAIN, ENOMEM, ENFILE and EMFILE, which Java exposes only in the exception message. */
-    private static final Pattern RESOURCE_EXHAUSTED = Pattern.compile("error(=|: )(11|12|23|24)\\b");
 
     private final CheckKind.Command command;
     private final Executor threads;
@@ -78,11 +77,10 @@ final class ScriptCheckProber implements HealthProber {
             run(probe);
             skipping = false;
         } catch (IOException e) {
-            String why = String.valueOf(e.getMessage());
-            if (RESOURCE_EXHAUSTED.matcher(why).find()) {
+            if (SystemErrors.lacksResourcesForProcess(e)) {
                 skip(probe, e);
             } else {
-                probe.complete(ProbeResult.critical(why));
+                probe.complete(ProbeResult.critical(String.valueOf(e.getMessage())));
             }
         } catch (OutOfMemoryError e) { // the JDK needs a thread to wait for each process
             skip(probe, e);

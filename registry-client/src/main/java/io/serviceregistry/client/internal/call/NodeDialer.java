@@ -3,7 +3,7 @@ package io.serviceregistry.client.internal.call;
 import io.grpc.Status;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
-import java.net.ConnectException;
+import io.serviceregistry.internal.SystemErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -221,8 +221,7 @@ public final class NodeDialer implements ConnectionGate {
         awaited = dial.equals(awaited) ? null : awaited;
         failed.add(address);
         failures++;
-        if (failure.getCause() instanceof ConnectException cause
-                && String.valueOf(cause.getMessage()).contains("refused")) {
+        if (SystemErrors.isConnectionRefused(failure.getCause())) {
             stopped.add(address);
         }
         lastFailure = new Failure(address, failure, loop.nowNanos(), (1 + random.nextDouble()) / 2);

@@ -1,8 +1,8 @@
 package io.serviceregistry.client.internal.call;
 
 import io.grpc.Status;
+import io.serviceregistry.internal.SystemErrors;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ public final class TransportErrorFormatter {
         }
         if (system != null) {
             String message = system.getMessage() == null ? system.toString() : system.getMessage();
-            boolean refused = system instanceof ConnectException && message.startsWith("Connection refused");
+            boolean refused = SystemErrors.isConnectionRefused(system);
             return refused ? message + ": nothing is listening at this address" : message;
         }
         String text = status.getDescription();

@@ -12,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.serviceregistry.client.internal.concurrent.ClientLog;
+import io.serviceregistry.internal.SystemErrors;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
@@ -69,7 +70,7 @@ public final class TlsErrorInterceptor implements ClientInterceptor {
         };
     }
 
-    private Status explain(Status status) {
+    Status explain(Status status) {
         TlsFailure failure = usesTls ? ofTls(status) : ofPlaintext(status);
         if (failure == null) {
             return status;
@@ -121,9 +122,8 @@ public final class TlsErrorInterceptor implements ClientInterceptor {
     /** Returns true if the peer closed the connection. The error differs depending on whether the client was reading or writing. */
     private static boolean wasClosed(Status status) {
         return String.valueOf(status.getDescription()).startsWith("Network closed")
-                || causes(status)
-                        .anyMatch(cause -> cause instanceof ClosedChannelException
-                                || String.valueOf(cause.getMessage()).matches(".*(Connection reset|Broken pipe).*"));
+                || causes(status).anyMatch(ClosedChannelException.class::isInstance)
+                || SystemErrors.isConnectionReset(status.getCause());
     }
 
     private static Stream<Throwable> causes(Status status) {

@@ -19,6 +19,7 @@ import io.serviceregistry.client.testkit.FakeRenewalStreams;
 import io.serviceregistry.client.testkit.FakeWatchStreams;
 import io.serviceregistry.client.testkit.ManualScheduler;
 import io.serviceregistry.client.testkit.RecordingRenewalListener;
+import io.serviceregistry.node.testkit.RealSocketErrors;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the dials of a client with a lease, watches and calls, against fake nodes in virtual time. */
 class NodeDialerTest {
+    private static final ConnectException REFUSED = RealSocketErrors.refusedConnection();
     private static final Duration TTL = Duration.ofSeconds(15);
     private static final Duration ATTEMPT = Duration.ofSeconds(2);
     private static final Duration MOMENT = Duration.ofMillis(50);
@@ -93,7 +95,7 @@ class NodeDialerTest {
         client.time.advance(MOMENT);
         assertThat(client.lease.unreachableCount).isPositive();
         assertThat(watches)
-                .allSatisfy(watch -> assertThat(watch.state().toString()).contains("refused"));
+                .allSatisfy(watch -> assertThat(watch.state().toString()).contains(REFUSED.getMessage()));
 
         client.time.advance(Duration.ofMinutes(1));
 
@@ -162,7 +164,7 @@ class NodeDialerTest {
         client.time.advance(Duration.ofSeconds(10).plus(MOMENT));
         assertThatThrownBy(() -> call.getNow(null))
                 .hasCauseInstanceOf(UnavailableException.class)
-                .hasMessageContaining("refused");
+                .hasMessageContaining(REFUSED.getMessage());
 
         client.dialed.clear();
         client.time.advance(Duration.ofMinutes(5));
@@ -256,9 +258,10 @@ class NodeDialerTest {
         private void respond(String address) {
             CompletableFuture<Boolean> handshake = handshakes.get(address);
             if (handshake != null && (ports.get(address) == Port.REFUSES || ports.get(address) == Port.UNREACHABLE)) {
-                String text = ports.get(address) == Port.REFUSES ? "Connection refused" : "Network is unreachable";
+                ConnectException cause =
+                        ports.get(address) == Port.REFUSES ? REFUSED : new ConnectException("Network is unreachable");
                 handshake.completeExceptionally(new AttemptFailure(
-                        Status.UNAVAILABLE.withDescription(text).withCause(new ConnectException(text)), null, false));
+                        Status.UNAVAILABLE.withDescription(cause.getMessage()).withCause(cause), null, false));
             } else if (handshake != null && ports.get(address) == Port.ACCEPTS && handshake.complete(true)) {
                 selector.onConnectionState(address, ConnectivityState.READY);
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.netty.handler.proxy.HttpProxyHandler;
+import io.serviceregistry.node.testkit.RealSocketErrors;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import org.junit.jupiter.api.Test;
@@ -20,8 +21,8 @@ class TransportErrorFormatterTest {
     @Test
     void describesUnknownHostsAndRefusedConnections() {
         assertThat(of(new UnknownHostException("registry-1"))).isEqualTo("unknown host");
-        assertThat(of(new ConnectException("Connection refused")))
-                .isEqualTo("Connection refused: nothing is listening at this address");
+        ConnectException refused = RealSocketErrors.refusedConnection();
+        assertThat(of(refused)).isEqualTo(refused.getMessage() + ": nothing is listening at this address");
     }
 
     private static String of(Exception cause) {

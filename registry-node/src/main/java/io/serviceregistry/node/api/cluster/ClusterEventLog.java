@@ -1,8 +1,8 @@
 package io.serviceregistry.node.api.cluster;
 
+import io.serviceregistry.internal.SystemErrors;
 import io.serviceregistry.node.api.cluster.ClusterEvent.Kind;
 import io.serviceregistry.node.time.Clock;
-import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -182,19 +182,9 @@ public final class ClusterEventLog {
             if (failure == null) {
                 onResponse(nodeId, peer, status);
             } else {
-                onFailure(nodeId, peer, isRefused(failure), polledAtMillis, registryTimeMillis);
+                onFailure(nodeId, peer, SystemErrors.isConnectionRefused(failure), polledAtMillis, registryTimeMillis);
             }
         });
-    }
-
-    /** Checks the message too, because a connection timeout has the same exception class. */
-    private static boolean isRefused(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ConnectException) {
-                return String.valueOf(cause.getMessage()).contains("refused");
-            }
-        }
-        return false;
     }
 
     private synchronized void onResponse(String nodeId, PeerState peer, NodeStatusReport status) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.net.listener;
 
+import io.serviceregistry.internal.SystemErrors;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.LocalNodeConfig;
@@ -13,7 +14,6 @@ import io.serviceregistry.node.net.limits.ConnectionQuota;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.tls.NodeTls;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
@@ -102,7 +102,7 @@ public record ListenerSettings(
         try {
             server.run();
         } catch (IOException e) {
-            if (Causes.of(e).anyMatch(ListenerSettings::isInUse)) {
+            if (SystemErrors.isAddressInUse(e)) {
                 throw new PortInUseException(key, address, e);
             }
             String reason = Causes.root(e).getMessage();
@@ -135,10 +135,5 @@ public record ListenerSettings(
                 return;
             }
         }
-    }
-
-    private static boolean isInUse(Throwable cause) {
-        return cause instanceof BindException
-                && String.valueOf(cause.getMessage()).contains("in use");
     }
 }

@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.cluster.ClusterEvent.Kind;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.RealSocketErrors;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -79,7 +80,7 @@ class ClusterEventLogTest {
         advanceSeconds(1);
         assertThat(eventLog.othersMayHaveQuorum()).isTrue();
 
-        cause = new ConnectException("Connection refused");
+        cause = RealSocketErrors.refusedConnection();
         advanceSeconds(1);
         assertThat(eventLog.othersMayHaveQuorum()).isFalse();
     }
