@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.load;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
@@ -40,7 +41,11 @@ public record LoadResult(
     }
 
     public String summary() {
-        return "%,.0f/s, p50 %.2f ms, p99 %.2f ms"
-                .formatted(itemsPerSecond(), percentileMillis(50), percentileMillis(99));
+        return String.format(
+                Locale.ROOT,
+                "%,.0f/s, p50 %.2f ms, p99 %.2f ms",
+                itemsPerSecond(),
+                percentileMillis(50),
+                percentileMillis(99));
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.report;
 
+import java.util.Locale;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 
@@ -44,7 +45,12 @@ public final class LatencyHistogram {
     public String toString() {
         return nanos.getTotalCount() == 0
                 ? "none"
-                : "p50 %.0f ms, p90 %.0f ms, p99 %.0f ms, max %.0f ms"
-                        .formatted(millis(50), millis(90), millis(99), millis(100));
+                : String.format(
+                        Locale.ROOT,
+                        "p50 %.0f ms, p90 %.0f ms, p99 %.0f ms, max %.0f ms",
+                        millis(50),
+                        millis(90),
+                        millis(99),
+                        millis(100));
     }
 }

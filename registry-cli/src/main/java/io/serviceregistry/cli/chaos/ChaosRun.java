@@ -17,6 +17,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -207,8 +208,13 @@ public final class ChaosRun implements AutoCloseable {
     }
 
     private void announce(InjectedFault fault, Duration duration) {
-        logProgress("%d of %d: %s for %.1f s"
-                .formatted(fault.number(), plan.faults(), fault.description(), duration.toMillis() / 1e3));
+        logProgress(String.format(
+                Locale.ROOT,
+                "%d of %d: %s for %.1f s",
+                fault.number(),
+                plan.faults(),
+                fault.description(),
+                duration.toMillis() / 1e3));
         application.faultStarts(fault);
     }
 
@@ -227,8 +233,13 @@ public final class ChaosRun implements AutoCloseable {
         }
         expiry.markRecovered();
         double recoverySeconds = (clock.monotonicNanos() - endedNanos) / 1e9;
-        logProgress("  recovered %.1f s after the fault; %,d writes, %,d reads, %,d renewals so far"
-                .formatted(recoverySeconds, recorder.writes.sum(), recorder.reads.sum(), load.renewals()));
+        logProgress(String.format(
+                Locale.ROOT,
+                "  recovered %.1f s after the fault; %,d writes, %,d reads, %,d renewals so far",
+                recoverySeconds,
+                recorder.writes.sum(),
+                recorder.reads.sum(),
+                load.renewals()));
     }
 
     /** Waits until every node votes and every member is ready, so that no other disk is being repaired or replaced. */
@@ -284,7 +295,7 @@ public final class ChaosRun implements AutoCloseable {
     }
 
     private void logProgress(String line) {
-        progress.accept("%7.1f s  %s".formatted((clock.monotonicNanos() - startNanos) / 1e9, line));
+        progress.accept(String.format(Locale.ROOT, "%7.1f s  %s", (clock.monotonicNanos() - startNanos) / 1e9, line));
     }
 
     private ChaosReport report() {

@@ -6,6 +6,7 @@ import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -35,8 +36,8 @@ final class CatchUpBenchmark {
                 theirs.add(catchUpSeconds(testbed, etcd, etcdKeys));
             }
         }
-        return List.of(
-                PairedComparison.ofCost("restart after %,d missed writes".formatted(MISSED_WRITES), "s", ours, theirs));
+        return List.of(PairedComparison.ofCost(
+                String.format(Locale.ROOT, "restart after %,d missed writes", MISSED_WRITES), "s", ours, theirs));
     }
 
     static double catchUpSeconds(
@@ -56,7 +57,8 @@ final class CatchUpBenchmark {
             if (!missed || end.isDone()) {
                 throw new IllegalStateException(cluster.name() + " stopped after " + writes + " writes: " + end);
             }
-            testbed.print("  %s: %s caught up in %.2f s".formatted(cluster.name(), follower, seconds));
+            testbed.print(
+                    String.format(Locale.ROOT, "  %s: %s caught up in %.2f s", cluster.name(), follower, seconds));
             return seconds;
         } finally {
             end.complete(null);

@@ -9,6 +9,7 @@ import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.report.PairedComparison;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -54,7 +55,7 @@ final class ColdStartBenchmarks {
         try (contender;
                 var driver = new LoadWorkloadFactory(testbed, contender, new InstanceNameGenerator("service"))) {
             double seconds = contender.startAll();
-            testbed.print("  %s: ready in %.2f s".formatted(contender.name(), seconds));
+            testbed.print(String.format(Locale.ROOT, "  %s: ready in %.2f s", contender.name(), seconds));
             return new Start(
                     seconds, driver.registrations(name, MANY_CALLERS).run("", LoadPhases.ofSeconds(0, FIRST_SECONDS)));
         }

@@ -162,7 +162,8 @@ public final class CompareCommand extends BenchmarkCommand {
             if (!keep) {
                 DirectoryDeleter.delete(data);
             }
-            println("%s took %.0f s%n".formatted(step.getKey(), (System.nanoTime() - startNanos) / 1e9));
+            println(String.format(
+                    Locale.ROOT, "%s took %.0f s%n", step.getKey(), (System.nanoTime() - startNanos) / 1e9));
             var rows = comparisons.stream().map(row -> Map.of("figures", row, "ratio", row.medianRatio()));
             results.put("comparisons", rows.toList());
             JsonResults.write(file, results);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
@@ -38,7 +39,9 @@ final class FailoverBenchmark {
             registry.add(ours);
             peer.add(theirs);
             String name = pair.peer().name();
-            pair.progress().accept("  kill %d: registry %.0f ms, %s %.0f ms".formatted(kill, ours, name, theirs));
+            pair.progress()
+                    .accept(String.format(
+                            Locale.ROOT, "  kill %d: registry %.0f ms, %s %.0f ms", kill, ours, name, theirs));
         }
         return List.of(
                 PairedComparison.ofCost("write outage, median", "ms", registry, peer),

@@ -7,6 +7,7 @@ import io.serviceregistry.testkit.ServerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -21,7 +22,8 @@ final class FootprintBenchmark {
         int instances = testbed.plan().instances();
         List<List<Double>> resident = new ArrayList<>();
         for (BenchmarkedGrpcCluster contender : pair.both()) {
-            testbed.print("  registering %,d instances with %s".formatted(instances, contender.name()));
+            testbed.print(
+                    String.format(Locale.ROOT, "  registering %,d instances with %s", instances, contender.name()));
             try (var driver = new LoadWorkloadFactory(testbed, contender, new InstanceNameGenerator("footprint"))) {
                 driver.populate(instances);
             }
@@ -76,12 +78,14 @@ final class FootprintBenchmark {
         String follower = followers.get(number % followers.size());
         contender.process(follower).kill();
         double seconds = contender.startAndAwait(List.of(follower));
-        pair.progress().accept("  %s: restart of %s in %.2f s".formatted(contender.name(), follower, seconds));
+        pair.progress()
+                .accept(String.format(
+                        Locale.ROOT, "  %s: restart of %s in %.2f s", contender.name(), follower, seconds));
         contender.awaitIdle();
         return seconds;
     }
 
     private static String instancesSuffix(int instances) {
-        return " at %,d instances".formatted(instances);
+        return String.format(Locale.ROOT, " at %,d instances", instances);
     }
 }

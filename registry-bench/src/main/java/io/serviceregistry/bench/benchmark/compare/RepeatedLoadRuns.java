@@ -9,6 +9,7 @@ import io.serviceregistry.bench.report.PairedComparison;
 import io.serviceregistry.bench.report.PairedComparison.Direction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -73,8 +74,15 @@ final class RepeatedLoadRuns {
         double serverCpu = (servers.cpuMicros() - serversBefore) / items;
         double generatorCpu = (ProcessCpu.micros(generator) - generatorBefore) / items;
         String failed = load.errors().isEmpty() ? "" : ", FAILED: " + load.errors();
-        testbed.print("  %s, %s: %s, CPU of the servers %.0f us, of the generator %.0f us%s"
-                .formatted(servers.name(), name + suffix, load.summary(), serverCpu, generatorCpu, failed));
+        testbed.print(String.format(
+                Locale.ROOT,
+                "  %s, %s: %s, CPU of the servers %.0f us, of the generator %.0f us%s",
+                servers.name(),
+                name + suffix,
+                load.summary(),
+                serverCpu,
+                generatorCpu,
+                failed));
         servers.awaitIdle();
         return new Run(load, serverCpu, generatorCpu);
     }

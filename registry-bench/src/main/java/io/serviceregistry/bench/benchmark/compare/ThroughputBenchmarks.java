@@ -8,6 +8,7 @@ import io.serviceregistry.bench.report.PairedComparison;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 
 /** The benchmarks that apply the same load alternately to warmed-up clusters of the registry and etcd. */
@@ -42,7 +43,7 @@ final class ThroughputBenchmarks {
             List<RepeatedLoadRuns> mixed = List.of(ours.mixed(), theirs.mixed());
             double half = plan.mixedLoadSeconds() / 2;
             String warm = registrationsRow(MANY_CALLERS);
-            for (String name : List.of(warm + ", after %.0f s of mixed load".formatted(half), warm)) {
+            for (String name : List.of(warm + String.format(Locale.ROOT, ", after %.0f s of mixed load", half), warm)) {
                 mixed.forEach(series -> series.warmUp(half));
                 rows.addAll(ours.compareWith(theirs, 0, driver -> driver.registrations(name, MANY_CALLERS)));
             }

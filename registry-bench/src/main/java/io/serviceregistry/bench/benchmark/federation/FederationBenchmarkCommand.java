@@ -4,6 +4,7 @@ import io.serviceregistry.bench.benchmark.BenchmarkCommand;
 import io.serviceregistry.bench.cluster.DirectoryDeleter;
 import io.serviceregistry.bench.cluster.TwoDatacenters;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -67,7 +68,7 @@ public final class FederationBenchmarkCommand extends BenchmarkCommand {
         try (HomeCluster east = new HomeCluster(datacenters.east());
                 HomeCluster west = new HomeCluster(datacenters.west())) {
             Duration roundTrip = datacenters.measureRoundTrip();
-            println("round trip of the link: %.1f ms%n".formatted(roundTrip.toNanos() / 1e6));
+            println(String.format(Locale.ROOT, "round trip of the link: %.1f ms%n", roundTrip.toNanos() / 1e6));
             println(new NamespaceGrowthBenchmark(east, west).run(instances));
             MirrorBenchmark mirror = new MirrorBenchmark(datacenters, east, west, instances);
             println(mirror.measureFirstSynchronization());

@@ -65,8 +65,8 @@ final class LimitViolatingClient implements SimulatedLoadClient {
         attempts.forEach(CompletableFuture::join);
         return responses.values().stream()
                 .map(LatencyHistogram::summary)
-                .map(response ->
-                        "%s=%d within %.0f ms".formatted(response.name(), response.count(), response.maxMillis()))
+                .map(response -> String.format(
+                        Locale.ROOT, "%s=%d within %.0f ms", response.name(), response.count(), response.maxMillis()))
                 .sorted()
                 .collect(Collectors.joining(", ", "{", "}"));
     }

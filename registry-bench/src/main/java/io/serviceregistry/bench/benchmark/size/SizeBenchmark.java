@@ -20,6 +20,7 @@ import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -71,7 +72,7 @@ final class SizeBenchmark {
 
     private void populate(int instances) {
 
-        progress.accept("registering %,d instances".formatted(instances));
+        progress.accept(String.format(Locale.ROOT, "registering %,d instances", instances));
         long start = System.nanoTime();
         try (RegistryLoadTarget target = new RegistryLoadTarget(cluster.addresses(), CONNECTIONS_PER_NODE, TTL, 1)) {
             long[] leases = target.preload(new InstanceNameGenerator(PREFIX), instances);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -143,8 +144,12 @@ public final class MirrorChecker {
                 violated(
                         "MirrorReportsAge",
                         read,
-                        "reports an age of %d ms, but lacks revision %d, which was acknowledged at %.3f s"
-                                .formatted(ageMillis, due.getValue(), due.getKey() / 1e9));
+                        String.format(
+                                Locale.ROOT,
+                                "reports an age of %d ms, but lacks revision %d, which was acknowledged at %.3f s",
+                                ageMillis,
+                                due.getValue(),
+                                due.getKey() / 1e9));
             }
         }
         report.count("  with unknown age", unknown);
@@ -239,8 +244,10 @@ public final class MirrorChecker {
                     violated(
                             "MirrorSurvivesDataLoss",
                             read,
-                            "lacks instances %.1f s after the data loss, within their TTL"
-                                    .formatted(elapsedNanos / 1e9));
+                            String.format(
+                                    Locale.ROOT,
+                                    "lacks instances %.1f s after the data loss, within their TTL",
+                                    elapsedNanos / 1e9));
                 }
             }
         }

@@ -66,7 +66,8 @@ final class TokenRevocationChecker {
         } else if (use.getCallNanos() > acked) {
             later.merge(succeeded ? "succeeded" : rejected ? "rejected" : "failed", 1, Integer::sum);
             if (succeeded) {
-                String what = "succeeded; the revocation was acknowledged at %.3f s".formatted(acked / 1e9);
+                String what =
+                        String.format(Locale.ROOT, "succeeded; the revocation was acknowledged at %.3f s", acked / 1e9);
                 violated("RevokedMeansRefused", use, what);
             }
         } else if (succeeded) {
@@ -86,7 +87,8 @@ final class TokenRevocationChecker {
         }
         watchNanos.accept(nanos);
         if (nanos > SECOND_NANOS) {
-            String what = "was closed %.3f s after the revocation, with %s".formatted(nanos / 1e9, watch.getReason());
+            String what = String.format(
+                    Locale.ROOT, "was closed %.3f s after the revocation, with %s", nanos / 1e9, watch.getReason());
             violated("RevokedMeansRefused", watch, what);
         }
     }
@@ -103,8 +105,14 @@ final class TokenRevocationChecker {
     private void violated(String promise, TokenUse use, String what) {
         report.violated(
                 promise,
-                "%s of %s through %s, started at %.3f s, %s"
-                        .formatted(kindOf(use), use.getWho(), use.getNode(), use.getCallNanos() / 1e9, what));
+                String.format(
+                        Locale.ROOT,
+                        "%s of %s through %s, started at %.3f s, %s",
+                        kindOf(use),
+                        use.getWho(),
+                        use.getNode(),
+                        use.getCallNanos() / 1e9,
+                        what));
     }
 
     private static String kindOf(TokenUse use) {
@@ -117,7 +125,9 @@ final class TokenRevocationChecker {
         report.count("  calls served before", HistoryChecker.format(served));
         report.count("  calls started afterwards", HistoryChecker.format(later));
         double slowest = Math.max(0, watchNanos.getMax()) / 1e6;
-        report.count("  watches closed", "%d, the slowest after %.0f ms".formatted(watchNanos.getCount(), slowest));
+        report.count(
+                "  watches closed",
+                String.format(Locale.ROOT, "%d, the slowest after %.0f ms", watchNanos.getCount(), slowest));
         report.count("  watches on nodes without quorum", withoutQuorum);
         if (served.isEmpty() || later.isEmpty() || watchNanos.getCount() == 0) {
             report.addUndecided("no revocation has calls before and after it, or no watch spans one");

@@ -25,6 +25,7 @@ import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -113,13 +114,14 @@ public final class AbandonedLeaseWorkload implements AutoCloseable {
             Statistics counts = checker.statistics();
             report.count(
                     checker.kind() + "s abandoned",
-                    "%d; %d judged, %d of them during a fault; longest %.1f s of %d s"
-                            .formatted(
-                                    counts.abandoned(),
-                                    counts.judged(),
-                                    counts.judgedDuringFaults(),
-                                    counts.longest().toMillis() / 1e3,
-                                    AbandonedLeaseChecker.BOUND.toSeconds()));
+                    String.format(
+                            Locale.ROOT,
+                            "%d; %d judged, %d of them during a fault; longest %.1f s of %d s",
+                            counts.abandoned(),
+                            counts.judged(),
+                            counts.judgedDuringFaults(),
+                            counts.longest().toMillis() / 1e3,
+                            AbandonedLeaseChecker.BOUND.toSeconds()));
             checker.violations().forEach(violation -> report.violated("EventualExpiry", violation));
         }
     }

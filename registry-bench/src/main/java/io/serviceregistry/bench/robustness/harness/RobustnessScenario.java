@@ -6,6 +6,7 @@ import io.serviceregistry.testkit.Unchecked;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 
 /**
@@ -71,7 +72,7 @@ public abstract class RobustnessScenario {
 
     /** Prints an event of the run, with the time since its start. */
     protected final void progress(String event) {
-        System.out.printf("%7.1f s  %s%n", secondsSince(createdNanos), event);
+        System.out.printf(Locale.ROOT, "%7.1f s  %s%n", secondsSince(createdNanos), event);
     }
 
     protected static double secondsSince(long nanos) {

@@ -40,6 +40,7 @@ import io.serviceregistry.proto.v1.UpdateResponse;
 import io.serviceregistry.proto.v1.WatchKeysRequest;
 import io.serviceregistry.proto.v1.WatchKeysResponse;
 import io.serviceregistry.testkit.Unchecked;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -219,14 +220,20 @@ public record HistoryOp(Operation record, Kind kind) {
         String result = record.getReason().isEmpty()
                 ? record.getOutcome().name().substring("OUTCOME_".length())
                 : record.getReason();
-        String position = " at %.3f s, revision %d, log index %d.%d"
-                .formatted(
-                        record.getReturnNanos() / 1e9,
-                        record.getRevision(),
-                        record.getLogIndex(),
-                        record.getCommandIndex());
-        String call = "%s of client %d through %s, called at %.3f s"
-                .formatted(kind, record.getClient(), record.getNode(), callNanos() / 1e9);
+        String position = String.format(
+                Locale.ROOT,
+                " at %.3f s, revision %d, log index %d.%d",
+                record.getReturnNanos() / 1e9,
+                record.getRevision(),
+                record.getLogIndex(),
+                record.getCommandIndex());
+        String call = String.format(
+                Locale.ROOT,
+                "%s of client %d through %s, called at %.3f s",
+                kind,
+                record.getClient(),
+                record.getNode(),
+                callNanos() / 1e9);
         String request = request().toString().replaceAll("\\s+", " ").trim();
         return call + ", " + result + (isOk() ? position : "") + ": " + request;
     }

@@ -15,6 +15,7 @@ import io.serviceregistry.proto.v1.SetOverrideRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /**
@@ -93,8 +94,13 @@ final class DatacenterFailoverCheck implements AutoCloseable {
         reportedFailures += failed;
         report.count(
                 "caller " + when,
-                "%d calls to %s within %.1f s, %d failed"
-                        .formatted(CALLS_PER_STEP, datacenter, (System.nanoTime() - startNanos) / 1e9, failed));
+                String.format(
+                        Locale.ROOT,
+                        "%d calls to %s within %.1f s, %d failed",
+                        CALLS_PER_STEP,
+                        datacenter,
+                        (System.nanoTime() - startNanos) / 1e9,
+                        failed));
         if (failed > 0 && !mayFail) {
             report.violated(GUARANTEE, failed + " calls failed " + when);
         }

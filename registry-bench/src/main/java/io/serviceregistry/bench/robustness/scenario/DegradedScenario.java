@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -112,7 +113,8 @@ public final class DegradedScenario extends FaultScenario {
 
         Duration outage = writes.longestOutage();
         long terms = cluster.poller().highestTerm() - term;
-        progress("  at most %.1f s between writes, %d new terms".formatted(outage.toMillis() / 1e3, terms));
+        progress(String.format(
+                Locale.ROOT, "  at most %.1f s between writes, %d new terms", outage.toMillis() / 1e3, terms));
         if (outage.compareTo(MAX_WRITE_OUTAGE) > 0) {
             report.violated(
                     "WritesMakeProgress", "no write succeeded for " + outage.toSeconds() + " s, during: " + names);

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -46,7 +47,7 @@ public final class FaultScheduleRunner extends FaultScenario {
     protected void injectFaults(FaultSchedule schedule) {
         FaultPicker picker = new FaultPicker(schedule, cluster, random);
         double baseline = writesPerSecond(Duration.ofSeconds(5));
-        progress("baseline: %.0f writes per second".formatted(baseline));
+        progress(String.format(Locale.ROOT, "baseline: %.0f writes per second", baseline));
         while (done < schedule.faults() && report.isClean()) {
             if (load().awaitProgress()
                     && Polling.until(() -> writesPerSecond(Duration.ofSeconds(1)) >= MIN_THROUGHPUT * baseline)) {
@@ -97,7 +98,7 @@ public final class FaultScheduleRunner extends FaultScenario {
             load().burst(chosen.get(0).victims().get(0), BURST);
         }
         if (awaitRecovery("after fault " + done)) {
-            progress("  healthy again after %.1f s".formatted(secondsSince(healedNanos)));
+            progress(String.format(Locale.ROOT, "  healthy again after %.1f s", secondsSince(healedNanos)));
             if (plan.replicas() > 0
                     && chosen.get(0).victims().containsAll(cluster.cluster().replicaIds())) {
                 awaitExpiry();

@@ -220,7 +220,7 @@ public final class FaultsCommand implements Callable<Integer> {
         out.println("seed " + theSeed);
         long startNanos = System.nanoTime();
         RobustnessReport report = run(secure ? plan.with(Mode.SECURE) : plan);
-        out.printf("%nafter %.0f s:%n%s", (System.nanoTime() - startNanos) / 1e9, report.text());
+        out.printf(Locale.ROOT, "%nafter %.0f s:%n%s", (System.nanoTime() - startNanos) / 1e9, report.text());
         out.println("again: " + System.getProperty("registry-bench.program", "registry-bench") + " faults --seed "
                 + theSeed + (scenario == ScenarioName.LEADER ? "" : " --scenario " + scenario) + scenarioOptions()
                 + " --nodes " + nodes

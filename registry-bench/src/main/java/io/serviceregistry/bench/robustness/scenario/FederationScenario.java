@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -217,7 +218,8 @@ public final class FederationScenario extends RobustnessScenario {
             awaitMirrorsAndWatches();
             long bytes = datacenters.linkBytes() - bytesBefore;
             report.count(
-                    "catch-up after the partition", "%.1f s, %d bytes".formatted(secondsSince(healedNanos), bytes));
+                    "catch-up after the partition",
+                    String.format(Locale.ROOT, "%.1f s, %d bytes", secondsSince(healedNanos), bytes));
             if (bytes >= snapshotBytes) {
                 report.violated(
                         "MirrorSurvivesPartition",
@@ -235,7 +237,9 @@ public final class FederationScenario extends RobustnessScenario {
             load.write(PEAK_WRITES, PEAK_RATE);
             double seconds = secondsSince(writingNanos);
             long changes = awaitMirrorsAndWatches().getRevision() - fromRevision;
-            report.count("remote changes at peak load", "%d, %.0f per second".formatted(changes, changes / seconds));
+            report.count(
+                    "remote changes at peak load",
+                    String.format(Locale.ROOT, "%d, %.0f per second", changes, changes / seconds));
             return new IdleLogChecker.Period(
                     fromIndex, localCommitIndex(), Duration.ofNanos(System.nanoTime() - startNanos));
         }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -156,8 +157,12 @@ public final class MembershipScenario extends RobustnessScenario {
         BackupSummary summary = backup.summary();
         report.count(
                 "  the last of them",
-                "%,d instances, %,d bytes, revision %d"
-                        .formatted(summary.instances(), summary.bytes(), summary.revision()));
+                String.format(
+                        Locale.ROOT,
+                        "%,d instances, %,d bytes, revision %d",
+                        summary.instances(),
+                        summary.bytes(),
+                        summary.revision()));
         return backup;
     }
 
@@ -206,7 +211,8 @@ public final class MembershipScenario extends RobustnessScenario {
         progress(what);
         long startNanos = System.nanoTime();
         change.run();
-        progress("  healthy again after %.1f s, %s".formatted(secondsSince(startNanos), load.summary()));
+        progress(String.format(
+                Locale.ROOT, "  healthy again after %.1f s, %s", secondsSince(startNanos), load.summary()));
         reportFailures(what);
         Polling.sleep(size.betweenChanges());
     }

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
@@ -119,7 +120,7 @@ final class SlowFollowerSnapshotScenario extends StorageFaultScenario {
             }
             return before.entrySet().stream().allMatch(node -> snapshotsReceived(node.getKey()) > node.getValue());
         });
-        progress("  the snapshots arrive after %.1f s".formatted(secondsSince(startNanos)));
+        progress(String.format(Locale.ROOT, "  the snapshots arrive after %.1f s", secondsSince(startNanos)));
     }
 
     /** Reads the node's log, because its status shows a snapshot only after the installation, which waits for the disk. */

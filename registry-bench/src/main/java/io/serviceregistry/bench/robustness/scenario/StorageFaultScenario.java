@@ -8,6 +8,7 @@ import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
 import io.serviceregistry.bench.robustness.storage.CommittedLogArchive;
 import io.serviceregistry.bench.robustness.storage.StorageRepairCounter;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -81,8 +82,11 @@ abstract class StorageFaultScenario extends FaultScenario {
             Map<StorageRepairCounter.Kind, Integer> repaired = repairs.readNew();
             fenced += repaired.containsKey(StorageRepairCounter.Kind.LOG_FROM_LEADER) ? 1 : 0;
             if (recovered) {
-                progress("  healthy after %.1f s; repairs: %s"
-                        .formatted(secondsSince(startNanos), repaired.isEmpty() ? "none" : repaired));
+                progress(String.format(
+                        Locale.ROOT,
+                        "  healthy after %.1f s; repairs: %s",
+                        secondsSince(startNanos),
+                        repaired.isEmpty() ? "none" : repaired));
             }
             checkAfterFault();
         }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -96,8 +97,12 @@ public final class UnrenewedInstanceWorkload implements AutoCloseable {
         int size = ascending.length;
         return size == 0
                 ? "none"
-                : "p50 %.2f, p90 %.2f, max %.2f"
-                        .formatted(ascending[size / 2], ascending[size * 9 / 10], ascending[size - 1]);
+                : String.format(
+                        Locale.ROOT,
+                        "p50 %.2f, p90 %.2f, max %.2f",
+                        ascending[size / 2],
+                        ascending[size * 9 / 10],
+                        ascending[size - 1]);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.serviceregistry.cli.time.RunClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** Prints the result of a chaos run for a terminal. */
 public final class ChaosResultText {
@@ -19,7 +20,7 @@ public final class ChaosResultText {
 
     public static void print(ChaosResult result, Terminal terminal) {
         TextTable table = new TextTable("WHAT", "HOW OFTEN");
-        result.registry().counts().forEach((item, count) -> table.row(item, "%,d".formatted(count)));
+        result.registry().counts().forEach((item, count) -> table.row(item, String.format(Locale.ROOT, "%,d", count)));
         terminal.print(table);
         ApplicationReport application = result.application();
         boolean judged = application != null && application.plan().isJudged();
