@@ -2,6 +2,7 @@
 // the same form on another node, with the entered values.
 import {ApiError, ORIGIN, host} from '../api.js';
 import {el} from '../dom.js';
+import {findBlankCriterion} from '../groups.js';
 import {refresh} from '../polling.js';
 import {currentWith} from '../route.js';
 import {changed, originOf, state} from '../state.js';
@@ -37,7 +38,14 @@ export function openDialog(name, values) {
 export function openDialogFromUrl({dialog: name, ...values}) {
   if (Object.hasOwn(FORMS, name ?? '')) {
     history.replaceState(null, '', currentWith(state.route.host ? {host: state.route.host} : {}));
-    openDialog(name, values);
+    // With `on` or `free`, the form shows the criteria as fields, which may still be empty.
+    const blank = name in {...OVERRIDE_FORMS, ...WEIGHT_FORMS} && !values.on && !values.free && findBlankCriterion(values);
+    if (blank) {
+      state.toast = `The link was not opened, because its ${blank} is empty.`;
+      changed();
+    } else {
+      openDialog(name, values);
+    }
   }
 }
 

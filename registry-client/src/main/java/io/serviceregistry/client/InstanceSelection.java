@@ -5,6 +5,8 @@ import java.util.Optional;
 /**
  * The current and future instances that match all components that are not empty. Needs a service, zone, host or selector.
  *
+ * <p>The {@code with} methods throw {@link IllegalArgumentException} for a blank value, so that a missing setting cannot widen a drain.
+ *
  * @param namespace a namespace, or {@link #ALL_NAMESPACES}
  * @param service the name of a service
  * @param instanceId one instance of that service; not allowed with the following components
@@ -35,26 +37,31 @@ public record InstanceSelection(
 
     /** Returns a copy that covers only this service. */
     public InstanceSelection withService(String service) {
+        requireValue("service", service);
         return new InstanceSelection(namespace, service, instanceId, zone, host, selector);
     }
 
     /** Returns a copy that covers only this instance of its service. */
     public InstanceSelection withInstanceId(String instanceId) {
+        requireValue("instanceId", instanceId);
         return new InstanceSelection(namespace, service, instanceId, zone, host, selector);
     }
 
     /** Returns a copy that covers only this zone. */
     public InstanceSelection withZone(String zone) {
+        requireValue("zone", zone);
         return new InstanceSelection(namespace, service, instanceId, zone, host, selector);
     }
 
     /** Returns a copy that covers only this host. */
     public InstanceSelection withHost(String host) {
+        requireValue("host", host);
         return new InstanceSelection(namespace, service, instanceId, zone, host, selector);
     }
 
     /** Returns a copy that covers only the instances that match the selector. */
     public InstanceSelection withSelector(String selector) {
+        requireValue("selector", selector);
         return new InstanceSelection(namespace, service, instanceId, zone, host, selector);
     }
 
@@ -84,5 +91,11 @@ public record InstanceSelection(
                         + (zone.isEmpty() ? "" : " in zone " + zone)
                         + (host.isEmpty() ? "" : " on host " + host)
                         + (selector.isEmpty() ? "" : " where " + selector));
+    }
+
+    static void requireValue(String name, String value) {
+        if (value.isBlank()) {
+            throw new IllegalArgumentException(name + ": empty (expected: a value; to select all, do not set it)");
+        }
     }
 }

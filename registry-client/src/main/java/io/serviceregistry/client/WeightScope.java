@@ -31,8 +31,9 @@ public record WeightScope(String namespace, String service, String instanceId, S
         return new WeightScope(namespace, service, "", "");
     }
 
-    /** Returns a copy of this service scope that covers only the instances that match the selector. */
+    /** Returns a copy of this service scope that covers only the instances that match the selector, which must not be blank. */
     public WeightScope withSelector(String selector) {
+        InstanceSelection.requireValue("selector", selector);
         return new WeightScope(namespace, service, instanceId, selector);
     }
 

@@ -131,6 +131,13 @@ class TrafficInABrowser {
     }
 
     @Test
+    void aLinkWithAnEmptyHostDoesNotOfferToDrainTheService() {
+        Page page = open("overview?dialog=override&namespace=links&service=pay&host=");
+        assertThat(page.getByText("because its host is empty")).isVisible();
+        assertThat(page.locator("dialog")).isEmpty();
+    }
+
+    @Test
     void aConfirmationCoversOnlyTheOutageThatWasShown() throws Exception {
         register("racks", "first", "f1", "rack", "1");
         Page page = open("hosts?host=rack.example.com");

@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.command.catalog;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
@@ -24,8 +25,7 @@ final class DrainRunner {
     @Option(
             names = "--except",
             paramLabel = "SERVICE",
-            split = ",",
-            description = "Service to leave alone, as NAME or NAMESPACE/NAME. Repeatable.")
+            description = "Services to leave alone, as NAME or NAMESPACE/NAME, separated by commas. Repeatable.")
     private List<String> exceptions = new ArrayList<>();
 
     @Mixin
@@ -37,7 +37,7 @@ final class DrainRunner {
     void run(CliInvocationContext session, InstanceSelection selection, EffectiveStatus status) {
         Drain drain = options.applyTo(Drain.of(selection), session)
                 .withStatus(status)
-                .withExceptServices(exceptions.stream().map(String::strip).toList())
+                .withExceptServices(exceptedServices())
                 .withIfAvailable(false);
         ObjectNode json = WriteResultJson.of(selection).put("status", status.name());
         OverrideAnswer answer;
@@ -57,6 +57,18 @@ final class DrainRunner {
                 .put("expires_after_millis", lifetime.isZero() ? null : lifetime.toMillis());
         answer.registered().ifPresent(registered -> json.put("registered", registered));
         session.print(json, StatusOverrideFormatter.set(drain, lifetime, answer, guard.isDryRun()));
+    }
+
+    /** Splits the lists here, because picocli drops a trailing empty name, and the service that it stood for would be drained. */
+    private List<String> exceptedServices() {
+        List<String> names = exceptions.stream()
+                .flatMap(list -> Stream.of(list.split(",", -1)))
+                .map(String::strip)
+                .toList();
+        if (names.contains("")) {
+            throw new IllegalArgumentException("--except: an empty name (expected: NAME or NAMESPACE/NAME)");
+        }
+        return names;
     }
 
     private DrainEffect reviewAndWrite(CliInvocationContext session, Drain drain, ObjectNode json) {

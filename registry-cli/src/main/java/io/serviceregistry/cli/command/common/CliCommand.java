@@ -2,12 +2,20 @@ package io.serviceregistry.cli.command.common;
 
 import io.serviceregistry.cli.outcome.CliExitCode;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Spec;
 
 /** Base class of the commands that do work. Gives them the session, and closes the session's client when they finish. */
 public abstract class CliCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set when the command is added to the command line
     protected CliInvocationContext session;
+
+    @Spec
+    private @Nullable CommandSpec command;
 
     private int exitCode;
 
@@ -28,11 +36,23 @@ public abstract class CliCommand implements Callable<Integer> {
     public final Integer call() throws IOException, InterruptedException {
         exitCode = CliExitCode.OK.number();
         try {
+            rejectEmptyLists();
             execute();
             return exitCode;
         } finally {
             session.closeClient();
             session.terminal().flush();
+        }
+    }
+
+    /** Rejects a list such as {@code "$A,$B"} with unset variables. Picocli reads it like an absent option, which often selects everything. */
+    private void rejectEmptyLists() {
+        for (OptionSpec option : Objects.requireNonNull(command).options()) {
+            if (!option.splitRegex().isEmpty()
+                    && option.originalStringValues().stream().anyMatch(value -> value.matches("\\s*,[\\s,]*"))) {
+                throw new IllegalArgumentException(
+                        option.longestName() + " has only commas (expected: at least one value)");
+            }
         }
     }
 }

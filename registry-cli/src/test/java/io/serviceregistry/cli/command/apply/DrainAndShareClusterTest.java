@@ -49,6 +49,22 @@ class DrainAndShareClusterTest {
     }
 
     @Test
+    void anUnsetVariableDrainsNothing() throws Exception {
+        register("d6", "web", "a", "x");
+
+        node.http(400, "POST", "/v1/overrides:drain", "{'group': {'namespace': 'd6', 'service': 'web', 'host': ''}}");
+        assertThat(node.run(2, "drain -n d6 --service web --host=")).contains("--host is empty");
+        assertThat(node.run(2, "drain -n d6 --zone x --except db,")).contains("an empty name");
+
+        assertThat(serving("d6", "web")).containsExactly("a");
+    }
+
+    @Test
+    void aListOfUnsetVariablesDoesNotSelectAllServices() {
+        assertThat(node.run(2, "federation invite other -n d6 --service , --out ~/d6.invite")).contains("--service has only commas");
+    }
+
+    @Test
     void concurrentConditionalDrainsLeaveExactlyOneInstance() {
         List<String> ids = List.of("a", "b", "c", "d", "e", "f");
         ids.forEach(id -> register("d3", "web", id, ""));

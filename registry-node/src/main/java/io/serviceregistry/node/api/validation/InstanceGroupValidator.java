@@ -43,9 +43,6 @@ public final class InstanceGroupValidator {
         String zone = FieldValidator.optionalName("group.zone", draft.zone(), InstanceValidator.MAX_SHORT_NAME_BYTES);
         String host = draft.host().isEmpty() ? "" : host(draft.host());
         String selector = WeightValidator.selector("group.selector", draft.selector());
-        if (selector.isEmpty() && !draft.selector().isEmpty()) {
-            throw new FieldValidationException("group.selector", draft.selector(), "at least one term");
-        }
         if ((zone + host + selector).isEmpty()) {
             if (service.isEmpty()) {
                 throw new FieldValidationException("group", "", "a service, zone, host or selector");

@@ -31,9 +31,13 @@ public final class WeightValidator {
                 "");
     }
 
-    /** Returns the canonical text of an override's selector. */
+    /** Returns the canonical text of an override's selector. Rejects one that has only spaces, because it would select all instances. */
     static String selector(String field, String text) {
-        return FieldValidator.text(field, SelectorSyntax.format(SelectorParser.terms(field, text)), MAX_SELECTOR_BYTES);
+        String canonical = SelectorSyntax.format(SelectorParser.terms(field, text));
+        if (canonical.isEmpty() && !text.isEmpty()) {
+            throw new FieldValidationException(field, text, "at least one term");
+        }
+        return FieldValidator.text(field, canonical, MAX_SELECTOR_BYTES);
     }
 
     /** Validates the weight of an override. The schema cannot tell a missing weight from 0. */

@@ -87,6 +87,11 @@ record ConsulCatalogHandler(
         String checkId = body.text("CheckID");
         // Reject unknown fields: a misspelled ServiceID would deregister the whole node.
         body.requireAllRead("Address", "Token", "WriteRequest");
+        // Consul's Go client sends both ids as empty strings to remove a node. A single one is an unset variable.
+        if ((serviceId + checkId).isEmpty() && body.isPresent("ServiceID") != body.isPresent("CheckID")) {
+            throw ConsulApiException.invalid((body.isPresent("ServiceID") ? "ServiceID" : "CheckID")
+                    + " is empty: to deregister the node with all its services, omit the field");
+        }
         return retrier.write(call, authorized -> {
             if (!serviceId.isEmpty()) {
                 return remove(call, authorized.find(node, serviceId).stream());

@@ -116,6 +116,7 @@ final class RestRequestReader {
             ProtoJsonReader.read(body, request);
         }
         path.forEach((name, value) -> parameters.setFromPath(request, name, value));
+        EmptyScopeGuard.check(request, query, body);
     }
 
     private String expected() {

@@ -317,7 +317,7 @@ class ConsulWritesTest {
         agent.put("catalog/deregister {'Node':'ext','CheckID':'c'}");
         agent.put("catalog/deregister {'Node':'ext','ServiceID':'b'}");
         assertThat(agent.serviceIds("health/service/db?passing")).containsExactly("a");
-        agent.put("catalog/deregister {'Node':'ext'}");
+        agent.put("catalog/deregister {'Node':'ext','Datacenter':'','ServiceID':'','CheckID':''}");
         assertThat(agent.send("GET catalog/node/ext")).isEqualTo("200 null");
     }
 
@@ -471,6 +471,8 @@ class ConsulWritesTest {
         PUT catalog/register {'Node':'n','Address':'h','Service':{'Service':'a','Meta':{'a b':'c'}}} | 400 Invalid Meta
         PUT catalog/register {'Node':'n','Address':'h','Check':{'Name':'c','ServiceID':'x'}} | 404 Unknown service ID
         PUT catalog/deregister {'Node':'n','Service':'x'}     | 400 The field 'Service'
+        PUT catalog/deregister {'Node':'n','ServiceID':''}    | 400 ServiceID is empty
+        PUT catalog/deregister {'Node':'n','checkid':''}      | 400 CheckID is empty
         GET agent/service/x                                   | 404 Unknown service ID
         GET agent/health/service/name/x                       | 404 ServiceName
         GET health/service/a?wait=soon                        | 400 Invalid wait time
