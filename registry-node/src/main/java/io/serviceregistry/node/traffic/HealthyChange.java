@@ -4,15 +4,24 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.List;
+import java.util.function.Predicate;
 
-/** The number of healthy instances of a service before and after an override. */
+/**
+ * The number of healthy instances of a service before and after an override. As in {@link ServiceWeights#wouldEmpty}, instances in
+ * self-preservation count only if the service has no live one, so that {@link #empties} predicts the result of a conditional write.
+ */
 public record HealthyChange(ServiceKey service, int before, int after) {
     /** Compares the current instances with those under other weights and status overrides. */
     static HealthyChange of(
             ServiceKey service, List<InstanceView> current, ServiceWeights weights, List<InstanceView> overridden) {
-        return new HealthyChange(
-                service, (int) current.stream().filter(InstanceView::isOffered).count(), (int)
-                        weights.healthy(overridden::stream).count());
+        Predicate<InstanceView> counted =
+                current.stream().anyMatch(weights::justifiesDrain) ? weights::justifiesDrain : InstanceView::isOffered;
+        long before = current.stream().filter(counted).count();
+        long after = weights.healthy(overridden::stream)
+                .map(InstanceView::ignoringShares)
+                .filter(counted)
+                .count();
+        return new HealthyChange(service, (int) before, (int) after);
     }
 
     public boolean empties() {
