@@ -1173,6 +1173,47 @@ tests:
         eval_time: 6m
         exp_samples: []
 
+  - name: a canary exceeds its share and a hidden one follows, while a short excess and a stale node raise no alert
+    interval: 15s
+    input_series:
+      - series: 'registry_node_ready{job="registry", instance="n1"}'
+        values: '1+0x40'
+      - series: 'registry_node_ready{job="registry", instance="n2"}'
+        values: '0+0x40'
+      - series: 'registry_services_share_exceeded{job="registry", instance="n1"}'
+        values: '2+0x3 1+0x36'
+      - series: 'registry_service_share_exceeded{job="registry", instance="n1", service_namespace="shop", service_name="cart"}'
+        values: '1+0x15 stale'
+      - series: 'registry_service_share_exceeded{job="registry", instance="n1", service_namespace="shop", service_name="mail"}'
+        values: '1+0x3 stale'
+      - series: 'registry_services_share_exceeded{job="registry", instance="n2"}'
+        values: '2+0x40'
+      - series: 'registry_service_share_exceeded{job="registry", instance="n2", service_namespace="shop", service_name="orders"}'
+        values: '1+0x40'
+    promql_expr_test:
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryShareExceeded"})
+        eval_time: 30s
+        exp_samples:
+          - { labels: '{alertstate="pending"}', value: 2 }
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryShareExceeded"})
+        eval_time: 5m
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryUnnamedSharesExceeded"})
+        eval_time: 3m
+        exp_samples: []
+      - expr: count by (alertstate) (ALERTS{alertname="RegistryUnnamedSharesExceeded"})
+        eval_time: 7m
+        exp_samples:
+          - { labels: '{alertstate="firing"}', value: 1 }
+    alert_rule_test:
+      - alertname: RegistryShareExceeded
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: registry, service_namespace: shop, service_name: cart }
+            exp_annotations:
+              summary: A canary of shop/cart gets far more calls than its share
+              description: See "A canary gets too many calls" in docs/operations/runbooks.md.
+
   - name: health checks run late for ten minutes on one node, and during one pause on another
     interval: 15s
     input_series:

@@ -222,6 +222,28 @@ groups:
           summary: "{{ $value }} services that the metrics do not name have no healthy instance"
           description: Prometheus lacks the discover permission on them, or more than 100 services are unavailable.
 
+      - alert: RegistryShareExceeded
+        expr: >-
+          max by (job, service_namespace, service_name) (
+            registry_service_share_exceeded and on (job, instance) registry_node_ready == 1)
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: A canary of {{ $labels.service_namespace }}/{{ $labels.service_name }} gets far more calls than its share
+          description: See "A canary gets too many calls" in docs/operations/runbooks.md.
+
+      - alert: RegistryUnnamedSharesExceeded
+        expr: >-
+          max by (job) (
+            (sum by (job, instance) (registry_services_share_exceeded)
+              - sum by (job, instance) (registry_service_share_exceeded or 0 * registry_node_ready))
+            and on (job, instance) registry_node_ready == 1) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: In {{ $value }} services that the metrics do not name, a canary gets far more calls than its share
+          description: The Overview of the web UI names them. See "A canary gets too many calls" in docs/operations/runbooks.md.
+
       - alert: RegistryStormHold
         expr: max by (job) (registry_services_held) > 0
         labels: { severity: warning }

@@ -18,6 +18,7 @@ import io.serviceregistry.client.internal.model.ClientTrafficMapper;
 import io.serviceregistry.client.internal.model.ClientWeightMapper;
 import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.proto.v1.AddMemberRequest;
+import io.serviceregistry.proto.v1.DrainResponse;
 import io.serviceregistry.proto.v1.ExtendHoldRequest;
 import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
 import io.serviceregistry.proto.v1.FinalizeUpgradeResponse;
@@ -27,6 +28,7 @@ import io.serviceregistry.proto.v1.RemoveRemoteRequest;
 import io.serviceregistry.proto.v1.ReplaceMemberRequest;
 import io.serviceregistry.proto.v1.ResumeLocksRequest;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
+import io.serviceregistry.proto.v1.ShiftTrafficResponse;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
 import java.time.Duration;
 import java.util.Collection;
@@ -227,12 +229,17 @@ public final class AsyncRegistryClient {
 
     /** Sets or replaces the status override of a selection of instances, and returns its effect. */
     public CompletableFuture<DrainEffect> drain(Drain drain) {
-        return drain(drain, false);
+        return drain(drain, false).thenApply(ClientTrafficMapper::drainEffect);
     }
 
     /** Returns the effect that {@link #drain(Drain)} would have, and changes nothing. */
     public CompletableFuture<DrainEffect> previewDrain(Drain drain) {
-        return drain(drain, true);
+        return drain(drain, true).thenApply(ClientTrafficMapper::drainEffect);
+    }
+
+    /** Like {@link #previewDrain}, and also returns the share of the calls of each group before and after. */
+    public CompletableFuture<TrafficPreview<DrainEffect>> previewTraffic(Drain drain) {
+        return drain(drain, true).thenApply(ClientTrafficMapper::drainPreview);
     }
 
     /** Removes the status override of exactly this selection. */
@@ -254,12 +261,17 @@ public final class AsyncRegistryClient {
 
     /** Sets or edits a weight override, and returns its effect. {@link #clearWeightOverride} removes it. Needs feature level 12. */
     public CompletableFuture<ShiftEffect> shiftTraffic(TrafficShift shift) {
-        return shiftTraffic(shift, false);
+        return shiftTraffic(shift, false).thenApply(ClientTrafficMapper::shiftEffect);
     }
 
     /** Returns the effect that {@link #shiftTraffic(TrafficShift)} would have, and changes nothing. */
     public CompletableFuture<ShiftEffect> previewTrafficShift(TrafficShift shift) {
-        return shiftTraffic(shift, true);
+        return shiftTraffic(shift, true).thenApply(ClientTrafficMapper::shiftEffect);
+    }
+
+    /** Like {@link #previewTrafficShift}, and also returns the share of the calls of each group before and after. */
+    public CompletableFuture<TrafficPreview<ShiftEffect>> previewTraffic(TrafficShift shift) {
+        return shiftTraffic(shift, true).thenApply(ClientTrafficMapper::shiftPreview);
     }
 
     /** Returns one page of the weight overrides, with their shares. */
@@ -467,18 +479,16 @@ public final class AsyncRegistryClient {
         return namespace.isEmpty() ? call.apply(calls()) : router().call(namespace, call);
     }
 
-    private CompletableFuture<DrainEffect> drain(Drain drain, boolean dryRun) {
+    private CompletableFuture<DrainResponse> drain(Drain drain, boolean dryRun) {
         return callIn(
-                        ClientTrafficMapper.namespace(drain.selection()),
-                        calls -> calls.drain(ClientTrafficMapper.drain(drain).setDryRun(dryRun)))
-                .thenApply(ClientTrafficMapper::drainEffect);
+                ClientTrafficMapper.namespace(drain.selection()),
+                calls -> calls.drain(ClientTrafficMapper.drain(drain).setDryRun(dryRun)));
     }
 
-    private CompletableFuture<ShiftEffect> shiftTraffic(TrafficShift shift, boolean dryRun) {
+    private CompletableFuture<ShiftTrafficResponse> shiftTraffic(TrafficShift shift, boolean dryRun) {
         return router().call(
                         shift.scope().namespace(),
                         calls -> calls.shiftTraffic(
-                                ClientTrafficMapper.shift(shift).setDryRun(dryRun)))
-                .thenApply(ClientTrafficMapper::shiftEffect);
+                                ClientTrafficMapper.shift(shift).setDryRun(dryRun)));
     }
 }

@@ -392,6 +392,11 @@ public final class RegistryClient implements AutoCloseable {
         return join(async.previewDrain(drain), false);
     }
 
+    /** Like {@link #previewDrain}, and also returns the share of the calls of each group before and after. */
+    public TrafficPreview<DrainEffect> previewTraffic(Drain drain) {
+        return join(async.previewTraffic(drain), false);
+    }
+
     /** Removes the status override of exactly this selection. */
     public AnswerHeader undrain(InstanceSelection selection) {
         return join(async.undrain(selection), true);
@@ -410,6 +415,11 @@ public final class RegistryClient implements AutoCloseable {
     /** Returns the effect that {@link #shiftTraffic(TrafficShift)} would have, and changes nothing. */
     public ShiftEffect previewTrafficShift(TrafficShift shift) {
         return join(async.previewTrafficShift(shift), false);
+    }
+
+    /** Like {@link #previewTrafficShift}, and also returns the share of the calls of each group before and after. */
+    public TrafficPreview<ShiftEffect> previewTraffic(TrafficShift shift) {
+        return join(async.previewTraffic(shift), false);
     }
 
     /** Returns one page of the weight overrides, with their shares. */

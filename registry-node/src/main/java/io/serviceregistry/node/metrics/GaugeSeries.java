@@ -13,7 +13,7 @@ public final class GaugeSeries {
 
     /** Adds a series. {@code tags} are alternating names and values. */
     public void add(long value, String... tags) {
-        StringJoiner labels = new StringJoiner(",", "{", "} ");
+        StringJoiner labels = new StringJoiner(",", "{", "} ").setEmptyValue(" ");
         for (int i = 0; i < tags.length; i += 2) {
             String escaped =
                     tags[i + 1].replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");

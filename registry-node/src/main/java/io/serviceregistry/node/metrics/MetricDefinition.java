@@ -69,6 +69,12 @@ public enum MetricDefinition {
     SERVICES_UNAVAILABLE("registry_services_unavailable", "Services without a healthy instance"),
     /** Covers up to 100 services that the scraper may discover. Labels: {@code cause}, {@code service_namespace}, {@code service_name}. */
     SERVICE_UNAVAILABLE("registry_service_unavailable", "1 for a service without a healthy instance"),
+    /** See docs/operations/runbooks.md#a-canary-gets-too-many-calls. */
+    SERVICES_SHARE_EXCEEDED(
+            "registry_services_share_exceeded", "Services in which a group gets far more calls than its share"),
+    /** Covers up to 100 services that the scraper may discover. Labels: {@code service_namespace}, {@code service_name}. */
+    SERVICE_SHARE_EXCEEDED(
+            "registry_service_share_exceeded", "1 for a service in which a group gets far more calls than its share"),
 
     AGREED_INDEX("registry_agreement_agreed_index", "Last log index at which the state passed the consistency check"),
     COMPARED_INDEX("registry_agreement_compared_index", "Last log index at which state digests were compared"),

@@ -1,9 +1,11 @@
 package io.serviceregistry.node.traffic;
 
+import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightOverride;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +29,15 @@ import org.jspecify.annotations.Nullable;
  * @param registered the number of instances that it selects
  * @param percent their share of the calls
  * @param warnings why they do not get the requested share or weight
+ * @param split where the calls go, or null if the service has no groups
  */
 public record ShiftPreview(
-        WeightOverride override, int registered, double percent, HealthyChange healthy, List<String> warnings) {
+        WeightOverride override,
+        int registered,
+        double percent,
+        HealthyChange healthy,
+        List<String> warnings,
+        @Nullable SplitChange split) {
     /** The error above which a share counts as missed, relative to the smaller of the share and the rest. */
     private static final double MAX_ERROR = 0.1;
 
@@ -43,11 +52,20 @@ public record ShiftPreview(
      */
     private record Row(InstanceView view, @Nullable WeightOverride applied, int calls) {}
 
-    /** Reads the whole service, so it must not run on an event loop. */
+    /** Returns the preview for a caller that may see everything. */
     public static ShiftPreview of(CatalogView view, WeightOverride requested) {
+        return of(view, requested, new Permissions(true, List.of()));
+    }
+
+    /** Reads the whole service, so it must not run on an event loop. */
+    public static ShiftPreview of(CatalogView view, WeightOverride requested, Permissions permissions) {
         ServiceKey service = requested.scope().service();
         List<InstanceView> instances = view.instancesOf(service);
-        ServiceWeights weights = ShareSolver.solve(view.weightsOf(service).with(requested), instances);
+        ServiceWeights stored = view.weightsOf(service);
+        WeightOverride written = Objects.requireNonNull(
+                ShareSolver.solve(stored.with(requested), instances).all().get(requested.scope()));
+        // The command writes only its own override. The leader then corrects the others, unless they are close enough.
+        ServiceWeights weights = ShareSolver.solve(stored.with(written), instances);
         WeightOverride override = Objects.requireNonNull(weights.all().get(requested.scope()));
         ServiceWeights.Rule rule = new ServiceWeights.Rule(override);
         List<Row> selected = new ArrayList<>();
@@ -64,19 +82,31 @@ public record ShiftPreview(
                     .add(new Row(instance.ignoringShares(), weights.appliedTo(spec), calls));
         }
         double percent = 100.0 * calls(selected) / Math.max(1, calls(selected) + calls(others));
+        boolean discoverable = permissions.canDiscover(service);
+        Predicate<OverrideScope> visible = scope -> discoverable || permissions.allows(scope.requiredPermission());
+        List<PreviewGroup> groups = PreviewGroup.namedBy(weights, PreviewGroup.of(rule));
         return new ShiftPreview(
-                override,
+                written,
                 selected.size(),
                 percent,
                 HealthyChange.of(service, instances, weights, instances),
-                warnings(weights, override, percent, selected, others)
+                warnings(weights, override, percent, selected, others, visible)
                         .distinct()
                         .limit(MAX_WARNINGS)
-                        .toList());
+                        .toList(),
+                groups.isEmpty()
+                        ? null
+                        : SplitChange.of(
+                                service, groups, instances, CallDistribution.under(weights, instances), discoverable));
     }
 
     private static Stream<String> warnings(
-            ServiceWeights weights, WeightOverride override, double percent, List<Row> selected, List<Row> others) {
+            ServiceWeights weights,
+            WeightOverride override,
+            double percent,
+            List<Row> selected,
+            List<Row> others,
+            Predicate<OverrideScope> visible) {
         Stream<String> preceding = applied(selected, override).map(other -> describe(other) + " takes precedence.");
         WeightOverride.Share share = override.share();
         if (share == null) {
@@ -92,10 +122,10 @@ public record ShiftPreview(
         }
         List<String> causes = Stream.of(
                         override.hasPartialShare() || calls(selected) == 0 ? preceding : Stream.<String>of(),
-                        withoutCalls(selected, "No selected instance is healthy."),
+                        withoutCalls(selected, "No selected instance is healthy.", visible),
                         calls(selected) == 0
                                 ? Stream.<String>of()
-                                : withoutCalls(others, "No other instance is healthy."),
+                                : withoutCalls(others, "No other instance is healthy.", visible),
                         calls(selected) == 0 ? Stream.<String>of() : competing(weights, others))
                 .flatMap(Function.identity())
                 .toList();
@@ -117,7 +147,7 @@ public record ShiftPreview(
                 .map(rule -> describe(rule.override()) + " applies to other instances.");
     }
 
-    private static Stream<String> withoutCalls(List<Row> rows, String summary) {
+    private static Stream<String> withoutCalls(List<Row> rows, String summary, Predicate<OverrideScope> visible) {
         if (calls(rows) > 0) {
             return Stream.of();
         }
@@ -125,7 +155,9 @@ public record ShiftPreview(
                 Stream.of(summary),
                 rows.stream()
                         .flatMap(row -> Stream.ofNullable(row.view().override()))
-                        .map(drain -> "The override of " + drain.scope() + " sets the status " + drain.status() + '.'));
+                        .map(drain -> visible.test(drain.scope())
+                                ? "The override of " + drain.scope() + " sets the status " + drain.status() + '.'
+                                : "A status override that you may not see applies."));
     }
 
     private static Stream<WeightOverride> applied(List<Row> rows, WeightOverride except) {

@@ -47,6 +47,13 @@ public final class TrafficSamples {
 
     private TrafficSamples() {}
 
+    /** Returns the command that gives one instance 5 % of the calls, beside one other instance with the weight 100. */
+    public static ShiftTraffic canary(String path) {
+        InstanceKey key = Fixtures.key(path);
+        return new ShiftTraffic(
+                new WeightScope(key.service(), key.instanceId(), ""), 53, FIVE_PERCENT, null, "", null, false);
+    }
+
     /** Returns a command for the instances of {@link RandomLog}. Overrides are short, so that they do not drain everything. */
     static Command randomCommand(SplittableRandom random, long term, InstanceKey key, StateImage image) {
         String selector = oneOf(random, "", "blue", "version=1", "version!=2");

@@ -1,6 +1,5 @@
 package io.serviceregistry.cli.command.catalog;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
@@ -13,10 +12,12 @@ import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.OverrideAnswer;
+import io.serviceregistry.client.TrafficPreview;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -72,7 +73,8 @@ final class DrainRunner {
     }
 
     private DrainEffect reviewAndWrite(CliInvocationContext session, Drain drain, ObjectNode json) {
-        DrainEffect preview = session.client().previewDrain(drain);
+        TrafficPreview<DrainEffect> traffic = session.client().previewTraffic(drain);
+        DrainEffect preview = traffic.effect();
         List<String> uncovered = new ArrayList<>();
         ArrayNode list = json.putArray("uncovered_namespaces");
         preview.uncoveredNamespaces().forEach((namespace, instances) -> {
@@ -81,9 +83,8 @@ final class DrainRunner {
         });
         String warning = "Matching instances keep serving in other namespaces: " + ImpactReport.abbreviate(uncovered)
                 + ". --all-namespaces covers them.";
-        json.set(
-                "affected_services",
-                guard.review(session, preview.services(), uncovered.isEmpty() ? List.of() : List.of(warning)));
+        json.setAll(
+                guard.review(session, traffic, preview.services(), uncovered.isEmpty() ? List.of() : List.of(warning)));
         return guard.isDryRun()
                 ? preview
                 : session.client().drain(drain.withIfAvailable(guard.isConditional(session, preview.services())));

@@ -1,14 +1,18 @@
 package io.serviceregistry.cli.command.catalog;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;
+import io.serviceregistry.cli.output.json.TrafficSplitJson;
+import io.serviceregistry.cli.output.text.TrafficSplitFormatter;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.ServiceImpact;
+import io.serviceregistry.client.TrafficPreview;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The options and the confirmation of a command that may leave a service without a healthy instance. */
@@ -36,8 +40,12 @@ final class OutageGuard {
         return dryRun || ifAvailable;
     }
 
-    /** Reports the affected services, and returns them as JSON. Throws if the write must not take place. */
-    ArrayNode review(CliInvocationContext session, List<ServiceImpact> services, List<String> warnings) {
+    /** Reports the affected services and where their calls go, and returns both as JSON fields. Throws if the write must not take place. */
+    ObjectNode review(
+            CliInvocationContext session,
+            TrafficPreview<?> traffic,
+            List<ServiceImpact> services,
+            List<String> warnings) {
         ImpactReport report = new ImpactReport(session.client(), services);
         List<String> emptied = services.stream()
                 .filter(ServiceImpact::empties)
@@ -49,7 +57,12 @@ final class OutageGuard {
                 ? session.terminal()::print
                 : asks ? session.terminal()::notice : session::noticeUnlessJson;
         report.lines().forEach(out);
-        warnings.forEach(warning -> out.accept(TerminalEscaper.escape("Warning: " + warning)));
+        if (!services.isEmpty() && !traffic.splits().isEmpty()) {
+            out.accept("");
+        }
+        TrafficSplitFormatter.lines(traffic).forEach(out);
+        Stream.concat(TrafficSplitFormatter.warnings(traffic).stream(), warnings.stream())
+                .forEach(warning -> out.accept(TerminalEscaper.escape("Warning: " + warning)));
         if (!emptied.isEmpty()) {
             String names = ImpactReport.abbreviate(emptied);
             if (!ifAvailable) {
@@ -62,7 +75,7 @@ final class OutageGuard {
                         "nothing was changed: no healthy instance would be left in " + names);
             }
         }
-        return report.json();
+        return TrafficSplitJson.of(traffic).set("affected_services", report.json());
     }
 
     /** Returns true if the write must be conditional. It is also conditional if a person was not asked only because the preview was harmless. */

@@ -23,6 +23,7 @@ import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceImpact;
 import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ShiftEffect;
+import io.serviceregistry.client.TrafficPreview;
 import io.serviceregistry.client.TrafficShift;
 import io.serviceregistry.client.TrafficShiftPage;
 import io.serviceregistry.client.WeightOverride;
@@ -100,12 +101,12 @@ public final class WeightCliCommand extends CommandGroup {
         }
 
         private void reviewAndWrite(TrafficShift shift) {
-            ShiftEffect preview = session.client().previewTrafficShift(shift);
+            TrafficPreview<ShiftEffect> traffic = session.client().previewTraffic(shift);
+            ShiftEffect preview = traffic.effect();
             List<ServiceImpact> affected = Stream.of(preview.service())
                     .filter(each -> each.healthyAfter() * 2 < each.healthyBefore())
                     .toList();
-            ObjectNode json =
-                    json(shift.scope()).set("affected_services", guard.review(session, affected, preview.warnings()));
+            ObjectNode json = json(shift.scope()).setAll(guard.review(session, traffic, affected, preview.warnings()));
             ShiftEffect effect = guard.isDryRun()
                     ? preview
                     : session.client().shiftTraffic(shift.withIfAvailable(guard.isConditional(session, affected)));

@@ -49,6 +49,36 @@ class DrainAndShareClusterTest {
     }
 
     @Test
+    void aDrainThatPromotesACanaryWarnsAndIsReportedUntilItEnds() throws Exception {
+        node.run(0, "register pay -n d7 --id old --ttl 1h --zone x --meta version=1");
+        node.run(0, "register pay -n d7 --id new --ttl 1h --zone y --meta version=2");
+        assertThat(node.execute(0, "weight set pay -n d7 -l version=2 --share 20")
+                        .err())
+                .containsPattern("version=1 +50% +80% +-")
+                .doesNotContain("Warning");
+        String drain = "drain -n d7 --zone x";
+        String series = "registry_service_share_exceeded{service_name=\"pay\",service_namespace=\"d7\"} 1";
+
+        assertThat(node.run(0, drain + " --dry-run")).containsPattern("d7/pay +version=2 +20% +100% +20%");
+        assertThat(node.run(0, drain + " --dry-run --output json"))
+                .containsIgnoringWhitespaces(
+                        "\"before_percent\":20.0,\"after_percent\":100.0,\"target_percent\":20.0,\"exceeds_target\":true");
+        node.run(0, "token create d7 --allow operate:d7/* --out ~/d7.token");
+        for (String command : List.of(drain, "weight set pay -n d7 -l version=2 --share 0")) {
+            assertThat(node.run(0, command + " --dry-run --token-file ~/d7.token"))
+                    .contains("other instances")
+                    .doesNotContain("version=1");
+        }
+
+        assertThat(node.execute(0, drain + " --if-available").err())
+                .contains("version=2 of d7/pay with 100% of the calls");
+        assertThat(serving("d7", "pay")).containsExactly("new");
+        assertThat(node.http(200, "GET", "/metrics", "")).contains(series);
+        node.run(0, "un" + drain);
+        assertThat(node.http(200, "GET", "/metrics", "")).doesNotContain(series);
+    }
+
+    @Test
     void anUnsetVariableDrainsNothing() throws Exception {
         register("d6", "web", "a", "x");
 
@@ -61,7 +91,8 @@ class DrainAndShareClusterTest {
 
     @Test
     void aListOfUnsetVariablesDoesNotSelectAllServices() {
-        assertThat(node.run(2, "federation invite other -n d6 --service , --out ~/d6.invite")).contains("--service has only commas");
+        assertThat(node.run(2, "federation invite other -n d6 --service , --out ~/d6.invite"))
+                .contains("--service has only commas");
     }
 
     @Test

@@ -6,8 +6,10 @@ import io.serviceregistry.client.DrainPage;
 import io.serviceregistry.client.InstanceSelection;
 import io.serviceregistry.client.ServiceImpact;
 import io.serviceregistry.client.ShiftEffect;
+import io.serviceregistry.client.TrafficPreview;
 import io.serviceregistry.client.TrafficShift;
 import io.serviceregistry.client.TrafficShiftPage;
+import io.serviceregistry.client.TrafficSplit;
 import io.serviceregistry.client.WeightScope;
 import io.serviceregistry.proto.v1.AffectedService;
 import io.serviceregistry.proto.v1.DrainRequest;
@@ -91,6 +93,22 @@ public final class ClientTrafficMapper {
                 response.getWarningsList());
     }
 
+    public static TrafficPreview<DrainEffect> drainPreview(DrainResponse response) {
+        return new TrafficPreview<>(
+                drainEffect(response),
+                response.getTrafficSplitsList().stream()
+                        .map(ClientTrafficMapper::split)
+                        .toList(),
+                response.getOmittedTrafficSplits());
+    }
+
+    public static TrafficPreview<ShiftEffect> shiftPreview(ShiftTrafficResponse response) {
+        return new TrafficPreview<>(
+                shiftEffect(response),
+                response.hasTrafficSplit() ? List.of(split(response.getTrafficSplit())) : List.of(),
+                0);
+    }
+
     /** Omits the overrides with a scope that this library does not recognize. */
     public static DrainPage drains(ListOverridesResponse response) {
         List<DrainPage.Entry> entries = response.getOverridesList().stream()
@@ -155,5 +173,18 @@ public final class ClientTrafficMapper {
     private static ServiceImpact impact(AffectedService wire) {
         return new ServiceImpact(
                 wire.getNamespace(), wire.getService(), wire.getHealthyBefore(), wire.getHealthyAfter());
+    }
+
+    private static TrafficSplit split(io.serviceregistry.proto.v1.TrafficSplit wire) {
+        List<TrafficSplit.Group> groups = wire.getGroupsList().stream()
+                .map(group -> new TrafficSplit.Group(
+                        group.getInstanceId(),
+                        group.getSelector(),
+                        group.getBeforePercent(),
+                        group.getAfterPercent(),
+                        group.hasTargetPercent() ? OptionalDouble.of(group.getTargetPercent()) : OptionalDouble.empty(),
+                        group.getExceedsTarget()))
+                .toList();
+        return new TrafficSplit(wire.getNamespace(), wire.getService(), groups);
     }
 }

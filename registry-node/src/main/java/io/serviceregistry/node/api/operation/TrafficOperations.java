@@ -72,7 +72,8 @@ public final class TrafficOperations {
                             DrainPreview preview = DrainPreview.of(
                                     from.view(),
                                     command.toOverride(from.view().image().timeMillis()),
-                                    from.permissions()::canSeeIncidents);
+                                    from.permissions()::canSeeIncidents,
+                                    from.permissions()::canDiscover);
                             return write(caller, request, dryRun ? null : command, from, preview);
                         },
                         scans);
@@ -92,7 +93,8 @@ public final class TrafficOperations {
                             var image = from.view().image();
                             ShiftPreview preview = ShiftPreview.of(
                                     from.view(),
-                                    command.appliedTo(image.weightOverrides().get(scope), image.timeMillis()));
+                                    command.appliedTo(image.weightOverrides().get(scope), image.timeMillis()),
+                                    from.permissions());
                             return write(
                                     caller,
                                     request,

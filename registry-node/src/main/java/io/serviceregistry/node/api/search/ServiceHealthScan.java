@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.traffic.ExceededShare;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -54,6 +55,13 @@ public final class ServiceHealthScan {
     public record ZoneHealth(String zone, HealthCounts counts, LossCounts losses) {}
 
     /**
+     * A service in which a group gets far more calls than its share.
+     *
+     * @param shares those groups, or an empty list if the caller may not read the service's overrides
+     */
+    public record ShareAlert(ServiceKey service, List<ExceededShare> shares) {}
+
+    /**
      * The health of the whole catalog.
      *
      * @param unavailable the services for which the metrics raise an alert
@@ -65,6 +73,7 @@ public final class ServiceHealthScan {
             LossCounts losses,
             Result<ServiceHealth> unavailable,
             Result<ServiceHealth> withLosses,
+            Result<ShareAlert> exceededShares,
             Result<ZoneHealth> zones,
             List<MassExpiry> massExpiries,
             List<Minute> minutes,
@@ -100,6 +109,7 @@ public final class ServiceHealthScan {
                 allLosses,
                 first(found.stream().filter(ServiceHealth::raisesAlert).toList()),
                 first(found.stream().filter(each -> each.losses().lost() > 0).toList()),
+                first(exceededShares()),
                 first(zones.values().stream().sorted(WORST_ZONE_FIRST).toList()),
                 MassExpiry.listIn(from.view(), this::isVisible).stream()
                         .filter(each -> each.lastMillis() > sinceWallMillis)
@@ -187,6 +197,20 @@ public final class ServiceHealthScan {
                 removal != null && (lastChanged == null || removal.revision() >= lastChanged.modifiedRevision());
         return new ServiceHealth(
                 key, counts, losses, outages.causes().get(key), lastChanged, isLatest ? removal : null);
+    }
+
+    private List<ShareAlert> exceededShares() {
+        SortedMap<ServiceKey, List<ExceededShare>> byService = new TreeMap<>();
+        for (ExceededShare share : ExceededShare.listIn(from.view(), from.permissions()::canDiscover)) {
+            List<ExceededShare> shown =
+                    byService.computeIfAbsent(share.scope().service(), service -> new ArrayList<>());
+            if (from.permissions().allows(share.scope().enclosing().requiredPermission())) {
+                shown.add(share);
+            }
+        }
+        return byService.entrySet().stream()
+                .map(each -> new ShareAlert(each.getKey(), each.getValue()))
+                .toList();
     }
 
     private List<Minute> minutes() {

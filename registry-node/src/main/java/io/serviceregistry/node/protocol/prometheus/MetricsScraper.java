@@ -14,12 +14,13 @@ import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.metrics.ScrapeResponse;
 import io.serviceregistry.node.protocol.common.ReportedOutages;
 import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.traffic.ExceededShare;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Renders a node's metrics for one caller, with the names of the unavailable services and quotas that it may see. Thread-safe. */
+/** Renders a node's metrics for one caller, with the names of the services and quotas that it may see. Thread-safe. */
 public record MetricsScraper(NodeMetrics metrics, Supplier<CatalogView> views, Clock clock) {
     /** Limits the series that an outage of many services creates in Prometheus. The totals count all services. */
     static final int MAX_NAMED_SERVICES = 100;
@@ -49,7 +50,25 @@ public record MetricsScraper(NodeMetrics metrics, Supplier<CatalogView> views, C
         GaugeSeries used = new GaugeSeries(MetricDefinition.NAMESPACE_QUOTA_USED);
         GaugeSeries limits = new GaugeSeries(MetricDefinition.NAMESPACE_QUOTA_LIMIT);
         addQuotas(view.quotas(), visible, used, limits);
-        return metrics.scrape(accept, totals, named, used, limits, instancesByHealth(HealthCounts.of(view)));
+        GaugeSeries exceededTotal = new GaugeSeries(MetricDefinition.SERVICES_SHARE_EXCEEDED);
+        GaugeSeries exceeded = new GaugeSeries(MetricDefinition.SERVICE_SHARE_EXCEEDED);
+        addExceededShares(view, visible, exceededTotal, exceeded);
+        return metrics.scrape(
+                accept, totals, named, used, limits, exceededTotal, exceeded, instancesByHealth(HealthCounts.of(view)));
+    }
+
+    /** Omits selectors and targets, because reading them needs the operate permission. */
+    private static void addExceededShares(
+            CatalogView view, Predicate<ServiceKey> visible, GaugeSeries total, GaugeSeries named) {
+        List<ServiceKey> services = ExceededShare.listIn(view, service -> true).stream()
+                .map(share -> share.scope().service())
+                .distinct()
+                .toList();
+        total.add(services.size());
+        services.stream()
+                .filter(visible)
+                .limit(MAX_NAMED_SERVICES)
+                .forEach(each -> named.add(1, "service_name", each.service(), "service_namespace", each.namespace()));
     }
 
     /** Only namespaces with a quota get series, because any caller can create namespaces. */

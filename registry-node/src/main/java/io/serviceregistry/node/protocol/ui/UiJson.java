@@ -11,12 +11,14 @@ import io.serviceregistry.node.api.search.LossCounts;
 import io.serviceregistry.node.api.search.ServiceHealth;
 import io.serviceregistry.node.api.search.ServiceHealthScan.Minute;
 import io.serviceregistry.node.api.search.ServiceHealthScan.Overview;
+import io.serviceregistry.node.api.search.ServiceHealthScan.ShareAlert;
 import io.serviceregistry.node.api.search.ServiceHealthScan.ZoneHealth;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.protocol.http.ResponseBody;
+import io.serviceregistry.node.traffic.ExceededShare;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -85,6 +87,7 @@ final class UiJson {
     static Body overview(Overview found, long nowWallMillis) {
         int rows = found.unavailable().rows().size()
                 + found.withLosses().rows().size()
+                + found.exceededShares().rows().size()
                 + found.zones().rows().size()
                 + found.minutes().size();
         return body(rows, found, (json, overview) -> {
@@ -96,10 +99,28 @@ final class UiJson {
             losses(json, overview.losses());
             object(json, "unavailable", overview.unavailable(), UiJson::serviceList);
             object(json, "with_losses", overview.withLosses(), UiJson::serviceList);
+            object(json, "exceeded_shares", overview.exceededShares(), UiJson::shareAlertList);
             object(json, "zones", overview.zones(), UiJson::zoneList);
             objects(json, "mass_expiries", overview.massExpiries(), UiJson::massExpiry);
             objects(json, "minutes", overview.minutes(), UiJson::minute);
         });
+    }
+
+    private static void shareAlertList(JsonGenerator json, Result<ShareAlert> result) throws IOException {
+        json.writeNumberField("total", result.total());
+        objects(json, "services", result.rows(), UiJson::shareAlert);
+    }
+
+    private static void shareAlert(JsonGenerator json, ShareAlert alert) throws IOException {
+        serviceKey(json, alert.service());
+        objects(json, "groups", alert.shares(), UiJson::exceededShare);
+    }
+
+    private static void exceededShare(JsonGenerator json, ExceededShare share) throws IOException {
+        json.writeStringField("instance_id", share.scope().instanceId());
+        json.writeStringField("selector", share.scope().selector());
+        json.writeNumberField("percent", share.percent());
+        json.writeNumberField("target_percent", share.targetPercent());
     }
 
     private static void zoneList(JsonGenerator json, Result<ZoneHealth> result) throws IOException {

@@ -10,6 +10,7 @@ import io.serviceregistry.node.api.incident.MassExpiry;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Result;
 import io.serviceregistry.node.api.search.ServiceHealthScan.Minute;
 import io.serviceregistry.node.api.search.ServiceHealthScan.Overview;
+import io.serviceregistry.node.api.search.ServiceHealthScan.ShareAlert;
 import io.serviceregistry.node.api.search.ServiceHealthScan.ZoneHealth;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.StatusCountCache;
@@ -30,6 +31,8 @@ import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.StateMachineDriver;
+import io.serviceregistry.node.testkit.TrafficSamples;
+import io.serviceregistry.node.traffic.ExceededShare;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -48,6 +51,31 @@ class ServiceHealthScanTest {
         clock.advance(Duration.ofDays(1));
         registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.WEIGHTS));
         Stream.of("cart/a1", "cart/a2", "mail/a1").forEach(path -> register(path, "a"));
+    }
+
+    @Test
+    void anExceededShareIsNamedToReadersAndExplainedToOperators() {
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
+        for (String path : List.of("hidden/new", "own/new", "read/new")) {
+            register(path, "a");
+            registry.apply(TrafficSamples.canary(path));
+        }
+        var rules = List.of(
+                AuthFixtures.rule(AccessVerb.DISCOVER, "read"),
+                AuthFixtures.rule(AccessVerb.DISCOVER, "own"),
+                AuthFixtures.rule(AccessVerb.OPERATE, "own"));
+        permissions = new Permissions(false, List.of(new Grant("token:team", rules, "", Grant.NEVER, "")));
+
+        Result<ShareAlert> alerts = scan().overview().exceededShares();
+
+        assertThat(alerts.total()).isEqualTo(2);
+        assertThat(alerts.rows())
+                .containsExactly(
+                        new ShareAlert(
+                                Fixtures.service("own"),
+                                List.of(new ExceededShare(
+                                        TrafficSamples.canary("own/new").scope(), 5, 100))),
+                        new ShareAlert(Fixtures.service("read"), List.of()));
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.StateMachineDriver;
+import io.serviceregistry.node.testkit.TrafficSamples;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -87,6 +88,22 @@ class MetricsScraperTest {
         MetricSamples filtered = scrape(Fixtures.service("zoo")::equals);
         assertThat(filtered.labelValues()).contains("zoo").doesNotContain("s0");
         assertThat(filtered.sum(TOTAL)).isEqualTo(MetricsScraper.MAX_NAMED_SERVICES + 1);
+    }
+
+    @Test
+    void reportsACanaryOnlyWhileItGetsFarMoreThanItsShare() {
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
+        registry.register("cart/new");
+        registry.apply(TrafficSamples.canary("cart/new"));
+
+        assertThat(scrape().sum("registry_service_share_exceeded", "service_name", "cart"))
+                .isOne();
+        MetricSamples filtered = scrape(service -> false);
+        assertThat(filtered.labelValues()).doesNotContain("cart");
+        assertThat(filtered.sum("registry_services_share_exceeded")).isOne();
+
+        registry.apply(Fixtures.register(Fixtures.spec("cart/old").withWeight(100)));
+        assertThat(scrape().sum("registry_services_share_exceeded")).isZero();
     }
 
     private void registerFailed(String path) {

@@ -16,14 +16,18 @@ import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.node.traffic.DrainPreview;
 import io.serviceregistry.node.traffic.HealthyChange;
+import io.serviceregistry.node.traffic.ShiftPreview;
+import io.serviceregistry.node.traffic.SplitChange;
 import io.serviceregistry.proto.v1.AffectedService;
 import io.serviceregistry.proto.v1.DrainRequest;
 import io.serviceregistry.proto.v1.DrainResponse;
+import io.serviceregistry.proto.v1.GroupShare;
 import io.serviceregistry.proto.v1.InstanceGroup;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.ShiftTrafficRequest;
 import io.serviceregistry.proto.v1.ShiftTrafficResponse;
 import io.serviceregistry.proto.v1.TrafficServiceGrpc;
+import io.serviceregistry.proto.v1.TrafficSplit;
 import io.serviceregistry.proto.v1.UndrainRequest;
 import io.serviceregistry.proto.v1.UndrainResponse;
 import java.util.List;
@@ -32,6 +36,9 @@ import java.util.List;
 final class TrafficGrpcService extends TrafficServiceGrpc.TrafficServiceImplBase {
     /** Bounds each list of a response, like a page. */
     private static final int MAX_LISTED = 1_000;
+
+    /** A split has up to 26 groups with a selector each, so that fewer of them fit into a response. */
+    private static final int MAX_SPLITS = 100;
 
     private final TrafficOperations traffic;
     private final AdminOperations administration;
@@ -81,15 +88,7 @@ final class TrafficGrpcService extends TrafficServiceGrpc.TrafficServiceImplBase
                         GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         command(request),
                         request.getDryRun()),
-                result -> ShiftTrafficResponse.newBuilder()
-                        .setHeader(header(result))
-                        .setOverride(InstanceProtoMapper.weightOverride(
-                                result.preview().override()))
-                        .setRegistered(result.preview().registered())
-                        .setResultingSharePercent(result.preview().percent())
-                        .setService(affected(result.preview().healthy()))
-                        .addAllWarnings(result.preview().warnings())
-                        .build());
+                this::response);
     }
 
     private static SetOverride command(DrainRequest request) {
@@ -157,6 +156,26 @@ final class TrafficGrpcService extends TrafficServiceGrpc.TrafficServiceImplBase
                 .forEach(each -> response.addUncoveredNamespacesBuilder()
                         .setNamespace(each.getKey())
                         .setInstances(each.getValue()));
+        preview.splits().stream()
+                .limit(MAX_SPLITS)
+                .map(TrafficGrpcService::split)
+                .forEach(response::addTrafficSplits);
+        return response.setOmittedTrafficSplits(preview.splits().size() - response.getTrafficSplitsCount())
+                .build();
+    }
+
+    private ShiftTrafficResponse response(TrafficOperations.Result<ShiftPreview> result) {
+        ShiftPreview preview = result.preview();
+        ShiftTrafficResponse.Builder response = ShiftTrafficResponse.newBuilder()
+                .setHeader(header(result))
+                .setOverride(InstanceProtoMapper.weightOverride(preview.override()))
+                .setRegistered(preview.registered())
+                .setResultingSharePercent(preview.percent())
+                .setService(affected(preview.healthy()))
+                .addAllWarnings(preview.warnings());
+        if (preview.split() != null) {
+            response.setTrafficSplit(split(preview.split()));
+        }
         return response.build();
     }
 
@@ -171,5 +190,23 @@ final class TrafficGrpcService extends TrafficServiceGrpc.TrafficServiceImplBase
                 .setHealthyBefore(change.before())
                 .setHealthyAfter(change.after())
                 .build();
+    }
+
+    private static TrafficSplit split(SplitChange change) {
+        TrafficSplit.Builder split = TrafficSplit.newBuilder()
+                .setNamespace(change.service().namespace())
+                .setService(change.service().service());
+        for (SplitChange.Group group : change.groups()) {
+            GroupShare.Builder share = split.addGroupsBuilder()
+                    .setInstanceId(group.instanceId())
+                    .setSelector(group.selector())
+                    .setBeforePercent(group.beforePercent())
+                    .setAfterPercent(group.afterPercent())
+                    .setExceedsTarget(group.exceedsTarget());
+            if (group.targetPercent() != null) {
+                share.setTargetPercent(group.targetPercent());
+            }
+        }
+        return split.build();
     }
 }
