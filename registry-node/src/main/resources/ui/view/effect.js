@@ -1,14 +1,15 @@
-// The effect of a change on healthy instances, which a dialog gets from a dry run and shows before the change is sent.
+// The effect of a change on healthy instances and calls, which a dialog gets from a dry run and shows before the change is sent.
 import {loadConsumerNames} from '../consumer-names.js';
 import {el} from '../dom.js';
 import {number, plural} from '../format.js';
 import {changed, state} from '../state.js';
 import {serviceName} from './components.js';
 import {consumerNames} from './consumers.js';
+import {exceededGroups, splitsView} from './splits.js';
 
 const DEBOUNCE_MILLIS = 250;
-/** `services` lose most of their healthy instances, and `emptied` counts those that lose all. The other fields are sentences. */
-const NO_EFFECT = {summary: '', services: [], emptied: 0, warnings: []};
+/** `services` lose most of their healthy instances, and `emptied` counts those that lose all. `splits` show where the calls go. */
+const NO_EFFECT = {summary: '', services: [], emptied: 0, splits: [], omittedSplits: 0, warnings: []};
 
 /** Schedules a dry run if a value that it depends on has changed. */
 export function updateEffect(dialog) {
@@ -56,8 +57,9 @@ async function load({form, preview}) {
 
 /** Omits the numbers of instances, which change all the time in a large catalog. */
 function risks(effect) {
-  const {services, emptied, warnings} = effect ?? NO_EFFECT;
-  return JSON.stringify([emptied, warnings.length, services.map(each => [serviceName(each), each.healthy_after === 0]).sort()]);
+  const {services, emptied, splits, warnings} = effect ?? NO_EFFECT;
+  const exceeded = exceededGroups(splits).map(each => [each.service, each.name]);
+  return JSON.stringify([emptied, warnings.length, exceeded, services.map(each => [serviceName(each), each.healthy_after === 0]).sort()]);
 }
 
 export function effectView({form, values, preview, error: writeError}) {
@@ -69,6 +71,7 @@ export function effectView({form, values, preview, error: writeError}) {
         affected(preview, true, `${plural(effect.emptied, 'service')} would have no healthy instance`,
             form.remedy?.(values, effect.services.filter(each => each.healthy_after === 0)), confirmation(preview)),
         affected(preview, false, 'Most healthy instances would stop serving'),
+        splitsView(effect),
         effect.warnings.map(text => el.p({class: 'notice warn'}, text)),
       ]);
 }

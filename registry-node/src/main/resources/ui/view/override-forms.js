@@ -99,13 +99,15 @@ function setExceptions(values, keys) {
   changed();
 }
 
-function toEffect({group}, {registered, services, emptied_services: emptied, uncovered_namespaces: uncovered}) {
+function toEffect({group}, {registered, services, emptied_services: emptied, uncovered_namespaces: uncovered, traffic_splits: splits = [], omitted_traffic_splits: omittedSplits}) {
   const mayHideNamespaces = !group.service && !group.all_namespaces && allowedServices('DISCOVER', '*') && allowedServices('OPERATE', '*');
   return {
     summary: registered === 0 ? 'No instances are currently registered in this scope.'
         : `Applies to ${plural(registered, 'registered instance')}.${emptied === 0 ? ' No service loses its last healthy instance.' : ''}`,
     services,
     emptied,
+    splits,
+    omittedSplits,
     warnings: [
       uncovered.length > 0 && `Not covered, and still serving: ${uncovered.map(each => `${plural(each.instances, 'instance')} in namespace ${each.namespace}`).join(', ')}.`,
       mayHideNamespaces && `This covers only namespace ${group.namespace}. Namespaces that you may not see can have matching instances too.`,

@@ -15,6 +15,7 @@ import {holdsSection} from './holds.js';
 import {lossesNotRecorded} from './losses.js';
 import {drainsSection} from './overrides.js';
 import {moreResults} from './search.js';
+import {exceededSharesSection} from './splits.js';
 
 /** Maximum number of services, zones and mass expiries that the summary names. */
 const MAX_NAMED = 3;
@@ -39,6 +40,7 @@ function content(overview) {
       el.td(null, lastChange(each)),
       el.td({class: 'name'}, consumerNames(resource('affected').value, each)),
     ]),
+    overview.exceeded_shares && exceededSharesSection(overview.exceeded_shares),
     holdsSection(),
     drainsSection(),
     zones(overview.zones),
@@ -71,11 +73,13 @@ function findings(overview) {
   const {EFFECTIVE_STATUS_DOWN: down, EFFECTIVE_STATUS_WARN: warn, EFFECTIVE_STATUS_LAPSED: expired, EFFECTIVE_STATUS_DRAINING: draining} = statuses;
   const drained = unavailable.services.filter(each => each.cause === 'DRAINED');
   const failed = unavailable.services.filter(each => each.cause !== 'DRAINED');
+  const exceeded = overview.exceeded_shares; // absent if the page reads from a node of an earlier release
   const onlyHeld = (resource('holds').value ?? []).filter(each => each.live_instances === 0);
   const instances = (count, text, status) => [el.a({href: toWith({q: `status:${status}`}, 'search')}, plural(count, 'instance')), count === 1 ? ' is ' : ' are ', text];
   return [
     unavailable.total > drained.length && ['bad', named('without a healthy instance', failed, unavailable.total - drained.length)],
     drained.length > 0 && ['bad', named('left without a healthy instance by a drain', drained, drained.length)],
+    exceeded?.total > 0 && ['warn', named('with a canary far above its share', exceeded.services, exceeded.total)],
     onlyHeld.length > 0 && ['warn', named('with only held instances', onlyHeld, onlyHeld.length), ' (every lease has expired)'],
     ...failedZones.slice(0, MAX_NAMED).map(({zone}) => ['warn', el.b(null, `Zone ${zone} has no healthy instance left`)]),
     ...massExpiries.slice(0, MAX_NAMED).map(each => [lost > 0 ? 'warn' : 'quiet', el.b(null, each.summary), ', starting at ', pointInTime(each.first_at_unix_millis)]),

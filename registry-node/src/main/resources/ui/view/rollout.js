@@ -53,7 +53,7 @@ function row(key, value, instances, shares) {
 
 function target(group, share) {
   const wanted = weightOverrideOf(group)?.share_percent;
-  return wanted !== undefined && badge(wanted === 0 && share === 0 ? 'rolled back' : `target ${wanted}%`, Math.abs(share - wanted) > 1 ? 'warn' : 'accent');
+  return wanted !== undefined && badge(wanted === 0 && share === 0 ? 'calls stopped' : `target ${wanted}%`, Math.abs(share - wanted) > 1 ? 'warn' : 'accent');
 }
 
 function buttons(group, instances) {
@@ -62,6 +62,6 @@ function buttons(group, instances) {
     actionButton('Set share…', {label: `Set share of ${group.selector}`, denied}, () => openDialog('share', weightValues(group))),
     drainButton(group, overrideOf(group, wideOverrides(instances))),
     // A rollback must not end with the expiry of the canary's share.
-    actionButton('Roll back…', {label: `Roll back ${group.selector}`, denied}, () => openDialog('rollBack', {...weightValues(group), expires: '0'})),
+    actionButton('Stop calls…', {label: `Stop calls to ${group.selector}`, denied}, () => openDialog('rollBack', {...weightValues(group), expires: '0'})),
   ];
 }

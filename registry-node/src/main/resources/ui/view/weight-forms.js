@@ -32,17 +32,18 @@ export const WEIGHT_FORMS = {
   },
   rollBack: {
     ...shiftForm(() => ({share_percent: 0})),
-    title: 'Roll back',
-    text: 'Sets the share of these instances to 0%. They get no new calls, even if they return under a new id, until you change or clear the share.',
+    title: 'Stop calls',
+    text: 'Sets the share of these instances to 0%, so that the other instances get all calls. '
+        + 'They get no new calls, even if they return under a new id, until you change or clear the share.',
     fields: values => noteFields(values),
-    action: 'Roll back',
+    action: 'Stop calls',
     success: shareResult,
   },
   clearWeight: {
     title: 'Clear weight or share',
     text: 'The instances get calls according to their declared weight, unless another override applies.',
     subject,
-    fields: ({share}) => share === '0' && el.p({class: 'notice warn'}, 'This ends the rollback: these instances get calls again.'),
+    fields: ({share}) => share === '0' && el.p({class: 'notice warn'}, 'These instances have a share of 0%. Clearing it sends calls to them again.'),
     action: 'Clear',
     submit: values => write('DELETE', `${path(values)}/weight-override?${new URLSearchParams(scopeOf(values))}`),
     success: values => `Cleared the weight override of ${weightScopeName(values)}`,
@@ -82,13 +83,14 @@ function shift({namespace, service, ...body}) {
   return write('POST', `${servicePath(namespace, service)}/traffic`, body);
 }
 
-function toEffect({registered, resulting_share_percent: share, service, warnings}) {
+function toEffect({registered, resulting_share_percent: share, service, traffic_split: split, warnings}) {
   const losesMost = 2 * service.healthy_after < service.healthy_before;
   return {
     summary: `${plural(registered, 'matching instance')} would get ${percent(share)} of the calls. `
         + `The service would have ${plural(service.healthy_after, 'healthy instance')}.`,
     services: losesMost ? [service] : [],
     emptied: losesMost && service.healthy_after === 0 ? 1 : 0,
+    splits: split ? [split] : [],
     warnings,
   };
 }

@@ -76,18 +76,42 @@ class TrafficInABrowser {
         assertThat(page.getByLabel("Undrain old")).hasCount(0);
         assertSameNote(before, override("weight-overrides", "canary"));
 
-        canary.getByText("Roll back…").click();
+        canary.getByText("Stop calls…").click();
+        assertThat(effect(page)).containsText(version + "\"100.0%0.0%0%version=10.0%100.0%");
         submit(page);
         register("canary", "pay", "returned", "a", version);
-        assertThat(canary).containsText("0.0%rolled back0 / 2");
+        assertThat(canary).containsText("0.0%calls stopped0 / 2");
         assertThat(override("weight-overrides", "canary")
                         .get("expires_at_millis")
                         .asLong())
                 .isZero();
 
-        page.getByLabel("Roll back version=1").click();
+        page.getByLabel("Stop calls to version=1").click();
         assertThat(effect(page)).containsText("1 service would have no healthy instance");
         assertThat(page.locator("dialog [type=submit]")).isDisabled();
+    }
+
+    @Test
+    void aDrainThatPromotesACanaryWarnsAndTheOverviewReportsIt() throws Exception {
+        register("promoted", "pay", "old", "north", "1");
+        register("promoted", "pay", "new", "south", "2");
+        send(
+                "POST",
+                "/v1/namespaces/promoted/services/pay/traffic",
+                "{\"selector\": \"version=2\", \"share_percent\": 5}");
+        Page page = open("overview");
+        page.getByLabel("Drain zone north").click();
+        assertThat(effect(page)).containsText("promoted/pay: version=2 would get 100.0% instead of 5%");
+        assertThat(page.getByLabel("Calls to promoted/pay")).containsText("version=195.0%0.0%");
+        Chromium.saveScreenshots(page, "drain-canary");
+        submit(page);
+
+        assertThat(page.getByLabel("Summary")).containsText("far above its share: promoted/pay");
+        assertThat(page.getByLabel("Exceeded shares")).containsText("version=2 gets 100.0% instead of 5%");
+        Chromium.saveScreenshots(page, "exceeded-share");
+        page.getByLabel("Undrain zone north").click();
+        submit(page);
+        assertThat(page.getByLabel("Exceeded shares")).hasCount(0);
     }
 
     @Test
@@ -204,7 +228,7 @@ class TrafficInABrowser {
             register("default", "pay", "p1", "a", "1");
             register("default", "pay", "p2", "b", "2");
             Page page = open("services/default/pay");
-            assertThat(page.getByLabel("Roll back version=2")).hasAttribute("title", Pattern.compile("level 12"));
+            assertThat(page.getByLabel("Stop calls to version=2")).hasAttribute("title", Pattern.compile("level 12"));
             page.getByLabel("Weight of p1").click();
             submitForAnHour(page);
             JsonNode before = override("weight-overrides", "default");

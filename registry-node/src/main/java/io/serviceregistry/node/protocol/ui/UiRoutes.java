@@ -77,6 +77,7 @@ public final class UiRoutes implements HttpRoutes {
             "view/service.js",
             "view/services.js",
             "view/shell.js",
+            "view/splits.js",
             "view/token-forms.js",
             "view/tokens.js",
             "view/weight-forms.js",
