@@ -2,6 +2,7 @@ package io.serviceregistry.client;
 
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The status or the membership of a node, with the reported values that {@link NodeStatus} lacks. Immutable. This is not a record, so that a
@@ -47,6 +48,27 @@ public final class NodeDetails<T> {
     /** Returns why the node has suspended lease expiry, or an empty string if it has not or is not the leader. */
     public String expirySuspendedReason() {
         return status.getExpirySuspendedReason();
+    }
+
+    /** Returns the cause that {@link #expirySuspendedReason} describes, or empty if the node has not suspended lease expiry. */
+    public Optional<ExpirySuspensionCause> expirySuspendedCause() {
+        if (expirySuspendedReason().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                switch (status.getExpirySuspendedCause()) {
+                    case EXPIRY_SUSPENSION_CAUSE_MINORITY_OVERLOAD -> ExpirySuspensionCause.MINORITY_OVERLOAD;
+                    case EXPIRY_SUSPENSION_CAUSE_CLUSTER_OVERLOAD -> ExpirySuspensionCause.CLUSTER_OVERLOAD;
+                    case EXPIRY_SUSPENSION_CAUSE_LEADER_STALL -> ExpirySuspensionCause.LEADER_STALL;
+                    case EXPIRY_SUSPENSION_CAUSE_REPLICA_SHORTAGE -> ExpirySuspensionCause.REPLICA_SHORTAGE;
+                    case EXPIRY_SUSPENSION_CAUSE_REPLICA_OUTAGE -> ExpirySuspensionCause.REPLICA_OUTAGE;
+                    case EXPIRY_SUSPENSION_CAUSE_UNSPECIFIED, UNRECOGNIZED -> ExpirySuspensionCause.UNKNOWN;
+                });
+    }
+
+    /** Returns the ids of the nodes that are behind with their clients, sorted. Empty unless {@link #expirySuspendedCause} is an overload. */
+    public List<String> overloadedNodes() {
+        return List.copyOf(status.getOverloadedNodesList());
     }
 
     /** Returns the ids of the voters that acknowledge no log entries, even if they are ready. Empty if the node is not the leader. */

@@ -140,7 +140,7 @@ final class NodeComponents {
         this.responses = ComponentSettingsMapper.responseBudget(threads.rpc(), clock);
 
         this.overloads = new OverloadTracker(
-                consensus, eventLog::isReady, () -> log.replicas().readyIds(), engine.writes()::onOverload, clock);
+                consensus, eventLog::isReady, () -> log.replicas().readyIds(), engine.writes()::suspendExpiry, clock);
     }
 
     boolean isReady() {

@@ -152,7 +152,7 @@ final class VoterComponents implements RoleComponents {
         this.engine =
                 resources.newEngine(resources.hooks.replicator(raft, views), raft.consensus(), peers, homes, dataLimit);
         this.repair = new LogRepairMonitor(raft, engine.writes(), views, threads.snapshot(), resources.faults);
-        this.replicas = new ReplicaDirectory(config.replicas().minReady(), engine.writes()::onShortage, clock);
+        this.replicas = new ReplicaDirectory(config.replicas().minReady(), engine.writes()::suspendExpiry, clock);
         this.consumers = new ReplicaConsumerQueries(replicas, peers::consumersOf);
         this.checks = new HealthCheckCoordinator(
                 config,

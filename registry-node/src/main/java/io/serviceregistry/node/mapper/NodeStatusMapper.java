@@ -9,7 +9,10 @@ import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.replication.suspension.Suspension;
+import io.serviceregistry.node.replication.suspension.SuspensionCause;
 import io.serviceregistry.proto.v1.AccessMode;
+import io.serviceregistry.proto.v1.ExpirySuspensionCause;
 import io.serviceregistry.proto.v1.NodeRole;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.StateDivergence;
@@ -21,6 +24,11 @@ import java.util.Optional;
 public final class NodeStatusMapper {
     private static final Map<NodeRole, Role> ROLES =
             ProtoEnumMapper.fromSchema(Role.class, NodeRole.class, "NODE_ROLE_");
+    private static final String CAUSE_PREFIX = "EXPIRY_SUSPENSION_CAUSE_";
+    private static final Map<ExpirySuspensionCause, SuspensionCause> CAUSES =
+            ProtoEnumMapper.fromSchema(SuspensionCause.class, ExpirySuspensionCause.class, CAUSE_PREFIX);
+    private static final Map<SuspensionCause, ExpirySuspensionCause> CAUSES_TO_SCHEMA =
+            ProtoEnumMapper.toSchema(SuspensionCause.class, ExpirySuspensionCause.class, CAUSE_PREFIX);
 
     private NodeStatusMapper() {}
 
@@ -43,7 +51,10 @@ public final class NodeStatusMapper {
                 .setRepairing(status.repairing())
                 .setConsulAddress(status.consulAddress())
                 .setLocksSuspendedReason(status.locksSuspendedReason())
-                .setExpirySuspendedReason(status.expirySuspendedReason())
+                .setExpirySuspendedReason(status.expirySuspension().reason())
+                .setExpirySuspendedCause(ProtoEnumMapper.of(
+                        CAUSES_TO_SCHEMA, status.expirySuspension().cause()))
+                .addAllOverloadedNodes(status.expirySuspension().overloadedNodes())
                 .addAllStalledMembers(status.stalledMembers())
                 .setDataSizeBytes(status.dataSize().bytes())
                 .setMaxDataSizeBytes(status.dataSize().maxBytes())
@@ -105,7 +116,10 @@ public final class NodeStatusMapper {
                 status.getRepairing(),
                 status.getConsulAddress(),
                 status.getLocksSuspendedReason(),
-                status.getExpirySuspendedReason(),
+                new Suspension(
+                        CAUSES.getOrDefault(status.getExpirySuspendedCause(), SuspensionCause.UNSPECIFIED),
+                        status.getOverloadedNodesList(),
+                        status.getExpirySuspendedReason()),
                 status.getStalledMembersList(),
                 new DataSizeStatus(
                         status.getDataSizeBytes(), status.getMaxDataSizeBytes(), status.getSupportedDataSizeBytes()),

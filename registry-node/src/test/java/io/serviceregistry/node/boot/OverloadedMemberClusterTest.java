@@ -75,6 +75,14 @@ class OverloadedMemberClusterTest {
             quotas.get(follower).clients().backlog().pacerOf(eventLoop);
             await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(reasons(cluster)).contains("node " + follower + " is behind"));
+            assertThat(
+                            cluster.ids().stream()
+                                    .flatMap(id -> cluster
+                                            .admin(id)
+                                            .status(StatusRequest.getDefaultInstance())
+                                            .getOverloadedNodesList()
+                                            .stream()))
+                    .contains(follower);
 
             RegisterRequest.Builder request = RegisterRequest.newBuilder();
             request.getInstanceBuilder().setKey(KEY).getLeaseBuilder().setTtlMillis(1_000);

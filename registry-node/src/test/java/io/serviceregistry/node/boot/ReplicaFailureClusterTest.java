@@ -228,6 +228,7 @@ class ReplicaFailureClusterTest {
                 .atMost(TTL.multipliedBy(4))
                 .untilAsserted(() -> assertThat(leader.instances()).contains("dead"));
         assertThat(leader.status().get("expiry_suspended_reason").asText()).isEqualTo(reason);
+        assertThat(leader.status().get("expiry_suspended_cause").asText()).isEqualTo("EXPIRY_SUSPENSION_CAUSE_REPLICA_SHORTAGE");
     }
 
     private String awaitFollowerAsSource() {

@@ -143,7 +143,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
                 raft,
                 id -> other(id).isRunning() && cluster.network().connects(this, other(id)),
                 List::of,
-                writes()::onOverload,
+                writes()::suspendExpiry,
                 this);
         ClientBacklog backlog = new ClientBacklog(this);
         backlog.attach(List.of(this::executeClientCall), () -> false);

@@ -59,7 +59,7 @@ public final class NodeStatusCommand extends CliCommand {
         Set<String> denied = new HashSet<>();
         Set<String> repairing = new HashSet<>();
         List<String> suspensions = new ArrayList<>();
-        List<String> expirySuspensions = new ArrayList<>();
+        List<NodeDetails<NodeStatus>> suspendingExpiry = new ArrayList<>();
         Set<String> stalled = new TreeSet<>();
         List<NodeDetails<NodeStatus>> limited = new ArrayList<>();
         List<String> holders = new ArrayList<>();
@@ -78,7 +78,7 @@ public final class NodeStatusCommand extends CliCommand {
                         suspensions.add(details.locksSuspendedReason());
                     }
                     if (!details.expirySuspendedReason().isEmpty()) {
-                        expirySuspensions.add(details.expirySuspendedReason());
+                        suspendingExpiry.add(details);
                     }
                     stalled.addAll(details.stalledMembers());
                     NodeStatus status = details.value();
@@ -109,7 +109,10 @@ public final class NodeStatusCommand extends CliCommand {
         // Only the leader adds why a remote cannot be queried.
         Optional<String> suspension = suspensions.stream().max(Comparator.comparingInt(String::length));
         suspension.ifPresent(reason -> json.put("locks_suspended_reason", reason));
-        expirySuspensions.forEach(reason -> json.put("expiry_suspended_reason", reason));
+        for (NodeDetails<NodeStatus> leader : suspendingExpiry) {
+            json.put("expiry_suspended_reason", leader.expirySuspendedReason());
+            leader.expirySuspendedCause().ifPresent(cause -> json.put("expiry_suspended_cause", cause.name()));
+        }
         stalled.forEach(node -> json.withArrayProperty("stalled_members").add(node));
         holders.forEach(node -> json.withArrayProperty("feature_level_held_by").add(node));
         // Only the voters determine the limit.
@@ -122,7 +125,8 @@ public final class NodeStatusCommand extends CliCommand {
             session.terminal().print(NodeStatusFormatter.table(addresses, statuses, denied));
             FederationFormatter.summary(links.values()).ifPresent(session.terminal()::print);
             suspension.ifPresent(reason -> session.terminal().print("Locks are suspended: " + reason));
-            expirySuspensions.forEach(reason -> session.terminal().print("Lease expiry is suspended: " + reason));
+            suspendingExpiry.forEach(
+                    leader -> session.terminal().print("Lease expiry is suspended: " + leader.expirySuspendedReason()));
             NodeStatusFormatter.describeStalled(stalled).ifPresent(session.terminal()::print);
             smallest.filter(node -> node.dataSizeBytes() > NEARLY_FULL * node.maxDataSizeBytes())
                     .ifPresent(node -> session.terminal().print(describeNearlyFull(node)));

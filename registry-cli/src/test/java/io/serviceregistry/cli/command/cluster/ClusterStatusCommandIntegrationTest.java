@@ -103,6 +103,27 @@ class ClusterStatusCommandIntegrationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"4, REPLICA_SHORTAGE", "0, UNKNOWN", "99, UNKNOWN"})
+    void reportsTheCauseOfASuspensionOrThatAnotherReleaseGivesNoKnownOne(int number, String cause) {
+        try (ScriptedNode node = new ScriptedNode("n1")) {
+            node.script(request -> {
+                Object response = node.defaultResponse(request);
+                return response instanceof StatusResponse status
+                        ? status.toBuilder()
+                                .setExpirySuspendedReason("why")
+                                .setExpirySuspendedCauseValue(number)
+                                .build()
+                        : response;
+            });
+
+            run("status", "-o", "json", "--timeout", "60s", "--address", node.address());
+
+            assertThat(terminal.out())
+                    .contains("\"expiry_suspended_reason\":\"why\"", "\"expiry_suspended_cause\":\"" + cause + '"');
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         cluster status         | no: no report for 9 s
         cluster status         | 0 of the 2 replicas that replicas.min-ready requires

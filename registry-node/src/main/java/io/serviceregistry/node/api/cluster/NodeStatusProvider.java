@@ -137,7 +137,7 @@ public final class NodeStatusProvider implements ViewFreshness {
                         image.locks().fence(),
                         image.timeMillis(),
                         leader.equals(consensus.nodeId()) ? remoteFailures.get() : Map.of()),
-                suspension.reason(),
+                suspension.current(),
                 storage.stalledMembers(),
                 new DataSizeStatus(image.quotas().bytes(), image.quotas().maxBytes(), supportedDataBytes),
                 storage.replicas());

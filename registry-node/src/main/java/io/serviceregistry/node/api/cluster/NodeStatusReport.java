@@ -3,6 +3,7 @@ package io.serviceregistry.node.api.cluster;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.replication.suspension.Suspension;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -25,7 +26,7 @@ import java.util.function.Predicate;
  * @param repairing true while the node restores a damaged log from the leader
  * @param consulAddress {@code host:port} of the Consul API; empty if the node does not serve it
  * @param locksSuspendedReason why a restored cluster does not grant locks yet; empty if it does
- * @param expirySuspendedReason why this node, as the leader, has suspended lease expiry; empty if it has not
+ * @param expirySuspension why this node, as the leader, has suspended lease expiry; {@link Suspension#NONE} if it has not
  * @param stalledMembers the voters that acknowledge no entries; empty if this node is not the leader
  */
 public record NodeStatusReport(
@@ -55,7 +56,7 @@ public record NodeStatusReport(
         boolean repairing,
         String consulAddress,
         String locksSuspendedReason,
-        String expirySuspendedReason,
+        Suspension expirySuspension,
         List<String> stalledMembers,
         DataSizeStatus dataSize,
         ReplicaSetStatus replicas) {
@@ -102,7 +103,7 @@ public record NodeStatusReport(
                 false,
                 "",
                 "",
-                "",
+                Suspension.NONE,
                 List.of(),
                 DataSizeStatus.UNKNOWN,
                 ReplicaSetStatus.NONE);
@@ -142,7 +143,7 @@ public record NodeStatusReport(
                 repairing,
                 consulAddress,
                 locksSuspendedReason,
-                expirySuspendedReason,
+                expirySuspension,
                 stalledMembers,
                 dataSize,
                 replicas);

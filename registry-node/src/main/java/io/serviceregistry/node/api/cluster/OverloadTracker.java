@@ -2,17 +2,22 @@ package io.serviceregistry.node.api.cluster;
 
 import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.replication.ConsensusView;
-import io.serviceregistry.node.replication.write.MemberOverload;
+import io.serviceregistry.node.replication.suspension.Suspension;
+import io.serviceregistry.node.replication.suspension.SuspensionCause;
+import io.serviceregistry.node.replication.suspension.SuspensionEvidence;
+import io.serviceregistry.node.replication.suspension.SuspensionPolicy;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Collects the {@link OverloadReporter reports} of all nodes on the leader, and decides whether a majority keeps up. Thread-safe. */
+/** Collects the {@link OverloadReporter reports} of all nodes on the leader, as evidence for {@link SuspensionPolicy}. Thread-safe. */
 public final class OverloadTracker {
     /** How long a report counts. An overloaded node is also late with its reports. */
     private static final long REPORT_NANOS = Duration.ofSeconds(5).toNanos();
@@ -20,7 +25,7 @@ public final class OverloadTracker {
     private final ConsensusView consensus;
     private final Predicate<String> isReady;
     private final Supplier<List<String>> readyReplicas;
-    private final Consumer<MemberOverload> suspendExpiry;
+    private final Consumer<Suspension> suspendExpiry;
     private final Clock clock;
     private final SortedMap<String, Long> reportedAtNanos = new TreeMap<>();
 
@@ -29,7 +34,7 @@ public final class OverloadTracker {
             ConsensusView consensus,
             Predicate<String> isReady,
             Supplier<List<String>> readyReplicas,
-            Consumer<MemberOverload> suspendExpiry,
+            Consumer<Suspension> suspendExpiry,
             Clock clock) {
         this.consensus = consensus;
         this.isReady = isReady;
@@ -46,28 +51,23 @@ public final class OverloadTracker {
         long nowNanos = clock.monotonicNanos();
         reportedAtNanos.values().removeIf(nanos -> nowNanos - nanos > REPORT_NANOS);
         reportedAtNanos.put(nodeId, nowNanos);
-        long replicasBehind =
-                reportedAtNanos.keySet().stream().filter(ReplicaId::matches).count();
-        boolean replicasKeepUp = readyReplicas.get().stream()
-                        .filter(id -> !reportedAtNanos.containsKey(id))
-                        .count()
-                >= replicasBehind;
-        boolean minority = !reportedAtNanos.containsKey(consensus.nodeId())
-                && majorityKeepsUp()
-                && (replicasKeepUp || replicasBehind == 1);
-        suspendExpiry.accept(new MemberOverload(List.copyOf(reportedAtNanos.keySet()), minority));
-        return minority && (replicasKeepUp || !ReplicaId.matches(nodeId));
+        SuspensionEvidence.Overload evidence = collectEvidence();
+        Suspension suspension = SuspensionPolicy.decide(evidence);
+        suspendExpiry.accept(suspension);
+        return suspension.cause() == SuspensionCause.MINORITY_OVERLOAD
+                && (evidence.replicasKeepUp() || !ReplicaId.matches(nodeId));
     }
 
-    /** During a membership change, only the reports are known, and one follower is a minority. */
-    private boolean majorityKeepsUp() {
-        return consensus
-                .committedVoters()
-                .map(voters -> voters.stream().filter(this::keepsUp).count() > voters.size() / 2)
-                .orElse(reportedAtNanos.size() == 1);
-    }
-
-    private boolean keepsUp(String voter) {
-        return voter.equals(consensus.nodeId()) || (!reportedAtNanos.containsKey(voter) && isReady.test(voter));
+    private SuspensionEvidence.Overload collectEvidence() {
+        String leader = consensus.nodeId();
+        Set<String> voters = consensus.committedVoters().orElse(Collections.emptySortedSet());
+        return new SuspensionEvidence.Overload(
+                leader,
+                List.copyOf(reportedAtNanos.keySet()),
+                voters.size(),
+                voters.stream()
+                        .filter(id -> id.equals(leader) || isReady.test(id))
+                        .toList(),
+                readyReplicas.get());
     }
 }

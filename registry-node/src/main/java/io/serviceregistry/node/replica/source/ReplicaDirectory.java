@@ -5,13 +5,13 @@ import io.serviceregistry.node.api.cluster.ReplicaSetStatus;
 import io.serviceregistry.node.config.cluster.ReplicasConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.mapper.ReplicaStatusMapper;
-import io.serviceregistry.node.replication.write.ReplicaShortage;
+import io.serviceregistry.node.replication.suspension.Suspension;
+import io.serviceregistry.node.replication.suspension.SuspensionEvidence;
+import io.serviceregistry.node.replication.suspension.SuspensionPolicy;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.proto.v1.ReplicaStatus;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -33,23 +33,14 @@ public final class ReplicaDirectory {
     /** How long a silent replica stays listed, and how long clients are assumed to wait for the last one. */
     static final Duration RETENTION = Duration.ofMinutes(5);
 
-    /** The time after which a shortage is more than a pause. */
-    static final Duration BRIEF_SHORTAGE = Duration.ofSeconds(5);
-
-    /** Replicas that fail within this time count as lost together. */
-    private static final Duration JOINT_LOSS = Duration.ofSeconds(10);
-
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
 
     private record Known(ReplicaStatus status, List<HostPort> addresses, long atNanos) {}
 
     private final int minReady;
-    private final Consumer<ReplicaShortage> onShortage;
+    private final Consumer<Suspension> onShortage;
     private final Clock clock;
     private final SortedMap<String, Known> replicas = new TreeMap<>();
-    /** The time at which each replica was last ready, if that is within {@link #JOINT_LOSS}. Includes those that have stopped. */
-    private final Map<String, Long> recentlyReady = new HashMap<>();
-
     private final CompletableFuture<Void> inUse = new CompletableFuture<>();
     private volatile ReplicaSetStatus status;
     private volatile List<HostPort> addresses = List.of();
@@ -58,7 +49,7 @@ public final class ReplicaDirectory {
     private long sufficientAtNanos;
 
     /** @param onShortage called at each tick at which too few replicas are ready */
-    public ReplicaDirectory(int minReady, Consumer<ReplicaShortage> onShortage, Clock clock) {
+    public ReplicaDirectory(int minReady, Consumer<Suspension> onShortage, Clock clock) {
         this.minReady = minReady;
         this.onShortage = onShortage;
         this.clock = clock;
@@ -127,24 +118,18 @@ public final class ReplicaDirectory {
                 .filter(replica -> !isSilent(replica))
                 .flatMap(replica -> replica.addresses().stream())
                 .toList();
-        status.readyIds().forEach(id -> recentlyReady.put(id, nowNanos));
-        recentlyReady.values().removeIf(nanos -> nowNanos - nanos > JOINT_LOSS.toNanos());
-        int ready = status.readyIds().size();
-        int needed = Math.max(minReady, nowNanos - neededUntilNanos < 0 ? 1 : 0);
-        lastingShortage = ready < needed && nowNanos - sufficientAtNanos >= BRIEF_SHORTAGE.toNanos();
-        if (ready >= needed) {
-            sufficientAtNanos = nowNanos;
+        var count = new SuspensionEvidence.ReplicaCount(
+                status.readyIds().size(),
+                minReady,
+                nowNanos - neededUntilNanos < 0,
+                Duration.ofNanos(nowNanos - sufficientAtNanos));
+        lastingShortage = count.isLastingShortage();
+        Suspension suspension = SuspensionPolicy.decide(count);
+        if (suspension.isActive()) {
+            onShortage.accept(suspension);
         } else {
-            onShortage.accept(new ReplicaShortage(ready, needed, severity(ready)));
+            sufficientAtNanos = nowNanos;
         }
-    }
-
-    private ReplicaShortage.Severity severity(int ready) {
-        if (!lastingShortage) {
-            int lost = recentlyReady.size() - ready;
-            return lost > 1 ? ReplicaShortage.Severity.LASTING : ReplicaShortage.Severity.BRIEF;
-        }
-        return ready == 0 && minReady > 0 ? ReplicaShortage.Severity.OUTAGE : ReplicaShortage.Severity.LASTING;
     }
 
     private ReplicaReport describe(Known replica) {

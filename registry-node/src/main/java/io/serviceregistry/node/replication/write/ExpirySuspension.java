@@ -1,12 +1,18 @@
 package io.serviceregistry.node.replication.write;
 
+import io.serviceregistry.node.replication.suspension.Suspension;
+import io.serviceregistry.node.replication.suspension.SuspensionCause;
+import io.serviceregistry.node.replication.suspension.SuspensionEvidence;
+import io.serviceregistry.node.replication.suspension.SuspensionPolicy;
 import java.time.Duration;
-import java.util.List;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when the leader stops registry time, because renewals may not have reached the log through no fault of their clients. Stopping
+ * Stops registry time on the leader, for the causes that {@link SuspensionPolicy} finds, and within their allowances. Stopping
  * the clock delays all deadlines alike, so it needs no command, and does not split a mass expiry.
  *
  * <p>A suspension lasts for one grace period after its cause. The total is limited for each cause, and that allowance is restored at a tenth
@@ -14,15 +20,6 @@ import org.slf4j.LoggerFactory;
  * has no limit. Thread-safe.
  */
 public final class ExpirySuspension {
-
-    /** Maximum total suspension while the leader or a majority is overloaded. Enough for cold nodes to accept the largest supported fleet. */
-    static final Duration MAX_FOR_OVERLOAD = Duration.ofMinutes(5);
-
-    /**
-     * Maximum total suspension for stalls, and for an overloaded minority, in grace periods. Low, because every commit of a slow disk is a
-     * stall, and because the clients of a minority need only the time to move to another node.
-     */
-    static final int MAX_GRACE_PERIODS = 3;
 
     /** Limits {@code lease.grace}, because a suspension delays every lease, and not only those that are due. */
     static final Duration MAX_GRACE = Duration.ofSeconds(5);
@@ -32,74 +29,59 @@ public final class ExpirySuspension {
     private static final Logger LOG = LoggerFactory.getLogger(ExpirySuspension.class);
 
     private final long graceNanos;
-    private final Cause stall;
-    private final Cause overload;
-    private final Cause minorityOverload;
-    private final Cause lastingShortage = new Cause(MAX_FOR_OVERLOAD.toNanos());
-    private final Cause outage = new Cause(Long.MAX_VALUE);
 
-    /** A cause uses up its allowance only for the time that no earlier one covers. */
-    private final List<Cause> causes;
+    /** In order of precedence. A cause uses up its allowance only for the time that no earlier one covers. */
+    private final Map<SuspensionCause, Allowance> allowances = new EnumMap<>(SuspensionCause.class);
 
-    private volatile String reason = "";
+    private volatile Suspension current = Suspension.NONE;
     private long totalNanos;
 
     ExpirySuspension(Duration grace) {
         this.graceNanos = Math.min(grace.toNanos(), MAX_GRACE.toNanos());
-        this.stall = new Cause(MAX_GRACE_PERIODS * graceNanos);
-        this.overload = new Cause(MAX_FOR_OVERLOAD.toNanos());
-        this.minorityOverload = new Cause(MAX_GRACE_PERIODS * graceNanos);
-        this.causes = List.of(outage, lastingShortage, overload, stall, minorityOverload);
+        for (SuspensionCause cause : SuspensionCause.values()) {
+            allowances.put(cause, new Allowance(cause.allowanceNanos(graceNanos)));
+        }
     }
 
-    /** Records that members are behind with their client connections. */
-    synchronized void onOverload(MemberOverload members) {
-        (members.minority() ? minorityOverload : overload).start(members.describe());
-    }
-
-    synchronized void onShortage(ReplicaShortage shortage) {
-        Cause cause = switch (shortage.severity()) {
-            case BRIEF -> minorityOverload;
-            case LASTING -> lastingShortage;
-            case OUTAGE -> outage;
-        };
-        cause.start(shortage.describe());
+    /** Suspends expiry for one grace period from now, if the allowance of the cause still covers that. */
+    synchronized void start(Suspension suspension) {
+        Objects.requireNonNull(allowances.get(suspension.cause())).start(suspension);
     }
 
     /** Records that the leader commits again after a stall. */
-    synchronized void onStall() {
-        stall.start("the leader has stalled");
+    void onStall() {
+        start(SuspensionPolicy.decide(new SuspensionEvidence.Stall()));
     }
 
     /** Ends the suspension when this node loses leadership. Does not restore the allowances. */
     synchronized void end() {
-        causes.forEach(cause -> cause.remainingNanos = 0);
-        reason = "";
+        allowances.values().forEach(allowance -> allowance.remainingNanos = 0);
+        current = Suspension.NONE;
     }
 
     /** Returns the part of an elapsed interval by which registry time advances. */
     synchronized long elapse(long nanos) {
         long suspendedNanos = 0;
-        String current = "";
-        for (Cause cause : causes) {
-            suspendedNanos += cause.elapse(nanos, suspendedNanos);
-            if (current.isEmpty() && cause.remainingNanos > 0) {
-                current = cause.description;
+        Suspension next = Suspension.NONE;
+        for (Allowance allowance : allowances.values()) {
+            suspendedNanos += allowance.elapse(nanos, suspendedNanos);
+            if (allowance.remainingNanos > 0 && !next.isActive()) {
+                next = allowance.latest;
             }
         }
         totalNanos += suspendedNanos;
-        if (reason.isEmpty() && !current.isEmpty()) {
-            LOG.info("Lease expiry is suspended: {}", current);
-        } else if (!reason.isEmpty() && current.isEmpty()) {
+        if (!current.isActive() && next.isActive()) {
+            LOG.info("Lease expiry is suspended: {}", next.reason());
+        } else if (current.isActive() && !next.isActive()) {
             LOG.info("Lease expiry has resumed");
         }
-        reason = current;
+        current = next;
         return nanos - suspendedNanos;
     }
 
-    /** Returns why expiry is suspended, or an empty string if it is not, or if this node is not the leader. */
-    public String reason() {
-        return reason;
+    /** Returns why expiry is suspended, or {@link Suspension#NONE} if it is not, or if this node is not the leader. */
+    public Suspension current() {
+        return current;
     }
 
     /** Returns how long this node has suspended expiry since it started. */
@@ -107,21 +89,21 @@ public final class ExpirySuspension {
         return Duration.ofNanos(totalNanos);
     }
 
-    private final class Cause {
+    private final class Allowance {
 
         private final long maxNanos;
         private long usedNanos;
         private long remainingNanos;
-        private String description = "";
+        private Suspension latest = Suspension.NONE;
 
-        Cause(long maxNanos) {
+        Allowance(long maxNanos) {
             this.maxNanos = maxNanos;
         }
 
-        void start(String newDescription) {
+        void start(Suspension suspension) {
             if (usedNanos + graceNanos <= maxNanos) {
                 remainingNanos = graceNanos;
-                description = newDescription;
+                latest = suspension;
             }
         }
 

@@ -15,6 +15,7 @@ import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -99,17 +100,10 @@ public final class WritePath implements CommandSubmitter {
                 .handle((result, failure) -> outcome(result, failure));
     }
 
-    /** Suspends lease expiry if this node is the leader, because members are behind with their client connections. */
-    public void onOverload(MemberOverload members) {
+    /** Suspends lease expiry for one grace period, if this node is the leader. */
+    public void suspendExpiry(Suspension suspension) {
         if (consensus.isLeaderReady()) {
-            proposer.suspension().onOverload(members);
-        }
-    }
-
-    /** Suspends lease expiry if this node is the leader, because too few replicas are ready. */
-    public void onShortage(ReplicaShortage shortage) {
-        if (consensus.isLeaderReady()) {
-            proposer.suspension().onShortage(shortage);
+            proposer.suspension().start(suspension);
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.api.cluster.ClusterEvent.Kind;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.RealSocketErrors;
 import java.net.ConnectException;
@@ -244,7 +245,7 @@ class ClusterEventLogTest {
                 false,
                 "",
                 "",
-                "",
+                Suspension.NONE,
                 List.of(),
                 DataSizeStatus.UNKNOWN,
                 ReplicaSetStatus.NONE);

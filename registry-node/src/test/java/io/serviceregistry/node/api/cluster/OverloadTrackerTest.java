@@ -3,7 +3,8 @@ package io.serviceregistry.node.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.config.cluster.ReplicaId;
-import io.serviceregistry.node.replication.write.MemberOverload;
+import io.serviceregistry.node.replication.suspension.Suspension;
+import io.serviceregistry.node.replication.suspension.SuspensionCause;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OverloadTrackerTest {
     private final ManualClock clock = new ManualClock();
     private final ManualConsensus consensus = new ManualConsensus("n1", "n1", "n2", "n3").becomeLeader(1);
-    private final List<MemberOverload> suspensions = new ArrayList<>();
+    private final List<Suspension> suspensions = new ArrayList<>();
     private final OverloadTracker tracker =
             new OverloadTracker(consensus, id -> true, List::of, suspensions::add, clock);
 
@@ -44,7 +45,7 @@ class OverloadTrackerTest {
         List<String> reporters = List.of(behind.split(" "));
 
         assertThat(reporters.stream().map(members::onReport).toList()).endsWith(minority);
-        assertThat(suspensions).endsWith(new MemberOverload(reporters, minority));
+        assertLastSuspension(reporters, minority);
     }
 
     @Test
@@ -89,6 +90,13 @@ class OverloadTrackerTest {
         OverloadTracker nodes = new OverloadTracker(consensus, id -> true, () -> replicas, suspensions::add, clock);
 
         assertThat(reporters.stream().map(nodes::onReport).toList()).endsWith(sheds);
-        assertThat(suspensions).endsWith(new MemberOverload(reporters, minority));
+        assertLastSuspension(reporters, minority);
+    }
+
+    private void assertLastSuspension(List<String> behind, boolean minority) {
+        Suspension last = suspensions.get(suspensions.size() - 1);
+        assertThat(last.overloadedNodes()).isEqualTo(behind);
+        assertThat(last.cause())
+                .isEqualTo(minority ? SuspensionCause.MINORITY_OVERLOAD : SuspensionCause.CLUSTER_OVERLOAD);
     }
 }

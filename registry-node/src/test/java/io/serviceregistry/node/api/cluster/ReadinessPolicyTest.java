@@ -13,6 +13,7 @@ import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.LocalLogReader;
 import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import java.time.Duration;
@@ -146,7 +147,7 @@ class ReadinessPolicyTest {
                 false,
                 "",
                 "",
-                "",
+                Suspension.NONE,
                 List.of(),
                 DataSizeStatus.UNKNOWN,
                 ReplicaSetStatus.NONE);

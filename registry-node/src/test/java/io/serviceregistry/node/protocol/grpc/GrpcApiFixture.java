@@ -78,6 +78,7 @@ import io.serviceregistry.node.protocol.xds.XdsServer;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualReadiness;
@@ -435,7 +436,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 false,
                 "",
                 "",
-                "",
+                Suspension.NONE,
                 List.of(),
                 DataSizeStatus.UNKNOWN,
                 ReplicaSetStatus.NONE);

@@ -23,6 +23,7 @@ import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.node.testkit.NodeConfigs;
@@ -137,7 +138,7 @@ public final class HttpServerFixture implements AutoCloseable {
                 false,
                 "",
                 "",
-                "",
+                Suspension.NONE,
                 List.of(),
                 DataSizeStatus.UNKNOWN,
                 ReplicaSetStatus.NONE);

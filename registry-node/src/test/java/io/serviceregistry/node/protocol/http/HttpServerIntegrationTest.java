@@ -20,6 +20,7 @@ import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -256,7 +257,7 @@ class HttpServerIntegrationTest {
                 false,
                 "",
                 "",
-                "",
+                Suspension.NONE,
                 List.of(),
                 DataSizeStatus.UNKNOWN,
                 ReplicaSetStatus.NONE);

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.api.cluster.PeerStatusSource;
 import io.serviceregistry.node.config.cluster.ReplicasConfig;
 import io.serviceregistry.node.mapper.NodeStatusMapper;
-import io.serviceregistry.node.replication.write.ReplicaShortage;
+import io.serviceregistry.node.replication.suspension.Suspension;
+import io.serviceregistry.node.replication.suspension.SuspensionCause;
+import io.serviceregistry.node.replication.suspension.SuspensionEvidence.ReplicaCount;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import io.serviceregistry.proto.v1.ReplicaStatus;
@@ -21,40 +23,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplicaDirectoryTest {
     private final ManualClock clock = new ManualClock();
-    private final List<ReplicaShortage> shortages = new ArrayList<>();
+    private final List<Suspension> shortages = new ArrayList<>();
 
     @ParameterizedTest
-    @CsvSource({"0, 0, LASTING", "1, 0, OUTAGE", "2, 1, LASTING"})
-    void aShortageOfOneReplicaIsBriefAtFirstAndEndsWhenEnoughReplicasReturn(
-            int minReady, int left, ReplicaShortage.Severity later) {
+    @CsvSource({"0, 0, REPLICA_SHORTAGE", "1, 0, REPLICA_OUTAGE", "2, 1, REPLICA_SHORTAGE"})
+    void aShortageOfOneReplicaStartsAfterItsSilenceAndEndsWhenEnoughReplicasReturn(
+            int minReady, int left, SuspensionCause later) {
         ReplicaDirectory directory = new ReplicaDirectory(minReady, shortages::add, clock);
         assertThat(tickAfter(Duration.ZERO, directory, left + 1)).isEmpty();
         assertThat(tickAfter(ReplicaDirectory.MAX_SILENCE, directory, left)).isEmpty();
 
-        assertThat(tickAfter(ReplicaDirectory.TICK, directory, left)).containsExactly(ReplicaShortage.Severity.BRIEF);
-        assertThat(tickAfter(ReplicaDirectory.BRIEF_SHORTAGE, directory, left)).containsExactly(later);
+        assertThat(tickAfter(ReplicaDirectory.TICK, directory, left)).containsExactly(SuspensionCause.REPLICA_SHORTAGE);
+        assertThat(tickAfter(ReplicaCount.LASTING, directory, left)).containsExactly(later);
         assertThat(tickAfter(ReplicaDirectory.TICK, directory, left + 1)).isEmpty();
-    }
-
-    @Test
-    void aShortageOfSeveralReplicasIsNeverBrief() {
-        ReplicaDirectory directory = new ReplicaDirectory(1, shortages::add, clock);
-        tickAfter(Duration.ZERO, directory, 2);
-
-        assertThat(tickAfter(Duration.ofSeconds(2), directory, 0)).containsExactly(ReplicaShortage.Severity.LASTING);
-        assertThat(tickAfter(ReplicaDirectory.BRIEF_SHORTAGE, directory, 0))
-                .containsExactly(ReplicaShortage.Severity.OUTAGE);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, LASTING", "60, BRIEF"})
-    void aStoppedReplicaCountsAsLostOnlyIfItWasReadyRecently(int secondsAgo, ReplicaShortage.Severity severity) {
-        ReplicaDirectory directory = new ReplicaDirectory(1, shortages::add, clock);
-        tickAfter(Duration.ZERO, directory, 2);
-        directory.onStopping("replica:r1");
-        tickAfter(Duration.ofSeconds(secondsAgo), directory, 1);
-
-        assertThat(tickAfter(Duration.ofSeconds(2), directory, 0)).containsExactly(severity);
     }
 
     @Test
@@ -66,7 +47,7 @@ class ReplicaDirectoryTest {
                 .isEmpty();
         assertThat(directory.status().reports()).isEmpty();
         assertThat(tickAfter(Duration.ofDays(1), new ReplicaDirectory(1, shortages::add, clock), 0))
-                .containsExactly(ReplicaShortage.Severity.OUTAGE);
+                .containsExactly(SuspensionCause.REPLICA_OUTAGE);
     }
 
     @Test
@@ -109,18 +90,18 @@ class ReplicaDirectoryTest {
         monitor.tick();
         assertThat(transfers).isEmpty();
 
-        tickAfter(ReplicaDirectory.BRIEF_SHORTAGE, directory, 0);
+        tickAfter(ReplicaCount.LASTING, directory, 0);
         monitor.tick();
 
         assertThat(transfers).containsExactly("n3");
     }
 
-    private List<ReplicaShortage.Severity> tickAfter(Duration time, ReplicaDirectory directory, int reporting) {
+    private List<SuspensionCause> tickAfter(Duration time, ReplicaDirectory directory, int reporting) {
         clock.advance(time);
         IntStream.range(0, reporting).forEach(i -> directory.onReport(report(i), List.of()));
         shortages.clear();
         directory.tick();
-        return shortages.stream().map(ReplicaShortage::severity).toList();
+        return shortages.stream().map(Suspension::cause).toList();
     }
 
     private static ReplicaStatus report(int number) {

@@ -2,6 +2,10 @@ package io.serviceregistry.node.replication.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.replication.suspension.Suspension;
+import io.serviceregistry.node.replication.suspension.SuspensionCause;
+import io.serviceregistry.node.replication.suspension.SuspensionEvidence;
+import io.serviceregistry.node.replication.suspension.SuspensionPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -13,52 +17,51 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExpirySuspensionTest {
 
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
-    private static final MemberOverload MAJORITY = new MemberOverload(List.of("n2", "n3"), false);
-    private static final MemberOverload MINORITY = new MemberOverload(List.of("n2"), true);
+    private static final Suspension MAJORITY = because(SuspensionCause.CLUSTER_OVERLOAD);
+    private static final Suspension MINORITY = because(SuspensionCause.MINORITY_OVERLOAD);
 
     private final ExpirySuspension suspension = new ExpirySuspension(Duration.ofSeconds(5));
 
     @Test
     void lastsUntilOneGracePeriodAfterTheLastReport() {
-        assertThat(registrySeconds(60, () -> suspension.onOverload(MAJORITY))).isZero();
-        assertThat(suspension.reason()).isEqualTo("nodes n2, n3 are behind with their client connections");
+        assertThat(registrySeconds(60, () -> suspension.start(MAJORITY))).isZero();
+        assertThat(suspension.current()).isEqualTo(MAJORITY);
 
         assertThat(registrySeconds(10, () -> {})).isEqualTo(6);
-        assertThat(suspension.reason()).isEmpty();
+        assertThat(suspension.current().reason()).isEmpty();
         assertThat(suspension.total()).hasSeconds(64);
     }
 
     @Test
     void endlessOverloadDelaysExpiryByFiveMinutesAndThenByATenth() {
-        assertThat(registrySeconds(300, () -> suspension.onOverload(MAJORITY))).isZero();
+        assertThat(registrySeconds(300, () -> suspension.start(MAJORITY))).isZero();
 
-        assertThat(registrySeconds(3_600, () -> suspension.onOverload(MAJORITY)))
-                .isBetween(3_240L, 3_300L);
+        assertThat(registrySeconds(3_600, () -> suspension.start(MAJORITY))).isBetween(3_240L, 3_300L);
     }
 
     @Test
     void endlessStallsDelayExpiryByThreeGracePeriodsAndLeaveTheAllowanceForOverload() {
         assertThat(registrySeconds(60, suspension::onStall)).isEqualTo(45);
 
-        assertThat(registrySeconds(300, () -> suspension.onOverload(MAJORITY))).isZero();
+        assertThat(registrySeconds(300, () -> suspension.start(MAJORITY))).isZero();
     }
 
     @Test
     void anOverloadedMinorityDelaysExpiryByThreeGracePeriodsAndLeavesTheOtherAllowances() {
-        assertThat(registrySeconds(14, () -> suspension.onOverload(MINORITY))).isZero();
-        assertThat(suspension.reason()).isEqualTo("node n2 is behind with its client connections");
-        assertThat(registrySeconds(46, () -> suspension.onOverload(MINORITY))).isEqualTo(45);
-        registrySeconds(3_600, () -> suspension.onOverload(MINORITY));
+        assertThat(registrySeconds(14, () -> suspension.start(MINORITY))).isZero();
+        assertThat(suspension.current()).isEqualTo(MINORITY);
+        assertThat(registrySeconds(46, () -> suspension.start(MINORITY))).isEqualTo(45);
+        registrySeconds(3_600, () -> suspension.start(MINORITY));
 
         assertThat(registrySeconds(15, suspension::onStall)).isZero();
-        assertThat(registrySeconds(300, () -> suspension.onOverload(MAJORITY))).isZero();
+        assertThat(registrySeconds(300, () -> suspension.start(MAJORITY))).isZero();
     }
 
     @Test
     void theLastMemberThatIsBehindAfterARestartHasTheWholeAllowanceOfAMinority() {
-        registrySeconds(60, () -> suspension.onOverload(MAJORITY));
+        registrySeconds(60, () -> suspension.start(MAJORITY));
 
-        assertThat(registrySeconds(60, () -> suspension.onOverload(MINORITY))).isEqualTo(60 - 4 - 15);
+        assertThat(registrySeconds(60, () -> suspension.start(MINORITY))).isEqualTo(60 - 4 - 15);
     }
 
     @ParameterizedTest
@@ -71,7 +74,7 @@ class ExpirySuspensionTest {
             long wallNanos = 0;
             for (long registryNanos = 0; registryNanos < ttlSeconds * SECOND; wallNanos += SECOND / 2) {
                 if (random.nextInt(reportOneIn) == 0) {
-                    suspension.onOverload(MINORITY);
+                    suspension.start(MINORITY);
                 }
                 registryNanos += suspension.elapse(SECOND / 2);
             }
@@ -82,19 +85,19 @@ class ExpirySuspensionTest {
 
     @Test
     void theAllowanceReturnsWithTimeButNotWithANewTerm() {
-        registrySeconds(300, () -> suspension.onOverload(MAJORITY));
+        registrySeconds(300, () -> suspension.start(MAJORITY));
         suspension.end();
-        assertThat(registrySeconds(10, () -> suspension.onOverload(MAJORITY))).isEqualTo(10);
+        assertThat(registrySeconds(10, () -> suspension.start(MAJORITY))).isEqualTo(10);
 
         registrySeconds(3_000, () -> {});
 
-        assertThat(registrySeconds(300, () -> suspension.onOverload(MAJORITY))).isZero();
+        assertThat(registrySeconds(300, () -> suspension.start(MAJORITY))).isZero();
     }
 
     @Test
     void overlappingCausesSuspendExpiryOnce() {
         suspension.onStall();
-        suspension.onOverload(MAJORITY);
+        suspension.start(MAJORITY);
 
         assertThat(suspension.elapse(8 * SECOND)).isEqualTo(3 * SECOND);
         assertThat(suspension.total()).hasSeconds(5);
@@ -104,11 +107,11 @@ class ExpirySuspensionTest {
     void reportsAStallOnlyWhileItSuspendsExpiry() {
         suspension.onStall();
         suspension.elapse(4 * SECOND);
-        assertThat(suspension.reason()).contains("stalled");
+        assertThat(suspension.current().reason()).contains("stalled");
 
         suspension.elapse(SECOND);
 
-        assertThat(suspension.reason()).isEmpty();
+        assertThat(suspension.current().reason()).isEmpty();
     }
 
     @Test
@@ -120,10 +123,22 @@ class ExpirySuspensionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"BRIEF, 3250, 3280", "LASTING, 2990, 3020", "OUTAGE, 0, 0"})
-    void onlyAnOutageOfAllReplicasSuspendsExpiryWithoutALimit(ReplicaShortage.Severity severity, long min, long max) {
-        assertThat(registrySeconds(3_600, () -> suspension.onShortage(new ReplicaShortage(0, 1, severity))))
+    @CsvSource({"REPLICA_SHORTAGE, 2990, 3020", "REPLICA_OUTAGE, 0, 0"})
+    void onlyAnOutageOfAllReplicasSuspendsExpiryWithoutALimit(SuspensionCause cause, long min, long max) {
+        assertThat(registrySeconds(3_600, () -> suspension.start(because(cause))))
                 .isBetween(min, max);
+    }
+
+    @Test
+    void anEarlierOverloadDoesNotDelayTheSuspensionForALostReplica() {
+        registrySeconds(20, () -> suspension.start(MINORITY));
+        Suspension loss = SuspensionPolicy.decide(new SuspensionEvidence.ReplicaCount(0, 0, true, Duration.ZERO));
+
+        assertThat(registrySeconds(5, () -> suspension.start(loss))).isZero();
+    }
+
+    private static Suspension because(SuspensionCause cause) {
+        return new Suspension(cause, List.of(), cause.name());
     }
 
     private long registrySeconds(int seconds, Runnable eachSecond) {

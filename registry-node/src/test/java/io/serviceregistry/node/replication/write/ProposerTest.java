@@ -22,6 +22,8 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.lease.LeaseExpirer;
 import io.serviceregistry.node.lease.OverrideAndGrantExpirer;
 import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.replication.suspension.Suspension;
+import io.serviceregistry.node.replication.suspension.SuspensionCause;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
@@ -162,13 +164,14 @@ class ProposerTest {
         @Test
         void aSuspensionOfExpiryEndsWithTheTerm() {
             consensus.becomeLeader(4);
-            proposer.suspension().onOverload(new MemberOverload(List.of("n2"), false));
+            proposer.suspension()
+                    .start(new Suspension(SuspensionCause.CLUSTER_OVERLOAD, List.of("n2"), "n2 is behind"));
             runRound();
-            assertThat(proposer.suspension().reason()).contains("n2");
+            assertThat(proposer.suspension().current().reason()).contains("n2");
 
             proposer.endTerm();
 
-            assertThat(proposer.suspension().reason()).isEmpty();
+            assertThat(proposer.suspension().current().reason()).isEmpty();
             assertThat(proposer.suspension().elapse(TICK.toNanos())).isEqualTo(TICK.toNanos());
         }
 
@@ -459,7 +462,7 @@ class ProposerTest {
             run(Duration.ofMillis(500), log::commitAll);
 
             assertThat(registryMillisDuring(Duration.ofMillis(4_400))).isLessThanOrEqualTo(5);
-            assertThat(proposer.suspension().reason()).contains("stalled");
+            assertThat(proposer.suspension().current().reason()).contains("stalled");
             assertThat(registryMillisDuring(Duration.ofSeconds(2))).isGreaterThan(1_400);
         }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.replication.suspension.Suspension;
+import io.serviceregistry.node.replication.suspension.SuspensionCause;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.time.Duration;
@@ -102,7 +104,7 @@ class RegistryClockTest {
         ExpirySuspension suspension = new ExpirySuspension(Duration.ofSeconds(5));
         RegistryClock suspended = new RegistryClock(TICK_NANOS, suspension);
         suspended.start(registry.timeMillis(), 0);
-        suspension.onOverload(new MemberOverload(List.of("n2"), false));
+        suspension.start(new Suspension(SuspensionCause.CLUSTER_OVERLOAD, List.of("n2"), "n2 is behind"));
 
         var killed = registry.registerMany("pay", 8, 15_000, 60_000);
         for (int tick = 1; tick <= 20; tick++) {

@@ -16,6 +16,8 @@ import io.serviceregistry.node.replication.NotProposedException.Reason;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
 import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.replication.suspension.Suspension;
+import io.serviceregistry.node.replication.suspension.SuspensionCause;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualConsensus;
 import io.serviceregistry.node.testkit.ManualPeers;
@@ -254,18 +256,18 @@ class WritePathTest {
 
         @Test
         void anOverloadedMemberSuspendsExpiryOnlyWhileThisNodeLeads() {
-            writes.onOverload(new MemberOverload(List.of("n3"), false));
+            writes.suspendExpiry(new Suspension(SuspensionCause.CLUSTER_OVERLOAD, List.of("n3"), "n3 is behind"));
             consensus.becomeLeader(1);
             work();
-            assertThat(writes.suspension().reason()).isEmpty();
+            assertThat(writes.suspension().current().reason()).isEmpty();
 
-            writes.onOverload(new MemberOverload(List.of("n2"), false));
+            writes.suspendExpiry(new Suspension(SuspensionCause.CLUSTER_OVERLOAD, List.of("n2"), "n2 is behind"));
             work();
-            assertThat(writes.suspension().reason()).contains("n2");
+            assertThat(writes.suspension().current().reason()).contains("n2");
 
             consensus.becomeFollower("n2", 2);
             work();
-            assertThat(writes.suspension().reason()).isEmpty();
+            assertThat(writes.suspension().current().reason()).isEmpty();
         }
 
         @Test
