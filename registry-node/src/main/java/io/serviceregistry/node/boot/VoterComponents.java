@@ -48,6 +48,7 @@ import io.serviceregistry.node.replica.source.FeedSource;
 import io.serviceregistry.node.replica.source.ReplicaConsumerQueries;
 import io.serviceregistry.node.replica.source.ReplicaDirectory;
 import io.serviceregistry.node.replica.source.ReplicaGrpcService;
+import io.serviceregistry.node.replica.source.ReplicaWaitRecorder;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.LeaderReachabilityMonitor;
@@ -149,10 +150,16 @@ final class VoterComponents implements RoleComponents {
         HomeConfirmationTask homes = new HomeConfirmationTask(resources.federation, roster, clock);
         DataLimitProposer dataLimit =
                 new DataLimitProposer(resources.supportedDataBytes, raft.consensus(), peers::supportedDataBytes, clock);
-        this.engine =
-                resources.newEngine(resources.hooks.replicator(raft, views), raft.consensus(), peers, homes, dataLimit);
+        this.replicas = new ReplicaDirectory(
+                config.replicas().minReady(), shortage -> engine().writes().suspendExpiry(shortage), clock);
+        this.engine = resources.newEngine(
+                resources.hooks.replicator(raft, views),
+                raft.consensus(),
+                peers,
+                homes,
+                dataLimit,
+                new ReplicaWaitRecorder(replicas, clock));
         this.repair = new LogRepairMonitor(raft, engine.writes(), views, threads.snapshot(), resources.faults);
-        this.replicas = new ReplicaDirectory(config.replicas().minReady(), engine.writes()::suspendExpiry, clock);
         this.consumers = new ReplicaConsumerQueries(replicas, peers::consumersOf);
         this.checks = new HealthCheckCoordinator(
                 config,

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.cluster.CompareStates;
 import io.serviceregistry.node.core.cluster.DigestReport;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.cluster.SetReplicaWait;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
 import io.serviceregistry.node.core.common.ClusterSettings;
@@ -49,6 +50,15 @@ final class ClusterCodec {
                 CommandCase.FOUND_CLUSTER,
                 LoggedCommand::getFoundCluster,
                 proto -> new FoundCluster(proto.getFoundingId()));
+        formats.encoder(
+                SetReplicaWait.class,
+                (command, out) -> out.getSetReplicaWaitBuilder()
+                        .setProposerTerm(command.proposerTerm())
+                        .setRemainingMillis(command.remainingMillis()));
+        formats.decoder(
+                CommandCase.SET_REPLICA_WAIT,
+                LoggedCommand::getSetReplicaWait,
+                proto -> new SetReplicaWait(proto.getProposerTerm(), proto.getRemainingMillis()));
         formats.encoder(CompareStates.class, ClusterCodec::encodeCompareStates);
         formats.decoder(CommandCase.COMPARE_STATES, LoggedCommand::getCompareStates, ClusterCodec::compareStates);
     }

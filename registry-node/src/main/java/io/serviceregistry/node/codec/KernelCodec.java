@@ -47,6 +47,7 @@ final class KernelCodec {
                 .setBegunTerm(scalars.startedTerm())
                 .setForgottenUntilMillis(scalars.requestCutoffMillis())
                 .setFoundingId(scalars.bootstrapId())
+                .setReplicaWaitMillis(scalars.replicaWaitMillis())
                 .setDigest(image.digest());
         if (scalars.featureLevel() != FeatureLevel.FIRST) {
             proto.setFeatureLevel(scalars.featureLevel());
@@ -68,7 +69,8 @@ final class KernelCodec {
                 proto.getForgottenUntilMillis(),
                 ClusterCodec.settings(proto.getSettings()),
                 featureLevel(proto),
-                proto.getFoundingId());
+                proto.getFoundingId(),
+                proto.getReplicaWaitMillis());
     }
 
     private static int featureLevel(SnapshotHeader proto) {

@@ -68,13 +68,17 @@ class ReplicaFailureClusterTest {
     }
 
     @Test
-    void leasesSurviveTheLossOfTheLastReplicaAndExpireOnceOneIsBack() {
+    void leasesSurviveTheLossOfTheLastReplicaAndARestartOfTheVoterAndExpireOnceOneIsBack() {
         start(1, 1, "");
         node("r1").register("dead", TTL);
 
         nodes.kill("r1");
 
         assertStaysRegistered(node("n1"), "no replica is ready");
+
+        nodes.kill("n1");
+        nodes.start("n1");
+        assertStaysRegistered(node("n1").awaitReady(), "no replica is ready");
         nodes.start("r1");
         eventually(() -> assertThat(node("r1").instances()).isEmpty());
     }
@@ -228,7 +232,8 @@ class ReplicaFailureClusterTest {
                 .atMost(TTL.multipliedBy(4))
                 .untilAsserted(() -> assertThat(leader.instances()).contains("dead"));
         assertThat(leader.status().get("expiry_suspended_reason").asText()).isEqualTo(reason);
-        assertThat(leader.status().get("expiry_suspended_cause").asText()).isEqualTo("EXPIRY_SUSPENSION_CAUSE_REPLICA_SHORTAGE");
+        assertThat(leader.status().get("expiry_suspended_cause").asText())
+                .isEqualTo("EXPIRY_SUSPENSION_CAUSE_REPLICA_SHORTAGE");
     }
 
     private String awaitFollowerAsSource() {

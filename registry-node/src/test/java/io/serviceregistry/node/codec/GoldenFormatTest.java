@@ -35,6 +35,7 @@ import io.serviceregistry.node.core.cluster.CompareStates;
 import io.serviceregistry.node.core.cluster.DigestReport;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.cluster.SetReplicaWait;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.EndDue;
@@ -89,7 +90,7 @@ class GoldenFormatTest {
     private static final int FILE_FOOTER_BYTES = 48;
 
     /** The highest feature level that adds a field to snapshots. */
-    private static final int NEWEST_SNAPSHOT_LEVEL = FeatureLevel.QUOTAS;
+    private static final int NEWEST_SNAPSHOT_LEVEL = FeatureLevel.REMEMBERED_REPLICAS;
 
     /** The commands of each feature level that adds a domain. */
     private static final Map<Integer, List<Command>> DOMAIN_COMMANDS = Map.of(
@@ -104,6 +105,8 @@ class GoldenFormatTest {
             FeatureLevel.QUOTAS,
             Stream.concat(QuotaSamples.COMMANDS.stream(), TrafficSamples.COMMANDS.stream())
                     .toList(),
+            FeatureLevel.REMEMBERED_REPLICAS,
+            List.of(new SetReplicaWait(7, 298_000)),
             FeatureLevel.WEIGHTS,
             Stream.concat(
                             WeightSamples.COMMANDS.stream(),
@@ -189,7 +192,7 @@ class GoldenFormatTest {
     }
 
     @Test
-    void levels7To12MatchTheGoldenFiles() throws IOException {
+    void levels7To13MatchTheGoldenFiles() throws IOException {
         for (int level : DOMAIN_COMMANDS.keySet()) {
             GoldenHexFile entries = entryFile("entry-level" + level + ".hex", domainEntry(level));
             assertThat(entries.text()).isEqualTo(entries.golden());
@@ -214,7 +217,8 @@ class GoldenFormatTest {
                 domainEntry(FeatureLevel.FEDERATION),
                 domainEntry(FeatureLevel.REPEATABLE_RECOVERY),
                 domainEntry(FeatureLevel.WEIGHTS),
-                domainEntry(FeatureLevel.QUOTAS))) {
+                domainEntry(FeatureLevel.QUOTAS),
+                domainEntry(FeatureLevel.REMEMBERED_REPLICAS))) {
             byte[] logged = LogEntryCodec.encode(proposed);
 
             assertThat(committed.read(ByteBuffer.wrap(logged), proposed))

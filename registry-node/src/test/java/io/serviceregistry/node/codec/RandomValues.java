@@ -38,6 +38,7 @@ import io.serviceregistry.node.core.cluster.CompareStates;
 import io.serviceregistry.node.core.cluster.DigestReport;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.cluster.SetReplicaWait;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
 import io.serviceregistry.node.core.command.Barrier;
@@ -131,7 +132,7 @@ final class RandomValues {
         return new LoggedCommand(
                 request,
                 number(),
-                bareCommand(random.nextInt(34)),
+                bareCommand(random.nextInt(37)),
                 orNull(() -> new CallerIdentity(list(3, this::text), text(), text(), text())));
     }
 
@@ -200,6 +201,7 @@ final class RandomValues {
                         new WeightScope(service(), text(), text()),
                         smallNumber(),
                         new WeightOverride.Share(smallNumber(), smallNumber()));
+            case 36 -> new SetReplicaWait(number(), number());
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }

@@ -77,7 +77,7 @@ public final class SampleStateImages {
     /** Returns a state with one instance and its lease. */
     public static StateImage small() {
         Contents contents = new Contents(new StateImage.Scalars(
-                3, 99, 1, 1_500, 2, 5_000, 3, 400, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0));
+                3, 99, 1, 1_500, 2, 5_000, 3, 400, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0, 0));
         InstanceSpec spec = spec(InstanceKey.of("default", "payments", "i-1"), DeclaredInstanceStatus.UP);
         contents.put(new Instance(spec, 1, 1, 1, 1_000, 1_000, ChangeReason.REGISTERED, 0, Instance.NOT_EXPIRED));
         contents.leases.put(1L, new Lease(1, spec.key(), 15_000, 16_000, 4));
@@ -103,7 +103,8 @@ public final class SampleStateImages {
                 85_800_000,
                 settings,
                 featureLevel,
-                featureLevel >= FeatureLevel.BOOTSTRAP_ID ? 9 : 0));
+                featureLevel >= FeatureLevel.BOOTSTRAP_ID ? 9 : 0,
+                featureLevel >= FeatureLevel.REMEMBERED_REPLICAS ? 298_000 : 0));
         ServiceKey payments = new ServiceKey("default", "payments");
         for (ChangeReason reason : ChangeReason.values()) {
             long leaseId = 10 + reason.number();
@@ -221,6 +222,7 @@ public final class SampleStateImages {
                 values.number(),
                 values.settings(),
                 values.featureLevel(),
+                values.number(),
                 values.number()));
         for (Instance instance : values.list(12, values::instance)) {
             contents.put(instance);

@@ -49,7 +49,8 @@ final class AlteredImages {
                         old.requestCutoffMillis(),
                         old.settings(),
                         old.featureLevel(),
-                        old.bootstrapId()));
+                        old.bootstrapId(),
+                        old.replicaWaitMillis()));
     }
 
     /** Returns the image with the next lease id recomputed from the existing leases, so that ids can be reused. */
@@ -71,7 +72,8 @@ final class AlteredImages {
                                 old.requestCutoffMillis(),
                                 old.settings(),
                                 old.featureLevel(),
-                                old.bootstrapId()));
+                                old.bootstrapId(),
+                                old.replicaWaitMillis()));
     }
 
     /** Returns a copy of the image in which the time up to which request ids have been evicted is moved by {@code byMillis}. */
@@ -90,7 +92,8 @@ final class AlteredImages {
                         old.requestCutoffMillis() + byMillis,
                         old.settings(),
                         old.featureLevel(),
-                        old.bootstrapId()));
+                        old.bootstrapId(),
+                        old.replicaWaitMillis()));
     }
 
     /** Returns a copy of the image with another revision of the lock domain, from which the next fencing token is taken. */

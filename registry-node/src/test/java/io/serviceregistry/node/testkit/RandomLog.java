@@ -27,6 +27,7 @@ import io.serviceregistry.node.core.cluster.CompareStates;
 import io.serviceregistry.node.core.cluster.DigestReport;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.cluster.SetReplicaWait;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.EndDue;
@@ -110,6 +111,9 @@ public final class RandomLog {
         }
         if (image.logIndex() % 30 == 20) {
             commands.add(LoggedCommand.internal(new FoundCluster(image.logIndex() / 3)));
+        }
+        if (image.logIndex() % 30 == 25) {
+            commands.add(LoggedCommand.internal(new SetReplicaWait(term, image.logIndex() % 4 * 2_000)));
         }
         if (oneIn(25)) {
             term++;

@@ -131,7 +131,7 @@ record ModelCommandDispatcher(
             case SET_CLOSED -> grants.setClosed(command.getSetClosed().getClosed());
             case REPORT_CHECK -> registrations.report(command.getReportCheck());
             case REMOVE_CRITICAL -> leases.removeCritical(command.getRemoveCritical());
-            case BARRIER, COMPARE_STATES -> ModelOutcomes.DONE;
+            case BARRIER, COMPARE_STATES, SET_REPLICA_WAIT -> ModelOutcomes.DONE;
             case COMMAND_NOT_SET ->
                 throw new IllegalArgumentException("the model does not support the command: " + command);
         };

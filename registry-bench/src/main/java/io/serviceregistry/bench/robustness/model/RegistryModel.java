@@ -35,6 +35,7 @@ public final class RegistryModel {
     static final int ACCESS_CONTROL_LEVEL = 4;
     private static final int CONDITIONAL_REGISTRATION_LEVEL = 6;
     private static final int BOOTSTRAP_ID_LEVEL = 6;
+    private static final int REPLICA_WAIT_LEVEL = 13;
 
     final ModelState state = new ModelState();
     private final SelfPreservationModel preservation = new SelfPreservationModel(state);
@@ -129,6 +130,7 @@ public final class RegistryModel {
             case REGISTER -> HealthCheckModel.levelOf(spec.getChecksList(), spec.hasOrigin());
             case UPDATE -> HealthCheckModel.levelOf(update.getChecks().getChecksList(), update.hasOrigin());
             case FOUND_CLUSTER -> BOOTSTRAP_ID_LEVEL;
+            case SET_REPLICA_WAIT -> REPLICA_WAIT_LEVEL;
             default -> ModelState.FIRST_LEVEL;
         };
         if (required > state.level) {

@@ -99,6 +99,9 @@ public final class FeatureLevel {
     /** The feature level from which an expired instance justifies no drain, blocks no fallback of a share, and is evicted at a limit. */
     public static final int LIVE_INSTANCES_FIRST = 13;
 
+    /** The feature level from which the voters remember across restarts that read replicas are in use. */
+    public static final int REMEMBERED_REPLICAS = 13;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 13;
 

@@ -103,7 +103,9 @@ public final class BackupRestorer {
                 old.settings(),
                 level,
                 // The first leader logs a new bootstrap id, so two restores of one backup grant different lease ids.
-                0);
+                0,
+                // The replicas return after the voters, and their clients cannot renew until then.
+                old.replicaWaitMillis());
         StateImage image = new StateImage(
                 scalars,
                 mapped(backup.services(), this::restored),

@@ -78,7 +78,8 @@ public final class RegistryState implements ReplicatedState {
         federation = new FederationDomain(context, image.federation(), () -> image().usedNamespaces());
         RecoveryDomain recovery = new RecoveryDomain(context, locks, federation);
         federation.onChange(recovery::onHomesChanged);
-        cluster = new ClusterDomain(context, leases, image.comparison(), recovery::onBootstrap);
+        cluster = new ClusterDomain(
+                context, leases, image.comparison(), image.scalars().replicaWaitMillis(), recovery::onBootstrap);
         StateMachineKernel.Authorizer authorizer =
                 logged -> access.authorize(logged, locks.sessionPermissions(logged.command()));
         kernel = new StateMachineKernel(
@@ -134,7 +135,8 @@ public final class RegistryState implements ReplicatedState {
                 context.requestCutoffMillis(),
                 context.settings(),
                 context.featureLevel(),
-                leases.table().bootstrapId());
+                leases.table().bootstrapId(),
+                cluster.replicaWaitMillis());
         return new StateImage(
                 scalars,
                 catalog.services(),

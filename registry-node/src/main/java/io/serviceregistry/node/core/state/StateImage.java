@@ -65,6 +65,7 @@ public record StateImage(
      * @param startedTerm the term of the last {@code BeginTerm} command that took effect
      * @param requestCutoffMillis outcomes of requests issued at or before this time may have been discarded
      * @param bootstrapId the first lease id that the cluster derived from its clock; 0 until {@code FoundCluster} is applied
+     * @param replicaWaitMillis for how much longer a leader waits for a read replica if none reports; 0 if replicas are not in use
      */
     public record Scalars(
             long term,
@@ -77,12 +78,13 @@ public record StateImage(
             long requestCutoffMillis,
             ClusterSettings settings,
             int featureLevel,
-            long bootstrapId) {}
+            long bootstrapId,
+            long replicaWaitMillis) {}
 
     /** Returns the state before the first log entry. */
     public static StateImage empty() {
         return new StateImage(
-                new Scalars(0, 0, 0, 0, 1, 0, 0, 0, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0),
+                new Scalars(0, 0, 0, 0, 1, 0, 0, 0, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0, 0),
                 TreePMap.empty(),
                 0,
                 PersistentIdMap.empty(),

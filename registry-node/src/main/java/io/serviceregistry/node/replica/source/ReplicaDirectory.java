@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicas that report to this voter. Every replica reports to every voter, so a new leader knows them at once. Nothing is stored.
- * Thread-safe and non-blocking.
+ * The replicas that report to this voter. Every replica reports to every voter, so a new leader knows them at once. The list is not
+ * stored; {@link ReplicaWaitRecorder} stores only how long to wait for a replica. Thread-safe and non-blocking.
  */
 public final class ReplicaDirectory {
     public static final Duration TICK = Duration.ofMillis(100);
@@ -80,8 +80,21 @@ public final class ReplicaDirectory {
         return lastingShortage;
     }
 
+    /** Returns for how much longer clients are assumed to depend on replicas, if none reports from now on. */
+    synchronized Duration remainingWait() {
+        return Duration.ofNanos(Math.max(0, neededUntilNanos - clock.monotonicNanos()));
+    }
+
+    /** Assumes for at least the given time that clients depend on replicas. */
+    synchronized void extendWait(Duration wait) {
+        if (wait.compareTo(remainingWait()) > 0) {
+            neededUntilNanos = clock.monotonicNanos() + wait.toNanos();
+            inUse.complete(null);
+        }
+    }
+
     /** Records a report. Returns false if there are too many replicas to add this one. */
-    synchronized boolean onReport(ReplicaStatus report, List<HostPort> listening) {
+    public synchronized boolean onReport(ReplicaStatus report, List<HostPort> listening) {
         if (!replicas.containsKey(report.getNodeId())) {
             if (replicas.size() >= ReplicasConfig.MAX_REPLICAS
                     && !replicas.values().removeIf(this::isSilent)) {
@@ -92,7 +105,7 @@ public final class ReplicaDirectory {
         long nowNanos = clock.monotonicNanos();
         replicas.put(report.getNodeId(), new Known(report, listening, nowNanos));
         if (report.hasAgeMillis()) { // A replica that has never caught up has no clients.
-            neededUntilNanos = nowNanos + RETENTION.toNanos();
+            extendWait(RETENTION);
         }
         inUse.complete(null);
         return true;

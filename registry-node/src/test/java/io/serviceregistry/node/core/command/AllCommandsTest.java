@@ -33,6 +33,7 @@ import io.serviceregistry.node.core.cluster.CompareStates;
 import io.serviceregistry.node.core.cluster.DigestReport;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.cluster.SetReplicaWait;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
@@ -96,6 +97,7 @@ class AllCommandsTest {
             new CompareStates(1, 2, List.of(new DigestReport("n1", 3L), new DigestReport("n2", 4L))),
             new RaiseFeatureLevel(1, 2),
             new FoundCluster(1),
+            new SetReplicaWait(1, 2),
             new SetGrant("token:a", List.of(AuthFixtures.rule(AccessVerb.DISCOVER, "payments")), "why", 1_000L, "hash"),
             new RevokeGrant("token:a"),
             new SetClosed(true),

@@ -141,7 +141,7 @@ class StateDigestTest {
                     new CompletedRequest(request, 99, new CommandResult(new CommandPosition(1, 2, 3, 4), outcome)));
         }
         return new StateImage(
-                new StateImage.Scalars(1, 2, 3, 4, 5, 6, 7, 8, ClusterSettings.DEFAULT, 2, 9),
+                new StateImage.Scalars(1, 2, 3, 4, 5, 6, 7, 8, ClusterSettings.DEFAULT, 2, 9, 10),
                 table(service, new Service(service, PersistentSortedMap.from(table("i-3", instance)), 1, 4)),
                 1,
                 PersistentIdMap.from(table(1L, new Lease(1, key, 15_000, 20_000, 2))),

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.cluster.CompareStates;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.cluster.SetReplicaWait;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.kernel.ApplyContext;
@@ -12,22 +13,32 @@ import io.serviceregistry.node.core.kernel.Domain;
 import io.serviceregistry.node.core.lease.state.LeaseDomain;
 import java.util.function.LongConsumer;
 
-/** The cluster domain: applies changes of the settings, the feature level and the bootstrap id, and records consistency checks. */
+/**
+ * The cluster domain: applies changes of the settings, the feature level and the bootstrap id, and records consistency checks
+ * and the wait for read replicas.
+ */
 public final class ClusterDomain implements Domain {
     private static final int SCALARS = 11;
     private static final int FEATURE_LEVEL = 12;
+    private static final int REPLICA_WAIT = 30;
 
     private final ApplyContext context;
     private final LeaseDomain leases;
     private final LongConsumer onBootstrap;
     private DigestComparison comparison;
+    private long replicaWaitMillis;
 
     public ClusterDomain(
-            ApplyContext context, LeaseDomain leases, DigestComparison comparison, LongConsumer onBootstrap) {
+            ApplyContext context,
+            LeaseDomain leases,
+            DigestComparison comparison,
+            long replicaWaitMillis,
+            LongConsumer onBootstrap) {
         this.onBootstrap = onBootstrap;
         this.context = context;
         this.leases = leases;
         this.comparison = comparison;
+        this.replicaWaitMillis = replicaWaitMillis;
     }
 
     @Override
@@ -39,6 +50,7 @@ public final class ClusterDomain implements Domain {
         });
         handlers.addAlwaysDone(RaiseFeatureLevel.class, this::raiseFeatureLevel);
         handlers.addAlwaysDone(CompareStates.class, this::compareStates);
+        handlers.addAlwaysDone(SetReplicaWait.class, this::setReplicaWait);
     }
 
     private void raiseFeatureLevel(RaiseFeatureLevel command) {
@@ -52,6 +64,16 @@ public final class ClusterDomain implements Domain {
         if (command.proposerTerm() == context.term() && comparable) {
             comparison = comparison.after(command);
         }
+    }
+
+    private void setReplicaWait(SetReplicaWait command) {
+        if (command.proposerTerm() == context.term()) {
+            replicaWaitMillis = command.remainingMillis();
+        }
+    }
+
+    public long replicaWaitMillis() {
+        return replicaWaitMillis;
     }
 
     public DigestComparison comparison() {
@@ -74,6 +96,9 @@ public final class ClusterDomain implements Domain {
                 .add(context.settings())
                 .add(comparison)
                 .value();
+        if (replicaWaitMillis != 0) {
+            scalars += new Fingerprint(REPLICA_WAIT).add(replicaWaitMillis).value();
+        }
         int level = context.featureLevel();
         return level == FeatureLevel.FIRST
                 ? scalars
