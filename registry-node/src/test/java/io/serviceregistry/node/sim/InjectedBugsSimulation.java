@@ -24,13 +24,17 @@ class InjectedBugsSimulation {
     @MethodSource("bugs")
     void detectsTheInjectedBug(SimBug bug) {
         report.assertDetected(
-                bug.description(), bug.violates(), SEEDS, seed -> run(seed, bug), seed -> run(seed, SimBug.NONE));
+                bug.description(),
+                bug.violates(),
+                SEEDS,
+                seed -> run(seed, bug, bug.needsReplicas()),
+                seed -> run(seed, SimBug.NONE, bug.needsReplicas()));
     }
 
     @ParameterizedTest
     @MethodSource("controls")
     void detectsNoViolationWithoutABug(SimBug control) {
-        report.assertClean(control.description(), 20, seed -> run(seed, control));
+        report.assertClean(control.description(), 20, seed -> run(seed, control, false));
     }
 
     @AfterAll
@@ -38,8 +42,9 @@ class InjectedBugsSimulation {
         report.write();
     }
 
-    private static void run(long seed, SimBug bug) {
-        new SimCluster(seed, bug).run();
+    private static void run(long seed, SimBug bug, boolean withReplicas) {
+        SimCluster cluster = withReplicas ? SimCluster.withReplicas(seed, bug) : new SimCluster(seed, bug);
+        cluster.run();
     }
 
     private static Stream<SimBug> bugs() {

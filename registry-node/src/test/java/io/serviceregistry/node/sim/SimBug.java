@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
+import io.serviceregistry.node.core.cluster.SetReplicaWait;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
@@ -134,6 +135,18 @@ enum SimBug implements SimBugHooks {
         }
     },
 
+    MISSING_REPLICAS_IGNORED("the leader ignores that no replica is ready", "NoEarlyExpiry") {
+        @Override
+        public boolean ignoresMissingReplicas() {
+            return true;
+        }
+    },
+    REPLICAS_FORGOTTEN("restarted voters forget that replicas are in use", "NoEarlyExpiry") {
+        @Override
+        public List<LoggedCommand> commands(SimNode node, RegistryState state, LoggedCommand logged) {
+            return logged.command() instanceof SetReplicaWait ? as(logged, new Barrier()) : List.of(logged);
+        }
+    },
     REMOVED_AT_ONCE("a lapsed instance is removed without waiting", "NoEarlyExpiry") {
         @Override
         public List<LoggedCommand> commands(SimNode node, RegistryState state, LoggedCommand logged) {
@@ -471,6 +484,11 @@ enum SimBug implements SimBugHooks {
     /** Returns the guarantees of which the bug must violate at least one; empty for a control. */
     Set<String> violates() {
         return violates;
+    }
+
+    /** Returns true if the bug shows only in a cluster with read replicas. */
+    boolean needsReplicas() {
+        return this == MISSING_REPLICAS_IGNORED || this == REPLICAS_FORGOTTEN;
     }
 
     private static List<LoggedCommand> as(LoggedCommand logged, Command command) {

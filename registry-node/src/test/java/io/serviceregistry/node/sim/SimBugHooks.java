@@ -53,6 +53,11 @@ interface SimBugHooks {
         return false;
     }
 
+    /** Returns true if the leader ignores that too few read replicas are ready. */
+    default boolean ignoresMissingReplicas() {
+        return false;
+    }
+
     /** Returns the entry header that is passed to the state machine. */
     default LogEntryHeader header(LogEntryHeader header) {
         return header;

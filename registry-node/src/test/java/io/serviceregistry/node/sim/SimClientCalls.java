@@ -54,7 +54,7 @@ final class SimClientCalls {
 
     /** Returns the node that a client tries after the given one, in round-robin order. */
     SimNode nextNode(SimNode node) {
-        int at = cluster.nodes().indexOf(node);
-        return cluster.nodes().get((at + 1) % cluster.nodes().size());
+        int at = cluster.clientNodes().indexOf(node);
+        return cluster.clientNodes().get((at + 1) % cluster.clientNodes().size());
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.sim;
 
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.replication.write.WriteBatchConfig;
 import io.serviceregistry.node.replication.write.WriteQueueLimits;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One run of the simulation for a seed: a cluster, its clients and the injected faults. */
 final class SimCluster {
@@ -23,10 +25,13 @@ final class SimCluster {
     private final SimBug bug;
     private final WriteBatchConfig writeConfig;
     private final List<SimNode> nodes = new ArrayList<>();
+    private final List<SimNode> replicas = new ArrayList<>();
     private final List<SimLeaseClient> clients = new ArrayList<>();
     private final boolean oneFaultAtATime;
     private final List<String> trace = new ArrayList<>();
     private final SimStateCorruption corruption;
+    private int minReadyReplicas;
+    private boolean losesReplicas;
     private boolean corrupt;
     private boolean quiet;
 
@@ -62,6 +67,25 @@ final class SimCluster {
         return cluster;
     }
 
+    /** Returns a cluster whose clients renew and write only through its one to three read replicas. */
+    static SimCluster withReplicas(long seed, SimBug bug) {
+        SimCluster cluster = new SimCluster(seed, bug);
+        int count = 1 + cluster.world.below(3);
+        for (int i = 1; i <= count; i++) {
+            cluster.replicas.add(new SimNode(cluster, ReplicaId.of("r" + i)));
+        }
+        cluster.minReadyReplicas = cluster.world.oneIn(3) ? (count + 1) / 2 : 0;
+        return cluster;
+    }
+
+    /** Returns a cluster on default settings whose replicas never return after the faults, while its voters restart again and again. */
+    static SimCluster withLostReplicas(long seed) {
+        SimCluster cluster = withReplicas(seed, SimBug.NONE);
+        cluster.minReadyReplicas = 0;
+        cluster.losesReplicas = true;
+        return cluster;
+    }
+
     /** Runs a phase with faults and then a quiet phase, and checks the final state. A failure message includes the most recent faults. */
     SimInvariantChecker run() {
         try {
@@ -70,14 +94,14 @@ final class SimCluster {
         } catch (AssertionError failure) {
             int from = Math.max(0, trace.size() - 6);
             throw new AssertionError(
-                    failure.getMessage() + "; " + nodes.size() + " nodes, lately: "
+                    failure.getMessage() + "; " + nodes.size() + " voters, " + replicas.size() + " replicas, lately: "
                             + String.join(", ", trace.subList(from, trace.size())),
                     failure);
         }
     }
 
     private void simulate() {
-        nodes.forEach(SimNode::start);
+        allNodes().forEach(SimNode::start);
         SimClientCalls calls = new SimClientCalls(this);
         for (int i = 0; i < 6; i++) {
             SimLeaseClient client = new SimLeaseClient(this, calls, i);
@@ -99,8 +123,39 @@ final class SimCluster {
         quiet = true;
         faults.repairAll();
         clients.forEach(SimLeaseClient::shutDown);
+        if (losesReplicas) {
+            waitForLostReplicas();
+        }
+        if (!replicas.isEmpty()) {
+            // Leases must expire without the replicas that are not required.
+            replicas.stream().skip(Math.max(1, minReadyReplicas)).forEach(SimNode::crash);
+            world.run((GRACE_MILLIS + SimLeaseClient.EXTRA_TTL_ON_REPLICAS_MILLIS) * SimWorld.MILLI);
+        }
         world.run(QUIET_MILLIS * SimWorld.MILLI);
         checker.checkEnd();
+    }
+
+    /** Restarts all voters once a minute for five minutes without replicas, and checks that registry time almost stands still. */
+    private void waitForLostReplicas() {
+        replicas.forEach(SimNode::crash);
+        long beforeMillis = timeMillis();
+        for (int minute = 0; minute < 5; minute++) {
+            nodes.forEach(SimNode::crash);
+            nodes.forEach(SimNode::start);
+            world.run(60_000 * SimWorld.MILLI);
+            if (minute < 4 && timeMillis() - beforeMillis > 2_000) {
+                throw new AssertionError("NoEarlyExpiry: registry time runs in minute " + minute + " without replicas");
+            }
+        }
+        // Each restart adds an election, and the rounding of the recorded wait.
+        world.run(5 * 3_000 * SimWorld.MILLI);
+    }
+
+    private long timeMillis() {
+        return nodes.stream()
+                .mapToLong(node -> node.views().current().image().timeMillis())
+                .max()
+                .orElseThrow();
     }
 
     /** Returns the running, ready leader with the highest term, if there is one. */
@@ -157,8 +212,30 @@ final class SimCluster {
         return writeConfig;
     }
 
+    /** Returns the voters. */
     List<SimNode> nodes() {
         return nodes;
+    }
+
+    List<SimNode> replicas() {
+        return replicas;
+    }
+
+    List<SimNode> allNodes() {
+        return Stream.concat(nodes.stream(), replicas.stream()).toList();
+    }
+
+    /** Returns the nodes that clients connect to: the replicas if there are any, and otherwise the voters. */
+    List<SimNode> clientNodes() {
+        return replicas.isEmpty() ? nodes : replicas;
+    }
+
+    SimNode anyClientNode() {
+        return clientNodes().get(world.below(clientNodes().size()));
+    }
+
+    int minReadyReplicas() {
+        return minReadyReplicas;
     }
 
     SimNode node(String id) {

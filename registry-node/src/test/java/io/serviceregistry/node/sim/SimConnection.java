@@ -36,7 +36,7 @@ final class SimConnection {
         this.calls = calls;
         this.checker = cluster.checker();
         this.clientId = clientId;
-        this.node = cluster.anyNode();
+        this.node = cluster.anyClientNode();
     }
 
     /** Calls the current node, and invokes exactly one of the two callbacks. After a failure, the next call goes to the next node. */

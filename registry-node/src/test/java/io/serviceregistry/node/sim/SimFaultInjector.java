@@ -19,12 +19,15 @@ final class SimFaultInjector {
             return;
         }
         boolean overload = world.oneIn(8);
+        boolean hitsReplicas = !overload && !cluster.replicas().isEmpty() && !world.oneIn(3);
         long durationNanos = overload
                 ? world.between(2_000, 9_000)
-                : world.oneIn(8) ? world.between(3_000, 20_000) : world.between(100, 3_000);
+                : world.oneIn(hitsReplicas ? 2 : 8) ? world.between(3_000, 20_000) : world.between(100, 3_000);
         long boundedNanos = Math.min(durationNanos, cluster.faultsEndInNanos());
         if (overload) {
             overload(boundedNanos);
+        } else if (hitsReplicas) {
+            injectIntoReplicas(boundedNanos);
         } else {
             inject(boundedNanos);
         }
@@ -44,7 +47,7 @@ final class SimFaultInjector {
             case 3 -> partition(List.of(node), durationNanos);
             case 4 -> partition(someMinority(), durationNanos);
             case 5 -> {
-                cluster.network().makeLossy(cluster.nodes());
+                cluster.network().makeLossy(cluster.allNodes());
                 world.after(durationNanos, this::heal);
             }
             case 6 -> node.raft().stepDown();
@@ -62,10 +65,26 @@ final class SimFaultInjector {
         }
     }
 
+    /** Pauses, cuts off or crashes one replica or all of them. A crash may include the voters, which then return first. */
+    private void injectIntoReplicas(long durationNanos) {
+        List<SimNode> victims = world.oneIn(2) ? cluster.replicas() : List.of(cluster.anyClientNode());
+        int fault = world.below(4);
+        cluster.record("replica fault " + fault + " of " + victims.size() + " for " + durationNanos / SimWorld.MILLI);
+        switch (fault) {
+            case 0 -> victims.forEach(replica -> replica.pause(durationNanos));
+            case 1 -> partition(victims, durationNanos);
+            case 2 -> victims.forEach(replica -> crash(replica, durationNanos));
+            default -> {
+                victims.forEach(replica -> crash(replica, durationNanos));
+                cluster.nodes().forEach(voter -> crash(voter, durationNanos / 10));
+            }
+        }
+    }
+
     /** Overloads one node, or all of them as a reconnecting fleet does. If faults may overlap, an election or a partition can follow. */
     private void overload(long durationNanos) {
-        SimNode chosen = cluster.anyNode();
-        List<SimNode> overloaded = world.oneIn(2) ? cluster.nodes() : List.of(chosen);
+        SimNode chosen = cluster.anyClientNode();
+        List<SimNode> overloaded = world.oneIn(2) ? cluster.clientNodes() : List.of(chosen);
         cluster.record("overload of " + (overloaded.size() == 1 ? chosen.id() : "all") + " for "
                 + durationNanos / SimWorld.MILLI);
         overloaded.forEach(node -> node.overload(durationNanos));
@@ -120,12 +139,12 @@ final class SimFaultInjector {
     }
 
     private void heal() {
-        cluster.network().heal(cluster.nodes());
+        cluster.network().heal(cluster.allNodes());
     }
 
     /** Heals the network and restarts all crashed nodes. */
     void repairAll() {
         heal();
-        cluster.nodes().stream().filter(node -> !node.isUp()).forEach(SimNode::start);
+        cluster.allNodes().stream().filter(node -> !node.isUp()).forEach(SimNode::start);
     }
 }

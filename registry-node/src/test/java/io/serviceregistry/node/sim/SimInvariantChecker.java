@@ -285,7 +285,7 @@ final class SimInvariantChecker {
      */
     void checkEnd() {
         SimNode leader = cluster.leader().orElseThrow(() -> new AssertionError("HealsAlone: nobody leads"));
-        for (SimNode node : cluster.nodes()) {
+        for (SimNode node : cluster.allNodes().stream().filter(SimNode::isUp).toList()) {
             StateImage image = node.views().current().image();
             if (image.logIndex() < log.size() - 2) {
                 throw new AssertionError(

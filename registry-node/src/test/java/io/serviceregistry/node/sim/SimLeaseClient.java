@@ -15,6 +15,9 @@ import java.util.TreeMap;
  * updates its metadata, pauses, or deregisters.
  */
 final class SimLeaseClient {
+    /** The leader needs 1.5 s to notice that a replica is lost, which the shortest TTLs would not survive. */
+    static final long EXTRA_TTL_ON_REPLICAS_MILLIS = 3_000;
+
     private static final long[] TTLS = {1_500, 2_000, 3_000, 4_500};
     private static final long[] REMOVALS = {0, 1_000, 3_000};
     private static final long NO_LEASE = 0;
@@ -36,7 +39,8 @@ final class SimLeaseClient {
         this.connection = new SimConnection(cluster, calls, "client-" + number);
         this.spec = InstanceSpec.builder(InstanceKey.of("default", "service-" + number % 3, "i-" + number))
                 .weight(1)
-                .ttlMillis(TTLS[world.below(TTLS.length)])
+                .ttlMillis(TTLS[world.below(TTLS.length)]
+                        + (cluster.replicas().isEmpty() ? 0 : EXTRA_TTL_ON_REPLICAS_MILLIS))
                 .removeAfterMillis(REMOVALS[world.below(REMOVALS.length)])
                 .build();
     }

@@ -4,6 +4,7 @@ import io.serviceregistry.node.api.cluster.OverloadReporter;
 import io.serviceregistry.node.api.cluster.OverloadTracker;
 import io.serviceregistry.node.codec.CommittedEntryReader;
 import io.serviceregistry.node.codec.LogEntryCodec;
+import io.serviceregistry.node.config.cluster.ReplicaId;
 import io.serviceregistry.node.consistency.LocalStateVerifier;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntry;
@@ -18,6 +19,8 @@ import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.lease.RenewalBatcher;
 import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.limits.ClientShedding;
+import io.serviceregistry.node.replica.source.ReplicaDirectory;
+import io.serviceregistry.node.replica.source.ReplicaWaitRecorder;
 import io.serviceregistry.node.replication.EventLoopLookup;
 import io.serviceregistry.node.replication.FeatureLevelSupport;
 import io.serviceregistry.node.replication.LogApplier;
@@ -25,6 +28,7 @@ import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
 import io.serviceregistry.node.replication.PeerTransport.ReadIndexResult;
 import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.replication.write.WritePath;
 import io.serviceregistry.node.sim.SimRaft.Proposal;
 import io.serviceregistry.node.testkit.ManualScheduler;
@@ -45,7 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated node. It runs the production engine code, with a simulated Raft log, network and clock. */
+/** A simulated voter or read replica. It runs the production engine code, with a simulated Raft log, network and clock. */
 final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
     private static final Duration READ_INDEX_TIMEOUT = Duration.ofMillis(250);
     private static final int IMAGE_EVERY = 50;
@@ -80,6 +84,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
     private @Nullable RegistryEngine engine;
     private @Nullable SimReadBarrier reads;
     private @Nullable OverloadTracker overloads;
+    private @Nullable ReplicaDirectory replicas;
 
     SimNode(SimCluster cluster, String id) {
         this.cluster = cluster;
@@ -123,8 +128,16 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
                 new AppliedState(settings, threads, found -> cluster.checker().onDivergenceChange(this, found));
         appliedState = state;
 
+        replicas = new ReplicaDirectory(cluster.minReadyReplicas(), this::onShortage, this);
         RegistryEngine whole = new RegistryEngine(
-                settings, state, hooks.replicator(this), raft, hooks.peers(cluster.network(), this), this, threads);
+                settings,
+                state,
+                hooks.replicator(this),
+                raft,
+                hooks.peers(cluster.network(), this),
+                this,
+                threads,
+                new ReplicaWaitRecorder(replicas, this));
         engine = whole;
         hooks.onEngineCreated(state);
         reads = hooks.reads(whole.barrier(), this);
@@ -142,7 +155,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
         overloads = new OverloadTracker(
                 raft,
                 id -> other(id).isRunning() && cluster.network().connects(this, other(id)),
-                List::of,
+                () -> replicas().status().readyIds(),
                 writes()::suspendExpiry,
                 this);
         ClientBacklog backlog = new ClientBacklog(this);
@@ -155,6 +168,30 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
                 id -> onOverload(this),
                 id -> notifyOfOverload(other(id)));
         world.after(world.between(0, 500), this, () -> tickOverload(overload));
+        if (isReplica()) {
+            new SimReplicaLink(cluster, this).start();
+        } else {
+            replicas().whenInUse(() -> world.after(0, this, this::tickReplicas));
+        }
+    }
+
+    private void tickReplicas() {
+        world.after(ReplicaDirectory.TICK.toNanos(), this, this::tickReplicas);
+        replicas().tick();
+    }
+
+    private void onShortage(Suspension shortage) {
+        if (!hooks.ignoresMissingReplicas()) {
+            writes().suspendExpiry(shortage);
+        }
+    }
+
+    ReplicaDirectory replicas() {
+        return requireStarted(replicas);
+    }
+
+    boolean isReplica() {
+        return ReplicaId.matches(id);
     }
 
     private void tickOverload(OverloadReporter reporter) {

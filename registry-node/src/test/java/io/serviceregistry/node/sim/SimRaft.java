@@ -88,7 +88,7 @@ final class SimRaft implements ConsensusView, Replicator {
             } else if (now - heartbeatAtNanos >= HEARTBEAT_NANOS) {
                 replicate();
             }
-        } else if (now - timerResetNanos > timeoutNanos && node.isElectable()) {
+        } else if (now - timerResetNanos > timeoutNanos && !node.isReplica() && node.isElectable()) {
             resetElectionTimer();
             role = Role.CANDIDATE;
             leaderId = null;
@@ -250,6 +250,27 @@ final class SimRaft implements ConsensusView, Replicator {
         commitTo(node.hooks().followerCommitIndex(committed, matched));
         world.after(
                 world.between(0, 2), node, () -> sendAppendResponse(leader, true, matched)); // the duration of an fsync
+    }
+
+    /** Sends the committed entries after an index to a read replica, which takes no part in elections or commits. */
+    void feed(SimNode replica, long afterIndex) {
+        List<SimLogEntry> entries =
+                List.copyOf(log.subList((int) Math.min(afterIndex, commitIndex), (int) commitIndex));
+        long myTerm = term;
+        String leader = leaderId;
+        network.send(node, replica, () -> replica.raft().onFeed(myTerm, leader, entries));
+    }
+
+    private void onFeed(long sourceTerm, @Nullable String leader, List<SimLogEntry> entries) {
+        if (sourceTerm >= term && leader != null) {
+            follow(sourceTerm, leader);
+        }
+        for (SimLogEntry entry : entries) {
+            if (entry.index() == lastIndex() + 1) {
+                log.add(entry);
+            }
+        }
+        commitTo(lastIndex());
     }
 
     private void sendAppendResponse(SimNode leader, boolean success, long index) {

@@ -24,7 +24,7 @@ final class SimReader {
             return;
         }
         world.after(world.between(20, 200), this::readRepeatedly);
-        SimNode node = world.oneIn(2) ? cluster.staleNode().orElseGet(cluster::anyNode) : cluster.anyNode();
+        SimNode node = world.oneIn(2) ? cluster.staleNode().orElseGet(cluster::anyClientNode) : cluster.anyClientNode();
         if (node.isRunning() && node.isTrusted()) {
             cluster.checker().checkLocalRead(node);
         }

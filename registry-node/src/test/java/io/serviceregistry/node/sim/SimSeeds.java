@@ -29,7 +29,7 @@ final class SimSeeds {
         return cluster.corruption().entriesToDetect();
     }
 
-    private static SimInvariantChecker run(Class<?> simulation, long seed, SimCluster cluster) {
+    static SimInvariantChecker run(Class<?> simulation, long seed, SimCluster cluster) {
         try {
             return cluster.run();
         } catch (AssertionError | RuntimeException failure) {
