@@ -162,6 +162,7 @@ public final class AbandonedLeaseChecker {
     private void read(String leader) {
         long sentNanos = nanoClock.getAsLong();
         LeaseState state = calls.read(leader, current.getAsLong());
+        majority.onRead(leader, nanoClock.getAsLong() - sentNanos);
         majority.healthyPartOf(grantedNanos, sentNanos).ifPresent(lifetime -> judge(state, lifetime));
         if (state == LeaseState.ENDED) {
             current = OptionalLong.empty();

@@ -1,5 +1,6 @@
 package io.serviceregistry.internal.expiry;
 
+import io.serviceregistry.internal.expiry.SuspensionClaim.Kind;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,29 +11,21 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long one majority of the members, including the leader, has been healthy without interruption and in one term. Thread-safe.
  *
- * <p>A member is healthy if it has no injected fault, keeps reporting that it is ready, and the leader reports it neither as behind with
- * its clients nor as stalled. An overloaded test machine therefore interrupts the period, as it may also suspend expiry.
+ * <p>A member is healthy if it has no injected fault, keeps reporting that it is ready, and is not the cause of a suspension of expiry. The
+ * cause that the leader reports counts only if the run's own {@link NodeObservations} confirm it, so a wrong suspension cannot excuse itself.
  */
 public final class HealthyMajorityTimer {
 
-    /** The interval at which the status of each member should be requested. */
+    /** The interval at which the status of each member and replica should be requested. */
     public static final Duration STATUS_INTERVAL = Duration.ofMillis(250);
 
     /** Shorter than a suspension, so that none can start and end between two reports of a healthy leader. */
     private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(2).toNanos();
-
-    private static final Pattern BEHIND = Pattern.compile("nodes? (.+?) (?:is|are) behind with");
-    /** Missing replicas are an outage for their clients, which no majority of the voters ends. */
-    private static final Pattern REPLICA_SHORTAGE = Pattern.compile("no replica is ready|required replicas are ready");
-
-    private static final String LEADER_STALLED = "the leader has stalled";
 
     /** The fields of a node's status response that the timer needs. */
     public record MemberReport(
@@ -40,12 +33,16 @@ public final class HealthyMajorityTimer {
             boolean ready,
             boolean isLeader,
             long term,
-            String expirySuspendedReason,
+            long logIndex,
+            SuspensionClaim suspension,
+            int minReadyReplicas,
             List<String> stalledMembers) {}
 
     private final LongSupplier nanoClock;
     private final Supplier<? extends Collection<String>> members;
+    private final List<String> replicas;
     private final Set<String> faulty;
+    private final NodeObservations observed;
     private final Map<String, Long> readyAtNanos = new HashMap<>();
     private final Map<String, Long> healthySinceNanos = new HashMap<>();
     private @Nullable MemberReport leader;
@@ -54,18 +51,26 @@ public final class HealthyMajorityTimer {
      * Creates a timer. The members and the faulty nodes may change, and are read by the threads that call it.
      *
      * @param members returns the ids of the current members
+     * @param replicas the ids of the read replicas, whose status must be recorded too
      * @param faulty the ids of the nodes with an injected fault; may omit a fault that keeps its node from responding
      */
     public HealthyMajorityTimer(
-            LongSupplier nanoClock, Supplier<? extends Collection<String>> members, Set<String> faulty) {
+            LongSupplier nanoClock,
+            Supplier<? extends Collection<String>> members,
+            Collection<String> replicas,
+            Set<String> faulty) {
         this.nanoClock = nanoClock;
         this.members = members;
+        this.replicas = List.copyOf(replicas);
         this.faulty = faulty;
+        this.observed = new NodeObservations(nanoClock);
     }
 
     /** Records a status response that has just arrived. */
     public synchronized void onStatus(MemberReport report) {
         String node = report.nodeId();
+        observed.onStatus(node, report.ready(), report.logIndex());
+        faulty.forEach(observed::markImpaired);
         if (!report.ready() || !isResponding(node)) {
             healthySinceNanos.remove(node);
         }
@@ -107,6 +112,10 @@ public final class HealthyMajorityTimer {
         return Optional.of(Duration.ofNanos(Math.max(0, Math.min(majorityNanos, endNanos - fromNanos))));
     }
 
+    synchronized void onRead(String node, long durationNanos) {
+        observed.onRead(node, durationNanos);
+    }
+
     boolean hasFaultyMember() {
         return !faulty.isEmpty();
     }
@@ -116,9 +125,9 @@ public final class HealthyMajorityTimer {
         if (leader == null) {
             return "no leader";
         }
-        String reason = leader.expirySuspendedReason();
+        String reason = leader.suspension().reason();
         return "leader " + leader.nodeId() + ", healthy " + new TreeSet<>(healthySinceNanos.keySet())
-                + (reason.isEmpty() ? "" : ", expiry is suspended because " + reason);
+                + (reason.isEmpty() ? "" : ", the leader reports that expiry is suspended because " + reason);
     }
 
     private void onLeaderStatus(MemberReport report) {
@@ -138,12 +147,34 @@ public final class HealthyMajorityTimer {
         return atNanos != null && nanoClock.getAsLong() - atNanos <= MAX_SILENCE_NANOS;
     }
 
-    private static boolean isBlamed(String node, MemberReport leaderReport) {
-        String reason = leaderReport.expirySuspendedReason();
-        Matcher behind = BEHIND.matcher(reason);
-        return leaderReport.stalledMembers().contains(node)
-                || REPLICA_SHORTAGE.matcher(reason).find()
-                || (behind.find() && (", " + behind.group(1) + ", ").contains(", " + node + ", "))
-                || (reason.contains(LEADER_STALLED) && node.equals(leaderReport.nodeId()));
+    /** Returns true if the leader reports a problem that affects a member, and the run has observed that problem. */
+    private boolean isBlamed(String node, MemberReport leaderReport) {
+        SuspensionClaim claim = leaderReport.suspension();
+        boolean isLeader = node.equals(leaderReport.nodeId());
+        boolean stalled = isLeader
+                ? claim.mayBe(Kind.LEADER_STALL)
+                : leaderReport.stalledMembers().contains(node);
+        boolean overloaded =
+                claim.kind() == Kind.UNKNOWN || claim.overloadedNodes().contains(node);
+        return (stalled && observed.mayHaveStalled(node))
+                || (overloaded && observed.wasImpaired(node))
+                || (isLeader && areReplicasBlamed(leaderReport));
+    }
+
+    /** Returns true if the replicas cannot serve their clients, which no majority of the voters makes up for. */
+    private boolean areReplicasBlamed(MemberReport leaderReport) {
+        SuspensionClaim claim = leaderReport.suspension();
+        long impaired = replicas.stream().filter(observed::wasImpaired).count();
+        // An impaired leader may miss the reports of working replicas.
+        long working = observed.wasImpaired(leaderReport.nodeId()) ? 0 : replicas.size() - impaired;
+        int needed = Math.max(leaderReport.minReadyReplicas(), replicas.isEmpty() ? 0 : 1);
+        long reportedBehind = claim.kind() == Kind.UNKNOWN
+                ? replicas.size()
+                : claim.overloadedNodes().stream()
+                        .filter(id -> !members.get().contains(id))
+                        .count();
+        long behind = Math.min(reportedBehind, impaired);
+        // Overloaded replicas count like a minority if there is only one, or if as many others work.
+        return (claim.mayBe(Kind.MISSING_REPLICAS) && working < needed) || behind > Math.max(1, working);
     }
 }

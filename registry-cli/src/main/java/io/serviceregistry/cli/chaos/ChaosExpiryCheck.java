@@ -20,6 +20,8 @@ import io.serviceregistry.internal.expiry.AbandonedLeaseChecker.LeaseState;
 import io.serviceregistry.internal.expiry.AbandonedLeaseChecker.Statistics;
 import io.serviceregistry.internal.expiry.HealthyMajorityTimer;
 import io.serviceregistry.internal.expiry.HealthyMajorityTimer.MemberReport;
+import io.serviceregistry.internal.expiry.SuspensionClaim;
+import io.serviceregistry.internal.expiry.SuspensionClaim.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,7 @@ final class ChaosExpiryCheck implements AutoCloseable {
 
     private final String name;
     private final Map<String, String> addresses;
+    private final Map<String, String> replicaAddresses;
     private final Function<List<String>, RegistryClient> connect;
     private final Map<String, RegistryClient> clientsByNode;
     private final CliClock clock;
@@ -63,22 +66,26 @@ final class ChaosExpiryCheck implements AutoCloseable {
      * Creates the check without starting it.
      *
      * @param name the name of the service and of the lock, which no other client may use
-     * @param addresses the address of each node, by node id
+     * @param addresses the address of each voter, by node id
+     * @param replicaAddresses the address of each read replica, by node id
      * @param connect creates a client for the given addresses
      * @param clientsByNode a client for each node, which must stay open until this check is closed
      */
     ChaosExpiryCheck(
             String name,
             Map<String, String> addresses,
+            Map<String, String> replicaAddresses,
             Function<List<String>, RegistryClient> connect,
             Map<String, RegistryClient> clientsByNode,
             CliClock clock) {
         this.name = name;
         this.addresses = addresses;
+        this.replicaAddresses = replicaAddresses;
         this.connect = connect;
         this.clientsByNode = clientsByNode;
         this.clock = clock;
-        this.majority = new HealthyMajorityTimer(clock::monotonicNanos, addresses::keySet, faulty);
+        this.majority =
+                new HealthyMajorityTimer(clock::monotonicNanos, addresses::keySet, replicaAddresses.keySet(), faulty);
         this.abandoned = InstanceKey.of(name, "abandoned");
         this.permanent = IntStream.range(0, AbandonedLeaseChecker.PERMANENT_INSTANCES)
                 .mapToObj(i -> InstanceKey.of(name, "permanent-" + i))
@@ -101,6 +108,7 @@ final class ChaosExpiryCheck implements AutoCloseable {
             skipped.accept("abandoned locks: " + e.getMessage());
         }
         addresses.forEach((node, address) -> repeat(() -> requestStatus(node, address)));
+        replicaAddresses.forEach((node, address) -> repeat(() -> requestStatus(node, address)));
     }
 
     /** Passes the id of a node to the listener whenever that node reports that it is the leader. */
@@ -205,12 +213,26 @@ final class ChaosExpiryCheck implements AutoCloseable {
                     status.ready(),
                     status.header().role() == NodeRole.LEADER,
                     status.term(),
-                    details.expirySuspendedReason(),
+                    status.header().logIndex(),
+                    claimOf(details),
+                    details.minReadyReplicas(),
                     details.stalledMembers()));
         } catch (RegistryException e) {
             // A node that does not respond soon counts as unhealthy.
         }
         return HealthyMajorityTimer.STATUS_INTERVAL;
+    }
+
+    private static SuspensionClaim claimOf(NodeDetails<NodeStatus> details) {
+        Kind kind = details.expirySuspendedCause()
+                .map(cause -> switch (cause) {
+                    case MINORITY_OVERLOAD, CLUSTER_OVERLOAD -> Kind.OVERLOAD;
+                    case LEADER_STALL -> Kind.LEADER_STALL;
+                    case REPLICA_SHORTAGE, REPLICA_OUTAGE -> Kind.MISSING_REPLICAS;
+                    case UNKNOWN -> Kind.UNKNOWN;
+                })
+                .orElse(Kind.NONE);
+        return new SuspensionClaim(kind, details.overloadedNodes(), details.expirySuspendedReason());
     }
 
     private RegistryClient connectTo(String node) {

@@ -94,7 +94,12 @@ public final class ChaosRun implements AutoCloseable {
                 random.split());
         this.mirrors = new MirrorChecker(load.clientsByNode(), recorder);
         this.expiry = new ChaosExpiryCheck(
-                "chaos-" + plan.seed() + "-abandoned", addresses, connect, load.clientsByNode(), clock);
+                "chaos-" + plan.seed() + "-abandoned",
+                addresses,
+                targets.readReplicaAddresses(),
+                connect,
+                load.clientsByNode(),
+                clock);
         this.application = application;
         this.groupFaults = new GroupFaults(targets.voters(), faults, activeFault, application, random);
         this.startNanos = clock.monotonicNanos();
@@ -186,8 +191,7 @@ public final class ChaosRun implements AutoCloseable {
 
     /** Injects a fault into the leader or a random node, waits for its duration, and returns the node's id. */
     private String hitNode(int number, ContainerFault kind) throws InterruptedException {
-        ClusterStatusReport status = clusterStatus.get();
-        String leader = status.leader().orElse("");
+        String leader = clusterStatus.get().leader().orElse("");
         ComposeNode node = targets.choose(kind, leader);
         Duration duration = Objects.requireNonNullElse(
                 plan.duration(), Duration.ofMillis(random.nextInt(MIN_FAULT_MILLIS, MAX_FAULT_MILLIS)));
@@ -197,7 +201,7 @@ public final class ChaosRun implements AutoCloseable {
                 : "of " + node.id() + (node.id().equals(leader) ? " (leader)" : "");
         announce(new InjectedFault(number, kind, OutageEvent.NOTHING, kind + " " + target, List.of()), duration);
         if (!cutsLink) {
-            targets.impairedBy(node, status.replicas().minReady()).forEach(faulty -> expiry.markFaulty(faulty.id()));
+            expiry.markFaulty(node.id());
         }
         activeFault.inject(() -> faults.inject(kind, node, random));
         application.observeFor(duration);

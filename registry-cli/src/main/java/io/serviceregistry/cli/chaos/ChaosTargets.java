@@ -52,11 +52,6 @@ final class ChaosTargets {
                 : voters.get(random.nextInt(voters.size()));
     }
 
-    /** Returns the nodes that count as faulty in the check of expiry. If too few read replicas are left, no voter may expire a lease. */
-    List<ComposeNode> impairedBy(ComposeNode hit, int minReadyReplicas) {
-        return hit.isReadReplica() && readReplicas.size() <= Math.max(1, minReadyReplicas) ? voters : List.of(hit);
-    }
-
     private Map<String, String> addressesById(List<ComposeNode> nodes) {
         Map<String, String> byId = new LinkedHashMap<>();
         nodes.forEach(node -> byId.put(node.id(), Objects.requireNonNull(addresses.get(node))));

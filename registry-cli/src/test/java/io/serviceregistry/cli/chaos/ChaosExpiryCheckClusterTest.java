@@ -51,6 +51,7 @@ class ChaosExpiryCheckClusterTest {
         try (ChaosExpiryCheck check = new ChaosExpiryCheck(
                 "judged",
                 Map.of(node, registry.address()),
+                Map.of(),
                 ChaosExpiryCheckClusterTest::connect,
                 Map.of(node, client),
                 new SystemCliClock())) {

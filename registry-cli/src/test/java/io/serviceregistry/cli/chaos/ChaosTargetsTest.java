@@ -7,7 +7,6 @@ import io.serviceregistry.cli.compose.ContainerFault;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,11 +24,5 @@ class ChaosTargetsTest {
         assertThat(Stream.generate(() -> targets.choose(kind, "n1")).limit(20))
                 .filteredOn(ComposeNode::isReadReplica)
                 .hasSize(expected);
-    }
-
-    @Test
-    void expiryIsJudgedOnlyWhileEnoughReadReplicasAreLeft() {
-        assertThat(targets.impairedBy(R1, 1)).containsExactly(R1);
-        assertThat(targets.impairedBy(R1, 2)).containsExactly(VOTER);
     }
 }

@@ -10,6 +10,8 @@ import io.serviceregistry.internal.expiry.AbandonedLeaseChecker.LeaseState;
 import io.serviceregistry.internal.expiry.AbandonedLeaseChecker.Statistics;
 import io.serviceregistry.internal.expiry.HealthyMajorityTimer;
 import io.serviceregistry.internal.expiry.HealthyMajorityTimer.MemberReport;
+import io.serviceregistry.internal.expiry.SuspensionClaim;
+import io.serviceregistry.internal.expiry.SuspensionClaim.Kind;
 import io.serviceregistry.proto.v1.AcquireLockRequest;
 import io.serviceregistry.proto.v1.AcquireLockResponse;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
@@ -23,6 +25,7 @@ import io.serviceregistry.proto.v1.OpenSessionRequest;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.proto.v1.StatusResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +42,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The part of every fault run that abandons instances and locks, for the {@link AbandonedLeaseChecker}. It has its own namespace, and is
@@ -56,6 +60,7 @@ public final class AbandonedLeaseWorkload implements AutoCloseable {
     private static final long TTL_MILLIS = AbandonedLeaseChecker.TTL.toMillis();
 
     private final Supplier<List<String>> members;
+    private final List<String> replicas;
     private final Function<String, SingleNodeClient> clients;
     private final HealthyMajorityTimer majority;
     private final List<AbandonedLeaseChecker> checkers;
@@ -69,14 +74,20 @@ public final class AbandonedLeaseWorkload implements AutoCloseable {
      * Creates the workload without starting it. The arguments must be thread-safe.
      *
      * @param members returns the ids of the current members
-     * @param clients returns the client for a member, which has all permissions
+     * @param replicas the ids of the read replicas
+     * @param clients returns the client for a node, which has all permissions
      * @param faulty the live set of nodes that are affected by a fault
      */
     public AbandonedLeaseWorkload(
-            Supplier<List<String>> members, Function<String, SingleNodeClient> clients, Set<String> faulty, long seed) {
+            Supplier<List<String>> members,
+            List<String> replicas,
+            Function<String, SingleNodeClient> clients,
+            Set<String> faulty,
+            long seed) {
         this.members = members;
+        this.replicas = List.copyOf(replicas);
         this.clients = clients;
-        this.majority = new HealthyMajorityTimer(System::nanoTime, members, faulty);
+        this.majority = new HealthyMajorityTimer(System::nanoTime, members, replicas, faulty);
         SplittableRandom seeds = new SplittableRandom(seed);
         this.checkers = List.of(
                 new AbandonedLeaseChecker("instance", new InstanceCalls(), majority, System::nanoTime, seeds.split()),
@@ -85,7 +96,7 @@ public final class AbandonedLeaseWorkload implements AutoCloseable {
 
     public void start() {
         var unused = threads.scheduleWithFixedDelay(
-                () -> members.get().forEach(this::requestStatus),
+                () -> Stream.concat(members.get().stream(), replicas.stream()).forEach(this::requestStatus),
                 0,
                 HealthyMajorityTimer.STATUS_INTERVAL.toMillis(),
                 TimeUnit.MILLISECONDS);
@@ -131,6 +142,19 @@ public final class AbandonedLeaseWorkload implements AutoCloseable {
         threads.shutdownNow();
     }
 
+    /** Returns what a status reports about the suspension of expiry. */
+    public static SuspensionClaim claimOf(StatusResponse status) {
+        Kind kind = switch (status.getExpirySuspendedCause()) {
+            case EXPIRY_SUSPENSION_CAUSE_MINORITY_OVERLOAD, EXPIRY_SUSPENSION_CAUSE_CLUSTER_OVERLOAD -> Kind.OVERLOAD;
+            case EXPIRY_SUSPENSION_CAUSE_LEADER_STALL -> Kind.LEADER_STALL;
+            case EXPIRY_SUSPENSION_CAUSE_REPLICA_SHORTAGE, EXPIRY_SUSPENSION_CAUSE_REPLICA_OUTAGE ->
+                Kind.MISSING_REPLICAS;
+            case EXPIRY_SUSPENSION_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
+                status.getExpirySuspendedReason().isEmpty() ? Kind.NONE : Kind.UNKNOWN;
+        };
+        return new SuspensionClaim(kind, status.getOverloadedNodesList(), status.getExpirySuspendedReason());
+    }
+
     private void schedule(AbandonedLeaseChecker checker, Duration delay) {
         // After close, the rejection ends the chain of steps.
         var unused = threads.schedule(() -> schedule(checker, checker.step()), delay.toNanos(), TimeUnit.NANOSECONDS);
@@ -147,7 +171,9 @@ public final class AbandonedLeaseWorkload implements AutoCloseable {
                         status.getReady(),
                         status.getHeader().getRole() == NodeRole.NODE_ROLE_LEADER,
                         status.getTerm(),
-                        status.getExpirySuspendedReason(),
+                        status.getHeader().getLogIndex(),
+                        claimOf(status),
+                        status.getMinReadyReplicas(),
                         status.getStalledMembersList())))
                 .whenComplete((done, failure) -> statusInFlight.remove(node));
     }

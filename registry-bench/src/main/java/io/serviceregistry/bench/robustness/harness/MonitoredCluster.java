@@ -79,7 +79,8 @@ public class MonitoredCluster implements AutoCloseable {
 
     /** Starts to abandon instances and locks, until the final checks. */
     public final void abandonLeases(long seed) {
-        abandoned = Optional.of(new AbandonedLeaseWorkload(this::nodes, this::calls, faulty, seed));
+        abandoned =
+                Optional.of(new AbandonedLeaseWorkload(this::nodes, cluster.replicaIds(), this::calls, faulty, seed));
         abandoned.get().start();
     }
 

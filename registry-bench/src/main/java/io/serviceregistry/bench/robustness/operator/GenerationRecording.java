@@ -65,6 +65,7 @@ final class GenerationRecording implements AutoCloseable {
         // Unlike the recorded workload, this one does not pause while the run waits. It causes almost no load.
         abandoned = new AbandonedLeaseWorkload(
                 cluster::members,
+                List.of(),
                 node -> machines.get(node).client().onlyWhile(machines.get(node)::takesWorkload),
                 Set.of(),
                 plan.seed() + number);

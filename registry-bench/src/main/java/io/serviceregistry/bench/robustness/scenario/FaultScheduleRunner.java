@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.scenario;
 
+import io.serviceregistry.bench.robustness.harness.AbandonedLeaseWorkload;
 import io.serviceregistry.bench.robustness.harness.FaultScenario;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
@@ -9,6 +10,7 @@ import io.serviceregistry.bench.robustness.inject.SeededShuffle;
 import io.serviceregistry.bench.robustness.scenario.FaultPicker.Fault;
 import io.serviceregistry.bench.robustness.workload.HistoryRecorder;
 import io.serviceregistry.internal.expiry.AbandonedLeaseChecker;
+import io.serviceregistry.internal.expiry.SuspensionClaim;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,7 +116,7 @@ public final class FaultScheduleRunner extends FaultScenario {
     private void awaitExpiry() {
         if (Polling.until(() -> cluster.leader()
                 .flatMap(cluster.poller()::status)
-                .filter(status -> !status.getExpirySuspendedReason().contains("replica"))
+                .filter(status -> !AbandonedLeaseWorkload.claimOf(status).mayBe(SuspensionClaim.Kind.MISSING_REPLICAS))
                 .isPresent())) {
             Polling.sleep(AbandonedLeaseChecker.TTL);
         } else {

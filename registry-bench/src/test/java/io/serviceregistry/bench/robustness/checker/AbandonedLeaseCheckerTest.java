@@ -7,6 +7,8 @@ import io.serviceregistry.internal.expiry.AbandonedLeaseChecker.LeaseCalls;
 import io.serviceregistry.internal.expiry.AbandonedLeaseChecker.LeaseState;
 import io.serviceregistry.internal.expiry.HealthyMajorityTimer;
 import io.serviceregistry.internal.expiry.HealthyMajorityTimer.MemberReport;
+import io.serviceregistry.internal.expiry.SuspensionClaim;
+import io.serviceregistry.internal.expiry.SuspensionClaim.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,28 +16,36 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the checker and its timer against a scripted cluster with a manual clock. The bound is 22 s, and n1 is the leader. */
 class AbandonedLeaseCheckerTest {
 
     private static final long SECOND = 1_000_000_000L;
+    private static final int POLLS_PER_SECOND = 4;
+    private static final List<String> REPLICAS = List.of("r1", "r2");
 
     private final List<String> members = new ArrayList<>(List.of("n1", "n2", "n3"));
     private final Set<String> faulty = new HashSet<>();
     private final Set<String> silent = new HashSet<>();
+    private final Set<String> slow = new HashSet<>();
     private final Set<String> unready = new HashSet<>();
     private List<String> stalled = List.of();
-    private String suspension = "";
+    private SuspensionClaim suspension = SuspensionClaim.NONE;
+    private int minReady;
+    private int polls;
+    private int pollsPerEntry = 2;
     private long term = 1;
     private long nowNanos = Long.MAX_VALUE - 10 * SECOND; // overflows during each test
     private LeaseState state = LeaseState.ALIVE;
     private int readSeconds;
     private long leases;
 
-    private final HealthyMajorityTimer majority = new HealthyMajorityTimer(() -> nowNanos, () -> members, faulty);
+    private final HealthyMajorityTimer majority =
+            new HealthyMajorityTimer(() -> nowNanos, () -> members, REPLICAS, faulty);
     private final AbandonedLeaseChecker checker =
             new AbandonedLeaseChecker("lock", new ScriptedCalls(), majority, () -> nowNanos, new SplittableRandom(1));
 
@@ -67,28 +77,99 @@ class AbandonedLeaseCheckerTest {
     @Test
     void aFaultyAndOverloadedFollowerIsNoExcuse() {
         faulty.add("n2");
-        suspension = "node n2 is behind with its client connections";
+        suspension = claim(Kind.OVERLOAD, "n2");
         assertViolationAfter(22);
-        assertThat(checker.violations().get(0)).contains("healthy [n1, n3]", suspension);
+        assertThat(checker.violations().get(0)).contains("healthy [n1, n3]", suspension.reason());
         assertThat(checker.statistics().judgedDuringFaults()).isOne();
     }
 
     @Test
     void twoOverloadedFollowersOfFiveAreNoExcuse() {
         members.addAll(List.of("n4", "n11"));
-        suspension = "nodes n11, n2 are behind with their client connections";
+        slow.addAll(List.of("n11", "n2"));
+        suspension = claim(Kind.OVERLOAD, "n11 n2");
         assertViolationAfter(22);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "the leader has stalled",
-                "node n1 is behind with its client connections",
-                "nodes n2, n3 are behind with their client connections"
-            })
-    void anOverloadedLeaderOrMajorityRestartsTheCount(String reason) {
-        assertRestartsTheCount(() -> suspension = reason, () -> suspension = "");
+    @CsvSource({
+        "LEADER_STALL,     '',    n1",
+        "OVERLOAD,         n1,    n1",
+        "OVERLOAD,         n2 n3, n2 n3",
+        "OVERLOAD,         r1 r2, r1 r2",
+        "MISSING_REPLICAS, '',    r1 r2",
+        "MISSING_REPLICAS, '',    n1",
+        "UNKNOWN,          '',    n1",
+        "UNKNOWN,          '',    n2 n3",
+        "UNKNOWN,          '',    r1 r2"
+    })
+    void aCauseThatSlowResponsesConfirmRestartsTheCount(Kind kind, String overloaded, String slowNodes) {
+        slow.addAll(List.of(slowNodes.split(" ")));
+
+        assertExcuses(claim(kind, overloaded));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "LEADER_STALL,     '',    n2 r1 r2",
+        "OVERLOAD,         n1,    n2 n3",
+        "OVERLOAD,         n2 n3, n2",
+        "OVERLOAD,         r1 r2, r1",
+        "OVERLOAD,         r1,    r1 r2",
+        "MISSING_REPLICAS, '',    n2 n3 r1",
+        "UNKNOWN,          '',    n2 r1",
+        "NONE,             '',    n1 n2 n3 r1 r2"
+    })
+    void aCauseThatTheRunDoesNotObserveIsNoExcuse(Kind kind, String overloaded, String slowNodes) {
+        slow.addAll(List.of(slowNodes.split(" ")));
+        suspension = claim(kind, overloaded);
+
+        assertViolationAfter(22);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LEADER_STALL", "UNKNOWN"})
+    void aLogThatStandsStillForASecondConfirmsAStall(Kind kind) {
+        pollsPerEntry = 4;
+
+        assertExcuses(claim(kind, ""));
+    }
+
+    @Test
+    void slowReadsConfirmAnOverloadOfTheLeader() {
+        suspension = claim(Kind.OVERLOAD, "n1");
+        readSeconds = 1;
+
+        run(60);
+
+        assertThat(checker.violations()).isEmpty();
+    }
+
+    @Test
+    void silentAndUnreadyReplicasConfirmAShortage() {
+        silent.add("r1");
+        unready.add("r2");
+
+        assertExcuses(claim(Kind.MISSING_REPLICAS, ""));
+    }
+
+    @Test
+    void aFaultInARequiredReplicaExcusesASuspensionUntilShortlyAfterItsEnd() {
+        minReady = 2;
+        faulty.add("r1");
+        suspension = claim(Kind.MISSING_REPLICAS, "");
+        run(60);
+
+        faulty.clear();
+
+        assertViolationAfter(12 + 22);
+    }
+
+    @Test
+    void followersThatApplyEntriesAreNotStalledWhateverTheLeaderReports() {
+        stalled = List.of("n2", "n3");
+
+        assertViolationAfter(22);
     }
 
     @Test
@@ -99,13 +180,14 @@ class AbandonedLeaseCheckerTest {
     @Test
     void anOverloadedFollowerBesideAFaultyOneRestartsTheCount() {
         faulty.add("n2");
-        assertRestartsTheCount(
-                () -> suspension = "node n3 is behind with its client connections", () -> suspension = "");
+        slow.add("n3");
+        assertExcuses(claim(Kind.OVERLOAD, "n3"));
     }
 
     @Test
     void aStalledFollowerBesideAnUnreadyOneRestartsTheCount() {
         unready.add("n2");
+        slow.add("n3");
         assertRestartsTheCount(() -> stalled = List.of("n3"), () -> stalled = List.of());
     }
 
@@ -172,11 +254,12 @@ class AbandonedLeaseCheckerTest {
 
     @Test
     void anEndlessExcuseFailsTheRun() {
-        suspension = "the leader has stalled";
+        slow.add("n1");
+        suspension = claim(Kind.LEADER_STALL, "");
         checker.stop();
         run(180);
         checker.requireFinished();
-        assertThat(checker.violations()).singleElement().asString().contains("has not ended", suspension);
+        assertThat(checker.violations()).singleElement().asString().contains("has not ended", suspension.reason());
     }
 
     @Test
@@ -186,6 +269,14 @@ class AbandonedLeaseCheckerTest {
         run(180);
         checker.requireFinished();
         assertThat(checker.violations()).singleElement().asString().contains("could be judged");
+    }
+
+    private static SuspensionClaim claim(Kind kind, String overloaded) {
+        return new SuspensionClaim(kind, overloaded.isEmpty() ? List.of() : List.of(overloaded.split(" ")), "any text");
+    }
+
+    private void assertExcuses(SuspensionClaim claim) {
+        assertRestartsTheCount(() -> suspension = claim, () -> suspension = SuspensionClaim.NONE);
     }
 
     private void assertRestartsTheCount(Runnable start, Runnable end) {
@@ -206,18 +297,30 @@ class AbandonedLeaseCheckerTest {
 
     private void run(int seconds) {
         for (int i = 0; i < seconds; i++) {
-            advanceOneSecond();
+            poll(1);
             checker.step();
+            poll(POLLS_PER_SECOND - 1);
         }
     }
 
-    /** The leader reports last, so that it sees the current reports of the others. */
-    private void advanceOneSecond() {
-        nowNanos += SECOND;
-        for (int i = members.size() - 1; i >= 0; i--) {
-            String node = members.get(i);
-            if (!silent.contains(node)) {
-                majority.onStatus(new MemberReport(node, !unready.contains(node), i == 0, term, suspension, stalled));
+    /** A slow node responds once a second. The leader reports last, so that it sees the current reports of the others. */
+    private void poll(int times) {
+        List<String> nodes = Stream.concat(members.stream(), REPLICAS.stream()).toList();
+        for (int end = polls + times; polls < end; polls++) {
+            nowNanos += SECOND / POLLS_PER_SECOND;
+            for (int i = nodes.size() - 1; i >= 0; i--) {
+                String node = nodes.get(i);
+                if (!silent.contains(node) && (!slow.contains(node) || polls % POLLS_PER_SECOND == 0)) {
+                    majority.onStatus(new MemberReport(
+                            node,
+                            !unready.contains(node),
+                            i == 0,
+                            term,
+                            polls / pollsPerEntry,
+                            suspension,
+                            minReady,
+                            stalled));
+                }
             }
         }
     }
@@ -231,9 +334,7 @@ class AbandonedLeaseCheckerTest {
 
         @Override
         public LeaseState read(String nodeId, long leaseId) {
-            for (int i = 0; i < readSeconds; i++) {
-                advanceOneSecond();
-            }
+            poll(readSeconds * POLLS_PER_SECOND);
             return state;
         }
     }
