@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.local;
 
-import io.serviceregistry.cli.text.ShellQuoting;
+import io.serviceregistry.internal.ShellQuoting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

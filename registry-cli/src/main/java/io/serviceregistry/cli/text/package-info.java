@@ -1,4 +1,4 @@
-/** Text handling for user input: reading hand-edited files, shell quoting, and redaction of secrets. */
+/** Text handling for user input: reading hand-edited files, and redaction of secrets. */
 @NullMarked
 package io.serviceregistry.cli.text;
 

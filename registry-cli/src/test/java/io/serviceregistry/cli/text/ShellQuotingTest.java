@@ -2,6 +2,7 @@ package io.serviceregistry.cli.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.internal.ShellQuoting;
 import org.junit.jupiter.api.Test;
 
 class ShellQuotingTest {

@@ -12,7 +12,7 @@ import io.serviceregistry.cli.chaos.probe.UrlProbe;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.compose.ContainerFault;
 import io.serviceregistry.cli.output.HumanDuration;
-import io.serviceregistry.cli.text.ShellQuoting;
+import io.serviceregistry.internal.ShellQuoting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.cli.compose.ComposeProject;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
-import io.serviceregistry.cli.text.ShellQuoting;
+import io.serviceregistry.internal.ShellQuoting;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

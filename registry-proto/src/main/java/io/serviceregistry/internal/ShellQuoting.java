@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.text;
+package io.serviceregistry.internal;
 
 import java.util.regex.Pattern;
 
