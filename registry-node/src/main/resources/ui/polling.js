@@ -38,6 +38,7 @@ export function startPolling() {
   poll('removals', 3_000, removalsPath);
   poll('losses', 3_000, lossesPath);
   poll('holds', 3_000, holdsPath, loadHolds);
+  poll('explanation', 3_000, explanationPath, loadExplanation);
   poll('consumers', 5_000, consumersPath);
   poll('consumerHosts', 30_000, consumerHostsPath);
   poll('hosts', 3_000, ({page}) => page === 'hosts' && catalogQuery('hosts', {q: state.filter.text.trim(), unhealthy: state.filter.unhealthy}));
@@ -113,6 +114,16 @@ export function lossesPath(route) {
 function holdsPath({page, namespace, service}) {
   const scope = page === 'overview' ? mayDiscover() && {} : page === 'service' && state.catalog?.services.get(service)?.counts.held && {namespace, service};
   return scope && `/v1/holds?${new URLSearchParams({...scope, page_size: 1000, 'read.consistency': 'local'})}`;
+}
+
+/** Returns the request path for the causes that keep calls from the instances of the page, or false if they evidently have none. */
+export function explanationPath(route) {
+  const {namespace, service, instanceId = ''} = route;
+  const all = (showsInstances(route, 'service', 'instance') && state.catalog?.services.get(service)?.sorted) || [];
+  const shown = all.filter(each => instanceId === '' || each.spec.key.instance_id === instanceId);
+  const heaviest = all.reduce((max, each) => Math.max(max, each.spec.weight), 0);
+  return shown.some(each => !each.healthy || each.held || each.spec.weight < heaviest)
+      && `${servicePath(namespace, service)}/explanation?${new URLSearchParams({instance_id: instanceId, 'read.consistency': 'local'})}`;
 }
 
 export function consumersPath({page, namespace, params, service = params.service}) {
@@ -270,6 +281,11 @@ async function loadAllPages(path, itemsOf) {
 /** Loads the services in self-preservation, each with the registry time at which it ends. */
 function loadHolds(path) {
   return loadAllPages(path, ({header, holds}) => holds.map(hold => ({...hold, endsAt: Number(header.registry_time_millis) + Number(hold.remaining_millis)})));
+}
+
+/** Loads the causes. Nodes up to release 1.2.0 lack the route, and the pages then show only statuses and overrides. */
+function loadExplanation(path) {
+  return get(state.connection.origin, path, 10_000).catch(error => (error.status === 404 ? {causes: []} : Promise.reject(error)));
 }
 
 /** Loads a page of keys, and decodes their values once instead of at every rendering. */

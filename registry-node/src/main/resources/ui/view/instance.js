@@ -7,6 +7,7 @@ import {deniedNotice, readOnlyNote} from './access.js';
 import {historySection, removalSentence} from './change-history.js';
 import {ago, badge, chip, empty, endpointText, lastChange, leaseRemaining, selfPreservationBadge, shownStatus, statusChip, table} from './components.js';
 import {instanceButtons, overrideNotice} from './drains.js';
+import {explanationSection} from './explanation.js';
 import {weightButton} from './weights.js';
 
 export function instancePage() {
@@ -30,6 +31,7 @@ function details(instance) {
   const {spec} = instance;
   return [
     instance.override ? overrideNotice(instance.override) : null,
+    explanationSection(),
     el.div({class: 'cards'},
         card('Status', facts([
           ['Reported status', enumName(spec.status, 'REPORTED_STATUS_')],

@@ -15,6 +15,7 @@ import {actionButton, ago, badge, checkBadges, dash, empty, endpointText, filter
 import {consumersSection} from './consumers.js';
 import {openDialog} from './dialog.js';
 import {drainButton, instanceButtons, overrideBadge, overrideNotice, wideOverrides} from './drains.js';
+import {explanationSection} from './explanation.js';
 import {holdNotice} from './holds.js';
 import {lossesSection} from './losses.js';
 import {grouping, metadataValue, rolloutSection} from './rollout.js';
@@ -78,6 +79,7 @@ function instances(service) {
     service.counts.total > MAX_LEASES ? el.p({class: 'dim'},
         `Lease times are shown for the first ${plural(MAX_LEASES, 'instance')}. Open another instance to see its lease.`) : null,
     state.leases.error ? el.p({class: 'notice warn'}, `Failed to load lease times: ${state.leases.error}`) : null,
+    explanationSection(),
   ];
 }
 

@@ -308,6 +308,17 @@ public final class AsyncRegistryClient {
                 .thenApply(ClientIncidentMapper::losses);
     }
 
+    /** Explains why instances of a service get no calls; see {@link RegistryClient#explainTraffic(ServiceQuery)}. */
+    public CompletableFuture<TrafficExplanation> explainTraffic(ServiceQuery query) {
+        return explain(query, "");
+    }
+
+    /** Explains why an instance gets no calls; see {@link RegistryClient#explainTraffic(InstanceKey, ReadOptions)}. */
+    public CompletableFuture<TrafficExplanation> explainTraffic(InstanceKey key, ReadOptions read) {
+        return explain(
+                ServiceQuery.of(key.service()).inNamespace(key.namespace()).withRead(read), key.instanceId());
+    }
+
     /** Returns one page of the services in self-preservation. */
     public CompletableFuture<HoldPage> listHolds(IncidentQuery query) {
         return callIn(query.namespace(), calls -> calls.listHolds(ClientIncidentMapper.listHolds(query)))
@@ -477,6 +488,12 @@ public final class AsyncRegistryClient {
     /** Calls the home of a namespace, or the local cluster if the name is empty, which stands for all namespaces. */
     private <R> CompletableFuture<R> callIn(String namespace, Function<RegistryRpcs, CompletableFuture<R>> call) {
         return namespace.isEmpty() ? call.apply(calls()) : router().call(namespace, call);
+    }
+
+    private CompletableFuture<TrafficExplanation> explain(ServiceQuery query, String instanceId) {
+        var request = ClientIncidentMapper.explainTraffic(query, instanceId);
+        return router().call(query.namespace(), calls -> calls.explainTraffic(request))
+                .thenApply(ClientIncidentMapper::explanation);
     }
 
     private CompletableFuture<DrainResponse> drain(Drain drain, boolean dryRun) {

@@ -462,6 +462,24 @@ public final class RegistryClient implements AutoCloseable {
         return join(async.extendHold(namespace, service, minRemaining), true);
     }
 
+    /**
+     * Explains why instances of a service get no calls. Uses only the namespace, service, selector and read options of the query.
+     *
+     * @throws FeatureLevelTooLowException if the nodes run release 1.2.0 or earlier
+     */
+    public TrafficExplanation explainTraffic(ServiceQuery query) {
+        return join(async.explainTraffic(query), false);
+    }
+
+    /**
+     * Explains why an instance gets no calls. If it is not registered, {@link TrafficExplanation#matching} is 0.
+     *
+     * @throws FeatureLevelTooLowException if the nodes run release 1.2.0 or earlier
+     */
+    public TrafficExplanation explainTraffic(InstanceKey key, ReadOptions read) {
+        return join(async.explainTraffic(key, read), false);
+    }
+
     /** Returns one page of the services in self-preservation. */
     public HoldPage listHolds(IncidentQuery query) {
         return join(async.listHolds(query), false);

@@ -27,9 +27,9 @@ class InstanceFieldsTest {
                     with(FULL.spec(), field.getName(), field.getAccessor().invoke(OTHER)));
 
             assertThat(InstanceJson.of(changed)).as(field.getName()).isNotEqualTo(InstanceJson.of(FULL));
-            assertThat(InstanceFormatter.details(changed, 0, ColorMode.PLAIN))
+            assertThat(InstanceFormatter.details(changed, 0, false, ColorMode.PLAIN))
                     .as(field.getName())
-                    .isNotEqualTo(InstanceFormatter.details(FULL, 0, ColorMode.PLAIN));
+                    .isNotEqualTo(InstanceFormatter.details(FULL, 0, false, ColorMode.PLAIN));
         }
     }
 

@@ -535,7 +535,7 @@ class PagesInABrowser {
         assertThat(page.locator("h1")).hasText(id);
         assertThat(page.locator(".notice")).containsText("by " + evil + ": " + evil);
         assertThat(page.getByText(evil, new Page.GetByTextOptions().setExact(true)))
-                .hasCount(2);
+                .hasCount(4);
         page.getByLabel("Edit the drain of " + id).click();
         assertThat(page.locator(".subject")).containsText(id);
         page.keyboard().press("Escape");

@@ -115,6 +115,34 @@ class TrafficInABrowser {
     }
 
     @Test
+    void thePagesSayWhyAnInstanceGetsNoCalls() throws Exception {
+        register("why", "pay", "p1", "lower", "1");
+        register("why", "pay", "p2", "upper", "2");
+        String service = "/v1/namespaces/why/services/pay";
+        send("POST", service + "/traffic", """
+                {"selector": "version=2", "share_percent": 100, "owner": "bo", "reason": "release 2"}""");
+        send("POST", "/v1/overrides:drain", """
+                {"group": {"namespace": "why", "zone": "lower"}, "owner": "ana", "reason": "power work"}""");
+        Page page = open("services/why/pay");
+        Locator causes = page.getByLabel("Causes");
+        String clearShare = "registryctl weight clear pay -n why --selector 'version=2'";
+
+        assertThat(causes).containsText("Why 1 of 2 instances gets no calls");
+        assertThat(causes.locator("pre")).hasText(new String[] {"registryctl undrain -n why --zone lower", clearShare});
+        causes.scrollIntoViewIfNeeded();
+        Chromium.saveScreenshots(page, "causes-of-service");
+
+        UiLocators.follow(page, "p1");
+        assertThat(causes).containsText(Pattern.compile("this instance.*deciding.*ana.*power work.*also.*100%.*bo"));
+        Chromium.saveScreenshots(page, "causes-of-instance");
+        page.getByLabel("Undrain zone lower").click();
+        submit(page);
+        assertThat(causes.locator("pre")).hasText(new String[] {clearShare});
+        send("DELETE", service + "/weight-override?selector=version%3D2", "");
+        assertThat(causes).hasCount(0);
+    }
+
+    @Test
     void aZoneDrainLeavesOutAServiceThatRunsOnlyThere() throws Exception {
         register("shop", "web", "w1", "east", "1");
         register("shop", "web", "w2", "west", "1");

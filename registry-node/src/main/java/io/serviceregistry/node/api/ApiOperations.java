@@ -14,6 +14,7 @@ import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
+import io.serviceregistry.node.api.operation.TrafficExplainer;
 import io.serviceregistry.node.api.operation.TrafficOperations;
 import io.serviceregistry.node.api.operation.WatchOperations;
 
@@ -31,6 +32,7 @@ public record ApiOperations(
         RecentChangesReader pastChanges,
         GrantOperations granting,
         ServiceHistoryReader history,
+        TrafficExplainer explainer,
         LockOperations locks,
         KeyValueOperations keys,
         RemoteOperations remotes,

@@ -27,6 +27,7 @@ import io.serviceregistry.node.api.operation.RemoteLinkChecker;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
+import io.serviceregistry.node.api.operation.TrafficExplainer;
 import io.serviceregistry.node.api.operation.TrafficOperations;
 import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
@@ -187,6 +188,7 @@ final class NodeComponents {
                         roster.id(), reads, admission, engine.state().watches().history()),
                 new GrantOperations(roster.id(), auth, reads, submissions, admission),
                 new ServiceHistoryReader(roster.id(), reads, admission, threads.rpc(), clock),
+                new TrafficExplainer(reads, admission, threads.rpc()),
                 new LockOperations(roster.id(), submissions, blockingReads),
                 new KeyValueOperations(roster.id(), config.kv().enabled(), submissions, blockingReads),
                 new RemoteOperations(

@@ -1,4 +1,4 @@
-/** Previews the effect of overrides, and maintains the weights of shares. Apply depends on none of these formulas. */
+/** Previews the effect of overrides, explains why instances get no calls, and maintains the weights of shares. Apply depends on none of these formulas. */
 @NullMarked
 package io.serviceregistry.node.traffic;
 

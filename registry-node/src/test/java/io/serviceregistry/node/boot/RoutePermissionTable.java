@@ -103,6 +103,7 @@ final class RoutePermissionTable {
             HISTORY   READ           LIST       GET    /v1/history
             INCIDENTS READ           OUTAGES    GET    /v1/losses
             INCIDENTS READ           OUTAGES    GET    /v1/holds
+            DISCOVER  READ           NAMED      GET    SERVICE/explanation
             ANY_GRANT READ           LIST       GET    /v1/usage
             OPERATE   READ           NAMED      POST   /v1/overrides:drain {'group': {'namespace': '$ns', 'service': '$service', 'selector': 'old'}}
             OPERATE   OVERRULE       NAMED      POST   /v1/overrides:undrain {'group': {'namespace': '$ns', 'service': '$service', 'selector': 'old'}}

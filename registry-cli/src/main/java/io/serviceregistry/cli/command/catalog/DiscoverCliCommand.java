@@ -17,6 +17,8 @@ import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.client.TrafficExplanation;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -29,7 +31,7 @@ import picocli.CommandLine.Parameters;
         name = "discover",
         description = {
             "List the instances of a service.",
-            "Lists only healthy instances by default. If none matches, prints the reason."
+            "Lists only healthy instances by default. Explains on standard error why the others get no calls."
         })
 public final class DiscoverCliCommand extends CliCommand {
 
@@ -75,13 +77,44 @@ public final class DiscoverCliCommand extends CliCommand {
                 .withSelector(selector.value())
                 .withRead(consistency.options(choice));
         ServiceQuery query = zone == null ? allZones : zone.applyTo(allZones);
+        boolean federated = !choice.equals(ClusterChoice.DEFAULT);
         ClusterResult<ServiceInstances> found;
+        ExplanationOutput explanation;
         try (RegistryClient client = session.connectAsConsumer()) {
             found = client.discovery(choice).discover(query.withLimit(limit).withPageToken(pageToken));
+            explanation = explain(client, query, found.value(), federated);
         }
-        boolean federated = !choice.equals(ClusterChoice.DEFAULT);
-        ObjectNode json = ServiceJson.of(namespace.value(), found.value());
-        session.print(federated ? ServiceJson.withCluster(json, found) : json, () -> print(found, federated));
+        ObjectNode json = explanation.addTo(ServiceJson.of(namespace.value(), found.value()));
+        session.print(federated ? ServiceJson.withCluster(json, found) : json, () -> {
+            print(found, federated);
+            explanation.printForService();
+        });
+    }
+
+    /** Sends a second request, unless the list already shows that all instances get equal calls. */
+    private ExplanationOutput explain(
+            RegistryClient client, ServiceQuery query, ServiceInstances found, boolean federated) {
+        if (!pageToken.isEmpty()) {
+            return new ExplanationOutput(session, null, "");
+        }
+        boolean allServe = found.instances().stream().allMatch(each -> each.healthy() && !each.held());
+        boolean equalWeights = found.instances().stream()
+                        .map(each -> each.spec().weight())
+                        .distinct()
+                        .count()
+                <= 1;
+        if (allServe && equalWeights && found.instances().size() >= found.total()) {
+            return new ExplanationOutput(
+                    session, new TrafficExplanation(found.header(), found.total(), 0, List.of(), 0), "");
+        }
+        boolean causeExpected = !allServe || found.instances().isEmpty();
+        if (federated) {
+            // A mirror has neither the weight overrides nor the masked drains of its cluster.
+            String notice =
+                    "To see why instances get no calls, run this command in their cluster, without --cluster and --failover.";
+            return new ExplanationOutput(session, null, causeExpected ? notice : "");
+        }
+        return ExplanationOutput.fetch(session, causeExpected, () -> client.explainTraffic(query));
     }
 
     private void print(ClusterResult<ServiceInstances> result, boolean federated) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
         name = "instance",
         description = {
             "Show the details of an instance.",
-            "Works for an instance in any status. Includes its lease and the cause of its status."
+            "Works for an instance in any status. If it gets no calls, shows each cause, who set it, and the command that ends it."
         })
 public final class ShowInstanceCliCommand extends CliCommand {
 
@@ -34,6 +34,14 @@ public final class ShowInstanceCliCommand extends CliCommand {
             session.terminal().notice("From " + ServiceFormatter.source(response.header()));
         }
         long now = response.header().registryTimeMillis();
-        session.print(InstanceJson.of(instance), InstanceFormatter.details(instance, now, session.style()));
+        ExplanationOutput explanation = ExplanationOutput.fetch(
+                session,
+                !instance.healthy() || instance.held(),
+                () -> session.client().explainTraffic(arguments.key(), consistency.options()));
+        session.print(explanation.addTo(InstanceJson.of(instance)), () -> {
+            session.terminal()
+                    .print(InstanceFormatter.details(instance, now, explanation.hasCauses(), session.style()));
+            explanation.printForInstance();
+        });
     }
 }

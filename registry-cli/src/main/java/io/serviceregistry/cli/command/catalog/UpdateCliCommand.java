@@ -56,6 +56,14 @@ public final class UpdateCliCommand extends CliCommand {
                     "Self-reported health check. Repeatable. The given checks and probes replace all existing ones.")
     private List<Check> reported = new ArrayList<>();
 
+    @Option(
+            names = "--report-check",
+            paramLabel = "NAME=RESULT[:OUTPUT]",
+            converter = CheckResultOptionParser.class,
+            description =
+                    "Result of one existing check. The other checks stay unchanged. Cannot be combined with other changes.")
+    private @Nullable Check result;
+
     @Mixin
     private ProbeOptions probes = new ProbeOptions();
 
@@ -77,14 +85,27 @@ public final class UpdateCliCommand extends CliCommand {
     @Override
     protected void execute() {
         List<Check> checks = probes.allChecks(reported);
-        if (status == null && metadata == null && checks.isEmpty() && weight == null) {
+        boolean changesFields = status != null || metadata != null || !checks.isEmpty() || weight != null;
+        if (result != null) {
+            if (changesFields || expectedRevision != 0) {
+                throw new ParameterException(
+                        Objects.requireNonNull(command).commandLine(),
+                        "--report-check cannot be combined with other changes or --expected-revision");
+            }
+            print(session.client().reportCheck(instance.key(), lease, result.name(), result.status(), result.output()));
+            return;
+        }
+        if (!changesFields) {
             throw new ParameterException(
                     Objects.requireNonNull(command).commandLine(),
-                    "nothing to update: specify --status, --meta, --check, --probe or --weight");
+                    "nothing to update: specify --status, --meta, --check, --report-check, --probe or --weight");
         }
         InstanceUpdate update = new InstanceUpdate(
                 instance.key(), lease, expectedRevision, status, metadata, checks.isEmpty() ? null : checks, weight);
-        UpdateAnswer response = session.client().update(update);
+        print(session.client().update(update));
+    }
+
+    private void print(UpdateAnswer response) {
         session.print(
                 WriteResultJson.of(instance.key())
                         .put("revision", response.header().revision())

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one {@code registryctl} invocation. Gives commands their global options, terminal, clients and local cluster. */
@@ -53,6 +54,21 @@ public final class CliInvocationContext {
     public String suggest(String command) {
         String dir = options.dir() == null ? "" : " --dir " + ShellQuoting.quoteIfNeeded(options.dir());
         return ShellQuoting.quoteIfNeeded(context.program()) + dir + ' ' + command;
+    }
+
+    /** Like {@link #suggest}, but also repeats the addresses and credentials that were given as options, so that the command reaches the same cluster. */
+    public String suggestForSameCluster(String command) {
+        Optional<String> addresses =
+                Optional.of(String.join(",", options.addresses())).filter(given -> !given.isEmpty());
+        StringBuilder line = new StringBuilder();
+        BiConsumer<String, String> repeat =
+                (option, value) -> line.append(option + ' ' + ShellQuoting.quoteForDisplay(value) + ' ');
+        addresses.ifPresent(value -> repeat.accept("--address", value));
+        options.ca().ifPresent(value -> repeat.accept("--ca", value));
+        options.tokenFile().ifPresent(value -> repeat.accept("--token-file", value));
+        options.cert().ifPresent(value -> repeat.accept("--cert", value));
+        options.key().ifPresent(value -> repeat.accept("--key", value));
+        return suggest(line + command);
     }
 
     /** Returns a progress indicator for an operation that starts now. It prints nothing in JSON mode. */

@@ -42,12 +42,17 @@ public final class InstanceFormatter {
         return table;
     }
 
-    /** Returns the details of an instance, one field per line. Ages are relative to the registry time {@code nowMillis}. */
-    public static List<String> details(Instance instance, long nowMillis, ColorMode style) {
+    /**
+     * Returns the details of an instance, one field per line. Ages are relative to the registry time {@code nowMillis}.
+     *
+     * @param explained true if the node's explanation follows, which replaces the short cause beside the status
+     */
+    public static List<String> details(Instance instance, long nowMillis, boolean explained, ColorMode style) {
         List<String> lines = new ArrayList<>();
         lines.add(labelled("instance", instance.key().toString()));
-        lines.add(
-                label("status") + style.paint(tone(instance.status()), statusLabel(instance)) + statusCause(instance));
+        lines.add(label("status")
+                + style.paint(tone(instance.status()), statusLabel(instance))
+                + (explained ? "" : statusCause(instance)));
         lines.add(labelled("reported", instance.spec().status().name()));
         if (instance.override() != null) {
             lines.add(labelled("override", StatusOverrideFormatter.line(instance.override())));
@@ -163,7 +168,7 @@ public final class InstanceFormatter {
         return instance.spec().lease().ttl() == null ? "no ttl" : "-";
     }
 
-    private static String labelled(String label, String value) {
+    static String labelled(String label, String value) {
         return label(label) + TerminalEscaper.escape(value);
     }
 

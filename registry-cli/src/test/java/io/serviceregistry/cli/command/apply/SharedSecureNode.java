@@ -139,6 +139,14 @@ final class SharedSecureNode implements AutoCloseable {
 
     /** Runs a command at a terminal, unless {@code typed} is null. */
     RecordingTerminal execute(int exitCode, String line, @Nullable String typed) {
+        String[] arguments = Stream.of(line.split(" "))
+                .map(word -> word.replace("~", folder.toString()))
+                .toArray(String[]::new);
+        return executeWords(exitCode, arguments, typed);
+    }
+
+    /** Runs a command whose arguments may contain any character. */
+    RecordingTerminal executeWords(int exitCode, String[] arguments, @Nullable String typed) {
         RecordingTerminal printed = new RecordingTerminal();
         Map<String, String> environment = Map.of(
                 "REGISTRY_ADDRESSES",
@@ -147,16 +155,13 @@ final class SharedSecureNode implements AutoCloseable {
                 folder + "/certs/ca.pem",
                 "REGISTRY_TOKEN_FILE",
                 folder + "/ana.token");
-        String[] arguments = Stream.of(line.split(" "))
-                .map(word -> word.replace("~", folder.toString()))
-                .toArray(String[]::new);
         ProcessContext context =
                 new ProcessContext(environment, null, "registryctl", folder, printed.terminal(), new SystemCliClock());
         if (typed != null) {
             context.terminal().acceptAnswersFrom(new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)));
         }
         assertThat(RegistryCtl.commandLine(context, arguments).execute(arguments))
-                .as(() -> line + '\n' + printed.out() + printed.err())
+                .as(() -> String.join(" ", arguments) + '\n' + printed.out() + printed.err())
                 .isEqualTo(exitCode);
         return printed;
     }

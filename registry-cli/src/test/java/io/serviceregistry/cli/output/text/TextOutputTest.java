@@ -42,7 +42,7 @@ class TextOutputTest {
 
     @Test
     void instanceDetailsShowTheCauseOfTheStatus() {
-        assertThat(InstanceFormatter.details(ResponseFixtures.overriddenInstance(), 0, ColorMode.PLAIN))
+        assertThat(InstanceFormatter.details(ResponseFixtures.overriddenInstance(), 0, false, ColorMode.PLAIN))
                 .contains(
                         "instance      default/payments/p1",
                         "status        DRAINING, by override",
@@ -53,7 +53,7 @@ class TextOutputTest {
                         "ttl           expires after 5m without a renewal, is removed 1m later",
                         "remaining     4.3s",
                         "modified      at revision 9: OVERRIDDEN");
-        assertThat(InstanceFormatter.details(ResponseFixtures.lapsedInstance("p2"), 0, ColorMode.PLAIN))
+        assertThat(InstanceFormatter.details(ResponseFixtures.lapsedInstance("p2"), 0, false, ColorMode.PLAIN))
                 .contains("status        LAPSED, the lease was not renewed");
     }
 

@@ -296,6 +296,9 @@ public final class GrpcExceptionMapper {
         if (text.contains(DiagnosticsServiceGrpc.SERVICE_NAME)) {
             return Optional.of(text.contains("ListConsumers") ? "records no consumers" : "collects no diagnostics");
         }
+        if (text.contains(IncidentServiceGrpc.SERVICE_NAME + "/ExplainTraffic")) {
+            return Optional.of("cannot explain why instances get no calls");
+        }
         if (text.contains(IncidentServiceGrpc.SERVICE_NAME)) {
             return Optional.of("cannot search the history, list losses, or list and extend self-preservation");
         }

@@ -54,6 +54,8 @@ import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.DrainRequest;
 import io.serviceregistry.proto.v1.DrainResponse;
+import io.serviceregistry.proto.v1.ExplainTrafficRequest;
+import io.serviceregistry.proto.v1.ExplainTrafficResponse;
 import io.serviceregistry.proto.v1.ExtendHoldRequest;
 import io.serviceregistry.proto.v1.ExtendHoldResponse;
 import io.serviceregistry.proto.v1.FinalizeUpgradeRequest;
@@ -404,6 +406,14 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     public CompletableFuture<ListHoldsResponse> listHolds(ListHoldsRequest request) {
         return read(IncidentServiceGrpc.getListHoldsMethod(), request, request.getRead(), ListHoldsResponse::getHeader);
+    }
+
+    public CompletableFuture<ExplainTrafficResponse> explainTraffic(ExplainTrafficRequest request) {
+        return read(
+                IncidentServiceGrpc.getExplainTrafficMethod(),
+                request,
+                request.getRead(),
+                ExplainTrafficResponse::getHeader);
     }
 
     public CompletableFuture<ExtendHoldResponse> extendHold(ExtendHoldRequest.Builder request) {

@@ -7,6 +7,10 @@ import io.serviceregistry.client.HoldPage;
 import io.serviceregistry.client.IncidentQuery;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.LossPage;
+import io.serviceregistry.client.ServiceQuery;
+import io.serviceregistry.client.TrafficExplanation;
+import io.serviceregistry.proto.v1.ExplainTrafficRequest;
+import io.serviceregistry.proto.v1.ExplainTrafficResponse;
 import io.serviceregistry.proto.v1.HistoryEntry;
 import io.serviceregistry.proto.v1.ListHistoryResponse;
 import io.serviceregistry.proto.v1.ListHoldsRequest;
@@ -15,6 +19,7 @@ import io.serviceregistry.proto.v1.ListLossesRequest;
 import io.serviceregistry.proto.v1.ListLossesResponse;
 import io.serviceregistry.proto.v1.SearchHistoryRequest;
 import io.serviceregistry.proto.v1.SearchHistoryResponse;
+import io.serviceregistry.proto.v1.TrafficCauseKind;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +136,51 @@ public final class ClientIncidentMapper {
                         each.getZonesList()))
                 .toList();
         return new HoldPage(ClientResponseMapper.header(response.getHeader()), holds, response.getNextPageToken());
+    }
+
+    public static ExplainTrafficRequest explainTraffic(ServiceQuery query, String instanceId) {
+        return ExplainTrafficRequest.newBuilder()
+                .setNamespace(query.namespace())
+                .setService(query.service())
+                .setInstanceId(instanceId)
+                .setSelector(query.selector())
+                .setRead(ClientRequestMapper.read(query.read()))
+                .build();
+    }
+
+    public static TrafficExplanation explanation(ExplainTrafficResponse response) {
+        var causes = response.getCausesList().stream()
+                .map(each -> new TrafficExplanation.Cause(
+                        kind(each.getKind()),
+                        each.getSummary(),
+                        each.getOwner(),
+                        each.getReason(),
+                        each.getExpiresAtMillis(),
+                        each.getRemedy(),
+                        each.getCommandsList(),
+                        each.getInstanceIdsList(),
+                        each.getAffectedInstances(),
+                        each.getDecidedInstances()))
+                .toList();
+        return new TrafficExplanation(
+                ClientResponseMapper.header(response.getHeader()),
+                response.getMatching(),
+                response.getAffectedInstances(),
+                causes,
+                response.getOmittedCauses());
+    }
+
+    private static TrafficExplanation.Kind kind(TrafficCauseKind kind) {
+        return switch (kind) {
+            case TRAFFIC_CAUSE_KIND_LEASE -> TrafficExplanation.Kind.LEASE;
+            case TRAFFIC_CAUSE_KIND_SELF_PRESERVATION -> TrafficExplanation.Kind.SELF_PRESERVATION;
+            case TRAFFIC_CAUSE_KIND_CHECK -> TrafficExplanation.Kind.CHECK;
+            case TRAFFIC_CAUSE_KIND_REPORTED_STATUS -> TrafficExplanation.Kind.REPORTED_STATUS;
+            case TRAFFIC_CAUSE_KIND_DRAIN -> TrafficExplanation.Kind.DRAIN;
+            case TRAFFIC_CAUSE_KIND_SHARE -> TrafficExplanation.Kind.SHARE;
+            case TRAFFIC_CAUSE_KIND_WEIGHT -> TrafficExplanation.Kind.WEIGHT;
+            case TRAFFIC_CAUSE_KIND_UNSPECIFIED, UNRECOGNIZED -> TrafficExplanation.Kind.UNRECOGNIZED;
+        };
     }
 
     private static HistorySearchPage.Match match(String namespace, String service, HistoryEntry entry) {

@@ -59,6 +59,7 @@ public final class UiRoutes implements HttpRoutes {
             "view/drains.js",
             "view/effect.js",
             "view/events.js",
+            "view/explanation.js",
             "view/federation.js",
             "view/hold-forms.js",
             "view/holds.js",

@@ -38,6 +38,7 @@ import io.serviceregistry.node.api.operation.RemoteLinkChecker;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
+import io.serviceregistry.node.api.operation.TrafficExplainer;
 import io.serviceregistry.node.api.operation.TrafficOperations;
 import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
@@ -250,6 +251,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new RecentChangesReader("local", reads, admission, hub.history()),
                 new GrantOperations("local", auth, reads, submissions, admission),
                 new ServiceHistoryReader("local", reads, admission, Runnable::run, clock),
+                new TrafficExplainer(reads, admission, Runnable::run),
                 new LockOperations("local", submissions, blockingReads),
                 new KeyValueOperations("local", kvEnabled, submissions, blockingReads),
                 new RemoteOperations(

@@ -80,6 +80,7 @@ class GrpcAuthorizationTest {
             ListLosses                INCIDENTS READ           NAMED      SERVICE
             ListHolds                 INCIDENTS READ           OUTAGES
             ListHolds                 INCIDENTS READ           NAMED      SERVICE
+            ExplainTraffic            DISCOVER  READ           NAMED      SERVICE
             ExtendHold                OPERATE   OVERRULE       NAMED      SERVICE min_remaining_millis: 1000
             ReleaseHold               OPERATE   OVERRULE       NAMED      SERVICE
             Drain                     OPERATE   READ           NAMED      group { SERVICE selector: 'old' }

@@ -97,6 +97,7 @@ final class InvalidRequestCases {
             Map.entry("SearchHistoryRequest", ""),
             Map.entry("ListLossesRequest", ""),
             Map.entry("ListHoldsRequest", ""),
+            Map.entry("ExplainTrafficRequest", "service: 'payments'"),
             Map.entry(
                     "ExtendHoldRequest",
                     "request_id { client_id: 'c' sequence: 1 } service: 'payments' min_remaining_millis: 1000"),
@@ -310,6 +311,11 @@ final class InvalidRequestCases {
             SearchHistoryRequest | instance_id | instance_id: 'a b' | instance_id
             SearchHistoryRequest | min_at_unix_millis | min_at_unix_millis: 18446744073709551615 | min_at_unix_millis
             SearchHistoryRequest | max_at_unix_millis | max_at_unix_millis: 1 min_at_unix_millis: 2 | max_at_unix_millis
+            ExplainTrafficRequest | namespace | namespace: 'a b' | namespace
+            ExplainTrafficRequest | service | service: 'a b' | service
+            ExplainTrafficRequest | instance_id | instance_id: 'a b' | instance_id
+            ExplainTrafficRequest | selector | selector: 'a b' | selector
+            ExplainTrafficRequest | service | !service | service
             ExtendHoldRequest | namespace | namespace: 'a b' | namespace
             ExtendHoldRequest | service | service: 'a b' | service
             ExtendHoldRequest | min_remaining_millis | min_remaining_millis: 999 | min_remaining_millis

@@ -8,9 +8,15 @@ import io.serviceregistry.node.api.incident.MassExpiry;
 import io.serviceregistry.node.api.incident.PreservedService;
 import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
+import io.serviceregistry.node.api.operation.TrafficExplainer;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.mapper.ProtoEnumMapper;
 import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
+import io.serviceregistry.node.traffic.ExclusionCause;
+import io.serviceregistry.node.traffic.ExclusionReport;
+import io.serviceregistry.proto.v1.ExplainTrafficRequest;
+import io.serviceregistry.proto.v1.ExplainTrafficResponse;
 import io.serviceregistry.proto.v1.ExtendHoldRequest;
 import io.serviceregistry.proto.v1.ExtendHoldResponse;
 import io.serviceregistry.proto.v1.Hold;
@@ -21,15 +27,26 @@ import io.serviceregistry.proto.v1.ListLossesRequest;
 import io.serviceregistry.proto.v1.ListLossesResponse;
 import io.serviceregistry.proto.v1.SearchHistoryRequest;
 import io.serviceregistry.proto.v1.SearchHistoryResponse;
+import io.serviceregistry.proto.v1.TrafficCauseKind;
+import java.util.Map;
 
-/** Serves the gRPC {@code IncidentService} by calling {@link ServiceHistoryReader} and {@link AdminOperations}. */
+/** Serves the gRPC {@code IncidentService} by calling {@link ServiceHistoryReader}, {@link TrafficExplainer} and {@link AdminOperations}. */
 final class IncidentGrpcService extends IncidentServiceGrpc.IncidentServiceImplBase {
+    private static final Map<ExclusionCause.Kind, TrafficCauseKind> CAUSES =
+            ProtoEnumMapper.toSchema(ExclusionCause.Kind.class, TrafficCauseKind.class, "TRAFFIC_CAUSE_KIND_");
+
     private final ServiceHistoryReader history;
+    private final TrafficExplainer explainer;
     private final AdminOperations administration;
     private final ResponseHeaderMapper headers;
 
-    IncidentGrpcService(ServiceHistoryReader history, AdminOperations administration, ResponseHeaderMapper headers) {
+    IncidentGrpcService(
+            ServiceHistoryReader history,
+            TrafficExplainer explainer,
+            AdminOperations administration,
+            ResponseHeaderMapper headers) {
         this.history = history;
+        this.explainer = explainer;
         this.administration = administration;
         this.headers = headers;
     }
@@ -90,6 +107,19 @@ final class IncidentGrpcService extends IncidentServiceGrpc.IncidentServiceImplB
     }
 
     @Override
+    public void explainTraffic(ExplainTrafficRequest request, StreamObserver<ExplainTrafficResponse> observer) {
+        UnaryResponder.read(
+                observer,
+                caller -> explainer.explain(
+                        caller,
+                        new ServiceKey(request.getNamespace(), request.getService()),
+                        request.getInstanceId(),
+                        request.getSelector(),
+                        GrpcRequestMapper.read(request.getRead())),
+                this::explanation);
+    }
+
+    @Override
     public void extendHold(ExtendHoldRequest request, StreamObserver<ExtendHoldResponse> observer) {
         UnaryResponder.write(
                 observer,
@@ -131,6 +161,30 @@ final class IncidentGrpcService extends IncidentServiceGrpc.IncidentServiceImplB
                     .setLeaseExpired(lost.leaseExpired())
                     .setRemoved(lost.removed())
                     .setHeld(lost.held());
+        }
+        return response.build();
+    }
+
+    private ExplainTrafficResponse explanation(TrafficExplainer.Result result) {
+        ExclusionReport report = result.report();
+        ExplainTrafficResponse.Builder response = ExplainTrafficResponse.newBuilder()
+                .setHeader(headers.of(result.from()))
+                .setMatching(report.matching())
+                .setAffectedInstances(report.affected())
+                .setOmittedCauses(report.omitted());
+        for (ExclusionReport.Group group : report.groups()) {
+            ExclusionCause.Description description = group.description();
+            response.addCausesBuilder()
+                    .setKind(ProtoEnumMapper.of(CAUSES, group.cause().kind()))
+                    .setSummary(description.summary())
+                    .setOwner(description.owner())
+                    .setReason(description.reason())
+                    .setExpiresAtMillis(description.expiresAtMillis())
+                    .setRemedy(description.remedy())
+                    .addAllCommands(group.commands())
+                    .addAllInstanceIds(group.instanceIds())
+                    .setAffectedInstances(group.affected())
+                    .setDecidedInstances(group.decided());
         }
         return response.build();
     }

@@ -58,7 +58,8 @@ public final class PublicGrpcServices {
                 new AccessGrpcService(operations.granting(), operations.history(), headers),
                 new QuotaGrpcService(operations.namespaces(), operations.administration(), headers),
                 new TrafficGrpcService(operations.traffic(), operations.administration(), headers),
-                new IncidentGrpcService(operations.history(), operations.administration(), headers),
+                new IncidentGrpcService(
+                        operations.history(), operations.explainer(), operations.administration(), headers),
                 new LockGrpcService(operations.locks(), headers),
                 new KeyValueGrpcService(operations.keys(), headers),
                 new FederatedReadGrpcService(
