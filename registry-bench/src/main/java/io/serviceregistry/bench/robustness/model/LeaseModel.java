@@ -166,13 +166,17 @@ record LeaseModel(
     private void removeUnlessPreserved(LeaseRecord lease) {
         ModelInstanceKey name = ModelInstanceKey.of(lease.getKey());
         if (!preservation.isActive(name.service())) {
-            changes.touch(name, ChangeReason.CHANGE_REASON_EXPIRED);
-            if (state.level >= RegistryModel.ACCESS_CONTROL_LEVEL) {
-                state.removedByRegistry.add(name);
-            }
-            preservation.removed(lease.getLeaseId());
-            changes.remove(name, lease.getLeaseId());
+            remove(name, lease.getLeaseId());
         }
+    }
+
+    void remove(ModelInstanceKey name, long leaseId) {
+        changes.touch(name, ChangeReason.CHANGE_REASON_EXPIRED);
+        if (state.level >= RegistryModel.ACCESS_CONTROL_LEVEL) {
+            state.removedByRegistry.add(name);
+        }
+        preservation.removed(leaseId);
+        changes.remove(name, leaseId);
     }
 
     Outcome release(ModelServiceKey service) {

@@ -59,16 +59,19 @@ record QuotaModel(ModelState state) {
     Optional<Outcome> check(InstanceSpec spec, Reserve reserve) {
         ModelInstanceKey name = ModelInstanceKey.of(spec.getKey());
         String namespace = name.service().namespace();
-        long maxInstances = quotaOf(namespace).getMaxInstances();
-        long base = maxInstances + quotaOf(namespace).getExcessInstances();
-        long allowed = reserve == Reserve.ALL ? base + (base + 7) / 8 : base;
-        if (maxInstances > 0 && state.find(name).isEmpty() && instancesIn(namespace) >= allowed) {
-            return Optional.of(exceeded(NAMESPACE_INSTANCES, maxInstances));
+        if (state.find(name).isEmpty() && !fitsInstances(namespace, 1, reserve)) {
+            return Optional.of(exceeded(NAMESPACE_INSTANCES, quotaOf(namespace).getMaxInstances()));
         }
+        return check(namespace, addedBy(spec), reserve);
+    }
+
+    /** Returns the bytes that registering a spec adds. */
+    long addedBy(InstanceSpec spec) {
+        ModelInstanceKey name = ModelInstanceKey.of(spec.getKey());
         long before =
                 state.find(name).map(old -> ModelSizes.instance(old.getSpec())).orElse(0L);
         long ofService = state.sizeOf(name.service()) == 0 ? ModelSizes.service(name.service()) : 0;
-        return check(namespace, ModelSizes.instance(spec) + ofService - before, reserve);
+        return ModelSizes.instance(spec) + ofService - before;
     }
 
     /** Returns the rejection of an override that adds bytes, or empty if it fits. */
@@ -82,14 +85,27 @@ record QuotaModel(ModelState state) {
         if (bytes <= 0) {
             return Optional.empty();
         }
-        QuotaRecord own = quotaOf(namespace);
-        if (own.getMaxSizeBytes() > 0 && usage().getOrDefault(namespace, 0L) + bytes > bound(own, reserve)) {
-            return Optional.of(exceeded(NAMESPACE_SIZE, own.getMaxSizeBytes()));
+        if (!fitsNamespace(namespace, bytes, reserve)) {
+            return Optional.of(exceeded(NAMESPACE_SIZE, quotaOf(namespace).getMaxSizeBytes()));
         }
+        return fitsCluster(bytes, reserve) ? Optional.empty() : Optional.of(exceeded(DATA_SIZE, maxDataBytes()));
+    }
+
+    boolean fitsInstances(String namespace, int added, Reserve reserve) {
+        QuotaRecord own = quotaOf(namespace);
+        long base = own.getMaxInstances() + own.getExcessInstances();
+        long allowed = reserve == Reserve.ALL ? base + (base + 7) / 8 : base;
+        return own.getMaxInstances() <= 0 || instancesIn(namespace) + added <= allowed;
+    }
+
+    boolean fitsNamespace(String namespace, long bytes, Reserve reserve) {
+        QuotaRecord own = quotaOf(namespace);
+        return own.getMaxSizeBytes() <= 0 || usage().getOrDefault(namespace, 0L) + bytes <= bound(own, reserve);
+    }
+
+    boolean fitsCluster(long bytes, Reserve reserve) {
         QuotaRecord cluster = state.quotas.getOrDefault(CLUSTER, QuotaRecord.getDefaultInstance());
-        return cluster.getMaxSizeBytes() > 0 && totalBytes() + bytes > bound(cluster, reserve)
-                ? Optional.of(exceeded(DATA_SIZE, cluster.getMaxSizeBytes()))
-                : Optional.empty();
+        return cluster.getMaxSizeBytes() <= 0 || totalBytes() + bytes <= bound(cluster, reserve);
     }
 
     boolean countsExpiries() {

@@ -14,6 +14,7 @@ import io.serviceregistry.proto.log.v1.UpdateInstance;
 import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /** Models the commands that register, update and deregister an instance, and that report a health check result. */
@@ -43,10 +44,18 @@ record RegistrationModel(
         }
         Reserve ifUnknown = command.getPreviousLeaseId() > 0 ? Reserve.HALF : Reserve.NONE;
         Reserve ifNew = state.removedByRegistry.contains(name) ? Reserve.ALL : ifUnknown;
-        Optional<Outcome> overQuota =
-                new QuotaModel(state).check(kept.get(), previous.isPresent() ? Reserve.HALF : ifNew);
-        if (overQuota.isPresent()) {
-            return overQuota.get();
+        Reserve reserve = previous.isPresent() ? Reserve.HALF : ifNew;
+        Optional<Outcome> overLimit = checkCounts(name.service())
+                .filter(full -> previous.isEmpty())
+                .or(() -> new QuotaModel(state).check(kept.get(), reserve));
+        if (overLimit.isPresent()) {
+            List<InstanceRecord> evicted = new EvictionModel(state, weights.reads()).evictedBy(kept.get(), reserve);
+            if (evicted.isEmpty()) {
+                return overLimit.get();
+            }
+            evicted.stream()
+                    .sorted(Comparator.comparing((InstanceRecord each) -> ModelInstanceKey.of(each)))
+                    .forEachOrdered(this::evict);
         }
         ChangeReason reason =
                 previous.isPresent() ? ChangeReason.CHANGE_REASON_REPLACED : ChangeReason.CHANGE_REASON_REGISTERED;
@@ -94,12 +103,23 @@ record RegistrationModel(
         if (command.hasPreviousLeaseId() && state.replaced.containsKey(command.getPreviousLeaseId())) {
             return reject(ErrorReason.ERROR_REASON_LEASE_REPLACED, 0);
         }
+        return state.level < WeightModel.LIVE_FIRST_LEVEL ? checkCounts(service) : Optional.empty();
+    }
+
+    private Optional<Outcome> checkCounts(ModelServiceKey service) {
         if (state.sizeOf(service) >= state.settings.getMaxInstancesPerService()) {
             return reject(ErrorReason.ERROR_REASON_TOO_MANY_INSTANCES, state.settings.getMaxInstancesPerService());
         }
         return state.instances() >= state.settings.getMaxInstances()
                 ? reject(ErrorReason.ERROR_REASON_REGISTRY_FULL, state.settings.getMaxInstances())
                 : Optional.empty();
+    }
+
+    private void evict(InstanceRecord instance) {
+        leases.remove(ModelInstanceKey.of(instance), instance.getLeaseId());
+        if (new QuotaModel(state).countsExpiries()) {
+            preservation.recovered(instance.getLeaseId());
+        }
     }
 
     private void replace(ModelInstanceKey name, long leaseId) {

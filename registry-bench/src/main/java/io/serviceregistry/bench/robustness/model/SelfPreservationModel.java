@@ -27,6 +27,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Models self-preservation after a mass lease expiry, as specified in docs/internals/model.md. Computes every count by scanning the whole state. */
 record SelfPreservationModel(ModelState state) {
@@ -85,17 +86,17 @@ record SelfPreservationModel(ModelState state) {
     }
 
     void removed(long leaseId) {
-        state.lapses.computeIfPresent(
-                leaseId, (id, lapse) -> lapse.toBuilder().setRemoved(true).build());
+        releaseIfNoneRetained(state.lapses.computeIfPresent(
+                leaseId, (id, lapse) -> lapse.toBuilder().setRemoved(true).build()));
     }
 
     void recovered(long leaseId) {
-        LapseRecord lapse = state.lapses.remove(leaseId);
-        if (lapse != null) {
-            ModelServiceKey service = ModelState.serviceOf(lapse);
-            if (of(service).stream().allMatch(LapseRecord::getRemoved)) {
-                release(service);
-            }
+        releaseIfNoneRetained(state.lapses.remove(leaseId));
+    }
+
+    private void releaseIfNoneRetained(@Nullable LapseRecord lapse) {
+        if (lapse != null && of(ModelState.serviceOf(lapse)).stream().allMatch(LapseRecord::getRemoved)) {
+            release(ModelState.serviceOf(lapse));
         }
     }
 

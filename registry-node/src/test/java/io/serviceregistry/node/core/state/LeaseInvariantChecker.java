@@ -15,11 +15,13 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
+import io.serviceregistry.node.core.view.CatalogView;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -111,6 +113,8 @@ final class LeaseInvariantChecker {
             case EXPIRED -> {
                 if (command instanceof RemoveCritical) {
                     checkCritical(before, after);
+                } else if (command instanceof RegisterInstance register) {
+                    checkEviction(register.spec(), Objects.requireNonNull(before), after);
                 } else {
                     checkRemoval(before, after);
                 }
@@ -119,7 +123,25 @@ final class LeaseInvariantChecker {
         }
     }
 
-    /** Asserts that a registration changed an instance of another service only by ending its retention at the same address. */
+    /** Asserts that a successful registration evicted an expired instance, and that it emptied no other service. */
+    private static void checkEviction(InstanceSpec registered, InstanceView evicted, StateImage after) {
+        CatalogView view = new CatalogView(after);
+        ServiceKey service = evicted.instance().key().service();
+        assertThat(after.featureLevel()).isGreaterThanOrEqualTo(FeatureLevel.LIVE_INSTANCES_FIRST);
+        assertThat(evicted.instance().expired()).isTrue();
+        assertThat(view.find(registered.key()).orElseThrow().instance().registeredRevision())
+                .isEqualTo(after.revision());
+        if (!service.equals(registered.key().service())) {
+            assertThat(evicted.instance().spec().removeAfterMillis()).isNotEqualTo(InstanceSpec.NEVER_REMOVE);
+            if (evicted.isOffered()) {
+                // The same command ends the retention of the remaining instance if it reuses its address.
+                assertThat(view.instancesOf(service))
+                        .anyMatch(each -> each.isOffered() || each.instance().modifiedRevision() == after.revision());
+            }
+        }
+    }
+
+    /** Asserts that a registration ended the retention of an instance of another service only at the same address. */
     private static void checkDisplaced(InstanceSpec registered, InstanceView displaced, StateImage after) {
         assertThat(after.featureLevel()).isGreaterThanOrEqualTo(FeatureLevel.REUSED_ENDPOINTS);
         assertThat(EndpointAddresses.of(displaced.instance().spec()))

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class RegistryStatePropertyTest {
     private static final int SEEDS = 10;
     private static final int ENTRIES = 400;
-    private static final String LOOKUP_CACHES = ".*\\.last(Key|Value|Service)";
+    private static final String LOOKUP_CACHES = ".*\\.last(Key|Value|Service)|.*\\.expiredIndex\\.requested";
 
     /** Indexes that a query loads first. The tests that restart the state show that no result depends on how much was loaded. */
     private static final String LOADED_ON_DEMAND =

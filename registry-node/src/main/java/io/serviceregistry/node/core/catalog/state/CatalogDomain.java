@@ -134,11 +134,7 @@ public final class CatalogDomain implements Domain {
                         ? ChangeHistoryTable.sample(collected)
                         : collected;
                 history.append(
-                        recorded,
-                        context.stamp().revision(),
-                        command.effectiveCaller(),
-                        context.wallMillis(),
-                        context.featureLevel());
+                        recorded, context.stamp().revision(), command, context.wallMillis(), context.featureLevel());
             }
         }
     }

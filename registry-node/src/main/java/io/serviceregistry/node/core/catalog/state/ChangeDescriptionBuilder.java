@@ -24,6 +24,8 @@ final class ChangeDescriptionBuilder {
     /** Keeps a service with many failing checks from using all characters of the history. */
     static final int MAX_DESCRIPTION_CHARS = 640;
 
+    static final String EVICTED = "evicted to make room for a registration";
+
     private ChangeDescriptionBuilder() {}
 
     static String of(InstanceChange change, int featureLevel) {

@@ -5,6 +5,8 @@ import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceTrace;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
@@ -16,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
@@ -72,26 +73,24 @@ final class ChangeHistoryTable {
                         .equals(changes.get(index).key().service());
     }
 
-    /** Appends the changes of one command to the history. {@code caller} is null if a node issued the command. */
-    void append(
-            List<InstanceChange> changes,
-            long revision,
-            @Nullable CallerIdentity caller,
-            long wallMillis,
-            int featureLevel) {
+    /** Appends the changes of one command to the history. An eviction names no caller, which may belong to another service or namespace. */
+    void append(List<InstanceChange> changes, long revision, LoggedCommand command, long wallMillis, int featureLevel) {
+        CallerIdentity caller = command.effectiveCaller();
         String callerName = caller == null ? "" : caller.toString();
         String address = caller == null ? "" : caller.address();
         records.batch(changes.size(), () -> {
             for (InstanceChange change : changes) {
+                boolean evicted =
+                        change.reason() == ChangeReason.EXPIRED && command.command() instanceof RegisterInstance;
                 append(new ChangeHistoryRecord(
                         lastNumber + 1,
                         revision,
                         wallMillis,
                         change.key(),
                         change.reason(),
-                        callerName,
-                        address,
-                        ChangeDescriptionBuilder.of(change, featureLevel),
+                        evicted ? "" : callerName,
+                        evicted ? "" : address,
+                        evicted ? ChangeDescriptionBuilder.EVICTED : ChangeDescriptionBuilder.of(change, featureLevel),
                         featureLevel >= FeatureLevel.INSTANCE_TRACES ? InstanceTrace.of(change) : InstanceTrace.NONE));
             }
         });

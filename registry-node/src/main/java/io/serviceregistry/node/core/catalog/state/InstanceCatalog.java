@@ -28,6 +28,7 @@ final class InstanceCatalog {
     private TreePMap<ServiceKey, Service> services;
     private final ZoneIndex zones = new ZoneIndex();
     private final ZoneLiveness liveness = new ZoneLiveness();
+    private final ExpiredInstanceIndex expiredIndex = new ExpiredInstanceIndex();
     private final QuotaDomain quotas;
     private int instances;
     private long sum;
@@ -56,6 +57,7 @@ final class InstanceCatalog {
                             service.key(), service.instances(), service.lapsed(), service.modifiedRevision(), bytes));
             zones.addAll(service.key(), members);
             liveness.addAll(service.key(), members);
+            expiredIndex.onCountChanged(service.key(), 0, service.lapsed());
         }
     }
 
@@ -68,6 +70,14 @@ final class InstanceCatalog {
     /** Returns the per-zone counts of live and expired leases. {@link SelfPreservation} keeps the expiry counts up to date. */
     ZoneLiveness liveness() {
         return liveness;
+    }
+
+    ExpiredInstanceIndex expiredIndex() {
+        return expiredIndex;
+    }
+
+    QuotaDomain quotas() {
+        return quotas;
     }
 
     /** Returns the service, or null if it has no instances. */
@@ -183,7 +193,8 @@ final class InstanceCatalog {
         return quotas.check(scope.namespace(), 0, bytes, applies ? Growth.UPKEEP : Growth.NEW_DATA);
     }
 
-    private long growth(@Nullable Instance previous, InstanceSpec spec) {
+    /** Returns the bytes that storing a spec in place of {@code previous} adds. */
+    long growth(@Nullable Instance previous, InstanceSpec spec) {
         if (previous != null) {
             return spec.heapBytes() - previous.spec().heapBytes();
         }
@@ -202,6 +213,7 @@ final class InstanceCatalog {
         instances += previous == null ? 1 : 0;
         zones.onInstanceChanged(key, previous, instance);
         liveness.onInstanceChanged(key, previous, instance);
+        expiredIndex.onInstanceChanged(key, previous, instance);
         int expired = (service == null ? 0 : service.lapsed()) + expired(instance) - expired(previous);
         members = members.plus(instance.key().instanceId(), instance);
         long bytes = (service == null ? 0 : service.heapBytes()) + growth(previous, instance.spec());
@@ -219,6 +231,7 @@ final class InstanceCatalog {
         instances--;
         zones.onInstanceChanged(key.service(), previous, null);
         liveness.onInstanceChanged(key.service(), previous, null);
+        expiredIndex.onInstanceChanged(key.service(), previous, null);
         PersistentSortedMap<String, Instance> members = service.instances().minus(key.instanceId());
         long bytes =
                 members.isEmpty() ? 0 : service.heapBytes() - previous.spec().heapBytes();
@@ -241,6 +254,7 @@ final class InstanceCatalog {
                 service.instances().size()
                         - (previous == null ? 0 : previous.instances().size()),
                 service.heapBytes() - (previous == null ? 0 : previous.heapBytes()));
+        expiredIndex.onCountChanged(service.key(), previous == null ? 0 : previous.lapsed(), service.lapsed());
         lastKey = service.key();
         lastService = service.instances().isEmpty() ? null : service;
         if (service.instances().isEmpty()) {

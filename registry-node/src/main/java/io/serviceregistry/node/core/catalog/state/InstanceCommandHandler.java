@@ -65,9 +65,9 @@ final class InstanceCommandHandler {
         if (!CheckResultMerger.canBeProbed(requested)) {
             return CommandOutcome.rejected(RejectionReason.PROBE_REFUSED);
         }
-        CommandOutcome overQuota = checkQuota(previous, requested, command);
-        if (overQuota != null) {
-            return overQuota;
+        CommandOutcome overLimit = makeRoom(previous, requested, command);
+        if (overLimit != null) {
+            return overLimit;
         }
         ChangeReason reason = previous == null ? ChangeReason.REGISTERED : ChangeReason.REPLACED;
         changes.touch(key, reason);
@@ -89,17 +89,30 @@ final class InstanceCommandHandler {
     }
 
     /**
-     * Gives the whole reserve to an instance that the registry has removed, whatever protocol it returns through. Any caller can name a
+     * Returns a rejection if the registration exceeds a limit and no eviction can make room, otherwise null. Must be the last check.
+     *
+     * <p>Gives the whole reserve to an instance that the registry has removed, whatever protocol it returns through. Any caller can name a
      * previous lease, so that alone counts only as much as an update.
      */
-    private @Nullable CommandOutcome checkQuota(
+    private @Nullable CommandOutcome makeRoom(
             @Nullable Instance previous, InstanceSpec spec, RegisterInstance command) {
         boolean namesLease = command.condition() == Condition.PREVIOUS_LEASE && command.previousLeaseId() > 0;
-        CommandOutcome overQuota =
-                catalog.checkQuota(previous, spec, previous != null || namesLease ? Growth.ACTIVITY : Growth.NEW_DATA);
-        return overQuota != null && previous == null && history.hasRemoval(spec.key())
-                ? catalog.checkQuota(null, spec, Growth.UPKEEP)
-                : overQuota;
+        Growth growth = previous != null || namesLease ? Growth.ACTIVITY : Growth.NEW_DATA;
+        CommandOutcome rejection = checkLimits(previous, spec, growth);
+        if (rejection != null && previous == null && history.hasRemoval(spec.key())) {
+            growth = Growth.UPKEEP;
+            rejection = checkLimits(null, spec, growth);
+        }
+        return rejection != null && supportsEviction() && expiry.evictFor(spec, growth) ? null : rejection;
+    }
+
+    private @Nullable CommandOutcome checkLimits(@Nullable Instance previous, InstanceSpec spec, Growth growth) {
+        CommandOutcome tooMany = previous == null ? checkCounts(spec.key()) : null;
+        return tooMany != null ? tooMany : catalog.checkQuota(previous, spec, growth);
+    }
+
+    private boolean supportsEviction() {
+        return context.featureLevel() >= FeatureLevel.LIVE_INSTANCES_FIRST;
     }
 
     /** A client that returns after this cluster removed its instance has had its endpoints for an unknown time, which counts as always. */
@@ -143,8 +156,13 @@ final class InstanceCommandHandler {
         if (command.condition() == Condition.PREVIOUS_LEASE && leases.wasReplaced(command.previousLeaseId())) {
             return CommandOutcome.rejected(RejectionReason.LEASE_REPLACED);
         }
+        // Lower levels check the counts before the probes.
+        return supportsEviction() ? null : checkCounts(command.spec().key());
+    }
+
+    private @Nullable CommandOutcome checkCounts(InstanceKey key) {
         ClusterSettings settings = context.settings();
-        if (catalog.sizeOf(command.spec().key().service()) >= settings.maxInstancesPerService()) {
+        if (catalog.sizeOf(key.service()) >= settings.maxInstancesPerService()) {
             return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_INSTANCES, settings.maxInstancesPerService());
         }
         if (catalog.size() >= settings.maxInstances()) {

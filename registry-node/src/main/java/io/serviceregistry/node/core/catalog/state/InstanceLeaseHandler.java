@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.catalog.state;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.ExtendHold;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.RemoveCritical;
@@ -14,6 +15,7 @@ import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.LeaseDomain;
 import io.serviceregistry.node.core.lease.state.LeaseOwnerHandler;
+import io.serviceregistry.node.core.quota.Growth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -132,6 +134,21 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         preservation.removed(lease.id());
         endpoints.onRemoved(instanceOf(lease));
         catalog.remove(key, context.stamp().revision());
+    }
+
+    /** Evicts expired instances so that a registration fits all limits. Returns false, and evicts nothing, if that is not possible. */
+    boolean evictFor(InstanceSpec spec, Growth growth) {
+        List<Instance> evicted =
+                new EvictionPlanner(catalog, changes, context.settings(), spec, growth).plan(preservation::preserved);
+        for (Instance instance : evicted) {
+            onRemoved(Objects.requireNonNull(leases.table().find(instance.leaseId())));
+            leases.table().remove(instance.leaseId());
+            // The expiry stays as evidence of a partition, unless its record would use up the freed room.
+            if (catalog.quotas().countsExpiries()) {
+                preservation.recovered(instance.leaseId());
+            }
+        }
+        return !evicted.isEmpty();
     }
 
     /** Must be called when a client replaces or deregisters an instance. */

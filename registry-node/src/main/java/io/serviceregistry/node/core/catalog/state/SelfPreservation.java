@@ -25,7 +25,7 @@ import org.pcollections.TreePMap;
  * than the failure of all those instances.
  *
  * <p>An expiry counts toward a mass expiry for one TTL. During self-preservation, none of the service's recorded expiries is discarded,
- * queries for healthy instances still return those instances, and no instance of the service is removed. Instances that expired long before
+ * queries for healthy instances still return those instances, and only a registration at a limit removes one. Instances that expired long before
  * stay excluded.
  *
  * <p>From {@link io.serviceregistry.node.core.common.FeatureLevel#PARTITION_DETECTION}, {@link ZoneLiveness} distinguishes a partition from a service
@@ -103,7 +103,7 @@ final class SelfPreservation {
         count(expiry, nowMillis);
     }
 
-    /** Records that the registry removed an expired instance. Its expiry still counts toward a mass expiry. */
+    /** Records that the registry removed an expired instance. Its expiry still counts toward a mass expiry. Ends self-preservation if an eviction took the last retained instance. */
     void removed(long leaseId) {
         RecentLeaseExpiry expiry = expiries.find(leaseId);
         ServiceExpiries count = expiry == null ? null : counts.get(expiry.service());
@@ -119,6 +119,9 @@ final class SelfPreservation {
             counting.add(updated);
         } else if (aged.remove(expiry)) {
             aged.add(updated);
+        }
+        if (count.stillRegistered() == 0) {
+            release(expiry.service());
         }
     }
 

@@ -48,20 +48,36 @@ public final class QuotaDomain implements Domain {
 
     /** Returns a rejection if adding to a namespace would exceed a limit, otherwise null. A write that adds nothing always passes. */
     public @Nullable CommandOutcome check(String namespace, int instances, long bytes, Growth growth) {
-        Quota own = namespace.equals(Quota.CLUSTER) ? null : quotas.map().get(namespace);
-        if (own != null) {
-            NamespaceUsage used = usageOf(namespace);
-            if (instances > 0 && !own.allowsInstances(used.instances() + instances, growth)) {
-                return exceeded(ExceededLimit.NAMESPACE_INSTANCES, own.maxInstances());
-            }
-            if (bytes > 0 && !own.allows(used.bytes() + bytes, growth)) {
-                return exceeded(ExceededLimit.NAMESPACE_SIZE, own.maxBytes());
-            }
+        if (instances > 0 && !allowsInstances(namespace, instances, growth)) {
+            return exceeded(
+                    ExceededLimit.NAMESPACE_INSTANCES,
+                    image().quotaOf(namespace).maxInstances());
         }
-        Quota cluster = quotas.find(Quota.CLUSTER);
-        return cluster == null || bytes <= 0 || cluster.allows(totalBytes() + bytes, growth)
+        if (bytes > 0 && !allowsBytes(namespace, bytes, growth)) {
+            return exceeded(
+                    ExceededLimit.NAMESPACE_SIZE, image().quotaOf(namespace).maxBytes());
+        }
+        return bytes <= 0 || allowsInCluster(bytes, growth)
                 ? null
-                : exceeded(ExceededLimit.DATA_SIZE, cluster.maxBytes());
+                : exceeded(ExceededLimit.DATA_SIZE, image().maxBytes());
+    }
+
+    /** Returns true if a namespace would be within its instance quota after a change, which may be negative. */
+    public boolean allowsInstances(String namespace, int added, Growth growth) {
+        Quota own = quotaOfNamespace(namespace);
+        return own == null || own.allowsInstances(usageOf(namespace).instances() + added, growth);
+    }
+
+    /** Returns true if a namespace would be within its size quota after a change, which may be negative. */
+    public boolean allowsBytes(String namespace, long added, Growth growth) {
+        Quota own = quotaOfNamespace(namespace);
+        return own == null || own.allows(usageOf(namespace).bytes() + added, growth);
+    }
+
+    /** Returns true if the size of all data would be within its limit after a change, which may be negative. */
+    public boolean allowsInCluster(long addedBytes, Growth growth) {
+        Quota cluster = quotas.find(Quota.CLUSTER);
+        return cluster == null || cluster.allows(totalBytes() + addedBytes, growth);
     }
 
     /** Counts data that was stored, or removed if the numbers are negative. */
@@ -100,6 +116,10 @@ public final class QuotaDomain implements Domain {
      */
     private long totalBytes() {
         return storedBytes + Math.max(0, context.maxDataBytes() > 0 ? expiryBytes - context.maxDataBytes() / 4 : 0);
+    }
+
+    private @Nullable Quota quotaOfNamespace(String namespace) {
+        return namespace.equals(Quota.CLUSTER) ? null : quotas.map().get(namespace);
     }
 
     private NamespaceUsage usageOf(String namespace) {

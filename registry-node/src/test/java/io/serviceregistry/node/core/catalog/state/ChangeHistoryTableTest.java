@@ -15,6 +15,7 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -118,7 +119,7 @@ class ChangeHistoryTableTest {
         history.append(
                 List.of(new InstanceChange(Fixtures.key(path), null, null, ChangeReason.EXPIRED)),
                 1,
-                null,
+                LoggedCommand.internal(new Barrier()),
                 0,
                 FeatureLevel.NEWEST);
     }
