@@ -32,6 +32,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,8 @@ public final class ConsulApiServer implements ProtocolServer {
 
     private final ConsulConfig config;
     private final ProtocolContext node;
+    private final Function<String, ScheduledExecutorService> newScheduler;
+    private final BiFunction<String, Integer, ExecutorService> newExecutor;
     private final List<ExecutorService> threads = new ArrayList<>();
     private final ScheduledExecutorService index;
     private final ConsulCatalogCache catalogs;
@@ -62,6 +65,34 @@ public final class ConsulApiServer implements ProtocolServer {
 
     /** Creates the server without starting it. */
     public ConsulApiServer(ConsulConfig config, int maxWaiting, ProtocolContext node) {
+        this(
+                config,
+                maxWaiting,
+                node,
+                name -> new ScheduledThreadPoolExecutor(1, node.threads().apply(name)),
+                (name, capacity) -> new ThreadPoolExecutor(
+                        1,
+                        1,
+                        0,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(capacity),
+                        node.threads().apply(name)));
+    }
+
+    /**
+     * Creates the server on the given executors, each of which must run one task at a time.
+     *
+     * @param newScheduler creates a scheduler with a name
+     * @param newExecutor creates an executor with a name and a queue capacity
+     */
+    public ConsulApiServer(
+            ConsulConfig config,
+            int maxWaiting,
+            ProtocolContext node,
+            Function<String, ScheduledExecutorService> newScheduler,
+            BiFunction<String, Integer, ExecutorService> newExecutor) {
+        this.newScheduler = newScheduler;
+        this.newExecutor = newExecutor;
         this.config = config;
         this.node = node;
         this.index = scheduler("consul-index");
@@ -245,21 +276,14 @@ public final class ConsulApiServer implements ProtocolServer {
     }
 
     private Executor responseExecutor(String name, int maxWaiting) {
-        ExecutorService thread = new ThreadPoolExecutor(
-                1,
-                1,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(maxWaiting + MAX_QUEUED_RESPONSES),
-                node.threads().apply(name));
+        ExecutorService thread = newExecutor.apply(name, maxWaiting + MAX_QUEUED_RESPONSES);
         threads.add(thread);
         return thread;
     }
 
     /** Creates a single-threaded scheduler. Its queue is bounded only by the number of requests in progress. */
     private ScheduledExecutorService scheduler(String name) {
-        ScheduledExecutorService thread =
-                new ScheduledThreadPoolExecutor(1, node.threads().apply(name));
+        ScheduledExecutorService thread = newScheduler.apply(name);
         threads.add(thread);
         return thread;
     }
