@@ -32,8 +32,9 @@ public record ClusterChoice(String name, int minHealthy) {
 
     /**
      * Returns the choice of the first of these groups that has at least {@code minHealthy} healthy matching instances: the local instances
-     * with a valid lease, each fresh mirror in the configured order, the local instances that self-preservation retains, and each stale
-     * mirror. If none has enough, the first with any healthy instance is chosen. Groups are never merged.
+     * with a valid lease, those of each fresh mirror in the configured order, the same clusters including the instances that
+     * self-preservation retains, and each stale mirror. A group with only expired instances is never preferred to an earlier one with a live
+     * instance. If none has enough, the first with any healthy instance is chosen. Groups are never merged.
      *
      * <p>A cluster of a release without federation has no remotes, so its own instances are returned.
      *

@@ -29,9 +29,14 @@ public record FailoverCandidates(List<AuthorizedReadView> views, long maxLocalAg
 
     private enum Tier {
         LOCAL_LIVE,
-        FRESH_MIRROR,
+        MIRROR_LIVE,
         LOCAL_UNCONFIRMED,
-        STALE_MIRROR
+        MIRROR_UNCONFIRMED,
+        STALE_MIRROR;
+
+        boolean isLive() {
+            return this == LOCAL_LIVE || this == MIRROR_LIVE;
+        }
     }
 
     public FailoverCandidates {
@@ -48,13 +53,21 @@ public record FailoverCandidates(List<AuthorizedReadView> views, long maxLocalAg
         return new Group(chosen, TrafficRule.select(healthy(matching.apply(chosen)), InstanceView::preserved));
     }
 
-    /** Returns the first view in failover order with {@code minHealthy} instances, or else the first with any, or else the first view. */
+    /**
+     * Returns the first view in failover order with {@code minHealthy} instances, or else the first with any, or else the first view. A view
+     * with only expired instances, which may all be dead, is never preferred to an earlier one with a live instance.
+     */
     public AuthorizedReadView chooseByCount(Function<AuthorizedReadView, HealthyCount> counts, int minHealthy) {
         AuthorizedReadView fallback = null;
+        boolean foundLive = false;
         for (Tier tier : Tier.values()) {
             for (AuthorizedReadView from : views) {
                 HealthyCount count = includes(tier, from) ? counts.apply(from) : HealthyCount.NONE;
-                int size = tier == Tier.LOCAL_LIVE ? count.live() : count.all();
+                if (foundLive && count.live() == 0) {
+                    continue;
+                }
+                foundLive = count.live() > 0;
+                int size = tier.isLive() ? count.live() : count.all();
                 if (size >= Math.max(1, minHealthy)) {
                     return from;
                 }
@@ -86,13 +99,13 @@ public record FailoverCandidates(List<AuthorizedReadView> views, long maxLocalAg
     }
 
     private List<InstanceView> members(Tier tier, AuthorizedReadView from, List<InstanceView> healthy) {
-        if (!includes(Tier.LOCAL_LIVE, from)) {
+        if (!includes(Tier.LOCAL_LIVE, from) && !includes(Tier.MIRROR_LIVE, from)) {
             return healthy;
         }
         boolean preservedLast = healthy.stream().allMatch(InstanceView::preserved)
                 || TrafficRule.excludesPreserved(healthy, InstanceView::preserved);
         return healthy.stream()
-                .filter(each -> tier == (preservedLast && each.preserved() ? Tier.LOCAL_UNCONFIRMED : Tier.LOCAL_LIVE))
+                .filter(each -> tier.isLive() != (preservedLast && each.preserved()))
                 .toList();
     }
 
@@ -101,7 +114,7 @@ public record FailoverCandidates(List<AuthorizedReadView> views, long maxLocalAg
         return switch (tier) {
             case LOCAL_LIVE ->
                 origin.isLocal() && !from.isAgeUnknown() && from.ageMillis().orElse(0) <= maxLocalAgeMillis;
-            case FRESH_MIRROR -> !origin.isLocal() && !origin.stale();
+            case MIRROR_LIVE, MIRROR_UNCONFIRMED -> !origin.isLocal() && !origin.stale();
             case LOCAL_UNCONFIRMED -> origin.isLocal();
             case STALE_MIRROR -> origin.stale();
         };

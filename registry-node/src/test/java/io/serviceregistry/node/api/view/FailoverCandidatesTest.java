@@ -50,6 +50,24 @@ class FailoverCandidatesTest {
     }
 
     @Test
+    void expiredInstancesDoNotKeepCallsFromALiveMirror() {
+        local(0, 5, 0);
+        counts.put(view(new CatalogOrigin("west", "west", false), 0), new HealthyCount(0, 6));
+        mirror("north", 1, false);
+
+        assertThat(List.of(choose(1), choose(5), choose(6))).containsOnly("north");
+        assertThat(groups()).containsExactly("north:1", ":5", "west:6");
+    }
+
+    @Test
+    void takesTheExpiredInstancesOfAMirrorIfNoneIsLive() {
+        local(0, 0, 0);
+        counts.put(view(new CatalogOrigin("west", "west", false), 0), new HealthyCount(0, 6));
+
+        assertThat(choose(1)).isEqualTo("west");
+    }
+
+    @Test
     void takesTheFirstViewIfNoInstanceIsHealthy() {
         local(0, 0, 0);
         mirror("west", 0, false);
