@@ -301,6 +301,16 @@ def choices_follow_zone_weight_and_warmup(client: Session, nodes: ScriptedNodes)
 
 
 @fast
+def expired_instances_keep_no_calls_from_a_live_zone(client: Session, nodes: ScriptedNodes) -> None:
+    held = [instance(name, zone="z", held=True, status="EFFECTIVE_STATUS_LAPSED") for name in "abcd"]
+    stream = watch(client, nodes, *held, instance("e"), zone="z")
+    equal(sorted(client("choose", count=50)), list("abcde"))
+    stream.snapshot(*held, instance("f", held=True, status="EFFECTIVE_STATUS_LAPSED"))
+    client.await_instances("a b c d f")
+    equal(sorted(client("choose", count=50)), list("abcd"))
+
+
+@fast
 def five_failures_eject_at_most_half(client: Session, nodes: ScriptedNodes) -> None:
     watch(client, nodes, *map(instance, "abc"))
     equal(client("choose", count=100, failing="a")["a"], 5)

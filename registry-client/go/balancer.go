@@ -123,7 +123,8 @@ func (b *balancer) selectCandidates(now time.Time) {
 	}
 	working := filter(eligible, func(each *Instance) bool { return !ejected[each] })
 	nearby := filter(working, func(each *Instance) bool { return b.zone != "" && each.Zone == b.zone && each.Healthy })
-	if len(nearby) == 0 {
+	// Expired instances must not keep calls away from live ones.
+	if len(nearby) == 0 || (allHeld(nearby) && !allHeld(working)) {
 		nearby = working
 	}
 	b.stages = [][]*Instance{nearby, working, eligible, filter(known, isHealthy)}
@@ -197,4 +198,8 @@ func isHealthy(instance *Instance) bool { return instance.Healthy }
 
 func filter(instances []*Instance, keep func(*Instance) bool) []*Instance {
 	return slices.DeleteFunc(slices.Clone(instances), func(each *Instance) bool { return !keep(each) })
+}
+
+func allHeld(instances []*Instance) bool {
+	return len(filter(instances, func(each *Instance) bool { return each.Held })) == len(instances)
 }

@@ -120,7 +120,9 @@ class Balancer {
     const failing = eligible.filter((each) => until(each) > now).sort((a, b) => until(b) - until(a));
     const ejected = new Set(failing.slice(0, eligible.length >> 1));
     const working = eligible.filter((each) => !ejected.has(each));
-    const nearby = firstNonEmpty(working.filter((each) => this.#zone && each.zone === this.#zone && each.healthy), working);
+    let nearby = firstNonEmpty(working.filter((each) => this.#zone && each.zone === this.#zone && each.healthy), working);
+    // Expired instances must not keep calls away from live ones.
+    if (nearby.every((each) => each.held) && !working.every((each) => each.held)) nearby = working;
     this.#stages = [nearby, working, eligible, known.filter((each) => each.healthy)];
     this.#picker = new Picker(nearby, now);
     if (failing.length) this.#picker.validUntil = Math.min(this.#picker.validUntil, until(failing.at(-1)));

@@ -144,6 +144,8 @@ class Balancer:
         ejected = set(failing[: len(eligible) // 2])
         working = [each for each in eligible if each.lease_id not in ejected]
         nearby = [each for each in working if self._zone and each.zone == self._zone and each.healthy] or working
+        if all(each.held for each in nearby) and not all(each.held for each in working):
+            nearby = working  # expired instances must not keep calls away from live ones
         self._stages = [nearby, working, eligible, [each for each in known if each.healthy]]
         picker = Picker(nearby, now)
         picker.valid_until = min([picker.valid_until, *until.values()])

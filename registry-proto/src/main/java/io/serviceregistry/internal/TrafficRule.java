@@ -40,4 +40,15 @@ public final class TrafficRule {
     public static boolean excludesPreserved(int live, int healthy) {
         return live < healthy && live * MAX_LOAD_FACTOR >= healthy;
     }
+
+    /**
+     * Returns the number of instances that count toward the minimum of a preferred zone. Expired ones count only if no other zone has a
+     * live instance, because they may be dead and must not keep calls away from it.
+     *
+     * @param live the healthy instances in the zone that have a valid lease
+     * @param healthy the same, plus those that self-preservation retains
+     */
+    public static long countInZone(long live, long healthy, boolean liveElsewhere) {
+        return liveElsewhere ? live : healthy;
+    }
 }

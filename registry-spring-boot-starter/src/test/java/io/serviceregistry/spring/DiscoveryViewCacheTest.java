@@ -21,15 +21,31 @@ class DiscoveryViewCacheTest {
         assertThat(called(instance("p1", true), instance("p2", true))).containsExactly("p1", "p2");
     }
 
+    @Test
+    void aZoneWithOnlyExpiredInstancesCannotBePreferredToALiveOne() {
+        Instance[] mostlyExpired = Stream.of("p1", "p2", "p3", "p4", "p5")
+                .map(id -> instance(id, !id.equals("p5")))
+                .toArray(Instance[]::new);
+
+        assertThat(offered(mostlyExpired).map(each -> each.getMetadata().get("zone")))
+                .containsExactly(null, null, null, null, "zone-p5");
+        assertThat(offered(instance("p1", true)).map(each -> each.getMetadata().get("zone")))
+                .containsExactly("zone-p1");
+    }
+
     private static Stream<String> called(Instance... instances) {
+        return offered(instances).map(ServiceInstance::getHost);
+    }
+
+    private static Stream<ServiceInstance> offered(Instance... instances) {
         ServiceSnapshot snapshot = ServiceSnapshot.fallback(List.of(instances));
         return new BalancedService(() -> snapshot, (each, cluster) -> DiscoveredInstance.of("payment", each, cluster))
-                .instances(null).stream().map(ServiceInstance::getHost);
+                .instances(null).stream();
     }
 
     private static Instance instance(String id, boolean held) {
         return new Instance(
-                InstanceSpec.of("payment", id, "http://" + id + ":80"),
+                InstanceSpec.of("payment", id, "http://" + id + ":80").withZone("zone-" + id),
                 1,
                 held ? EffectiveStatus.LAPSED : EffectiveStatus.UP,
                 held,

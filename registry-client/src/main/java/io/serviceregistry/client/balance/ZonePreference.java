@@ -1,6 +1,7 @@
 package io.serviceregistry.client.balance;
 
 import io.serviceregistry.client.Instance;
+import io.serviceregistry.internal.TrafficRule;
 import java.util.List;
 import java.util.Objects;
 
@@ -10,6 +11,8 @@ import java.util.Objects;
  * <p>The decision is all or nothing, and ignores the number of callers per zone, so a zone with many callers and few instances gets more
  * load per instance. Set {@code minInZone} to the number of instances that can carry the zone's load. Below that, calls spread evenly over
  * all zones, which adds little load to each instance. Spilling only the excess would require knowing the load from other callers.
+ *
+ * <p>Expired instances that self-preservation retains count as healthy only if no other zone has a healthy instance with a valid lease.
  *
  * <p>The stage is a pure function, and also works without a balancer.
  *
@@ -52,10 +55,18 @@ public record ZonePreference(String zone, int minInZone) implements Stage {
         List<Instance> near = instances.stream()
                 .filter(instance -> instance.spec().zone().equals(zone))
                 .toList();
-        long healthy = near.stream().filter(Instance::healthy).count();
+        long live = countLive(near);
+        long healthy = TrafficRule.countInZone(
+                live, near.stream().filter(Instance::healthy).count(), countLive(instances) > live);
         String detail = healthy + " healthy in zone " + zone + ", minimum " + minInZone;
         return healthy >= minInZone
                 ? new Selection(near, IN_ZONE, detail)
                 : new Selection(instances, SPILL_OVER, detail);
+    }
+
+    private static long countLive(List<Instance> instances) {
+        return instances.stream()
+                .filter(instance -> instance.healthy() && !instance.held())
+                .count();
     }
 }

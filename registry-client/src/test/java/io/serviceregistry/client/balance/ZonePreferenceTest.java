@@ -39,6 +39,19 @@ class ZonePreferenceTest {
     }
 
     @Test
+    void expiredInstancesKeepCallsInTheZoneOnlyIfNoOtherZoneIsAlive() {
+        Instance expired = TestInstances.preserved(inZone("a", "a-1"));
+        Instance other = inZone("b", "b-1");
+
+        assertThat(ZonePreference.of("a").select(List.of(expired, other)).instances())
+                .contains(other);
+        assertThat(ZonePreference.of("a")
+                        .select(List.of(expired, TestInstances.preserved(other)))
+                        .instances())
+                .containsExactly(expired);
+    }
+
+    @Test
     void aCallerWithoutAZonePrefersNothing() {
         List<Instance> some = List.of(inZone("", "nowhere"), inZone("a", "a-1"));
         assertThat(ZonePreference.of("").select(some).instances()).isEqualTo(some);
@@ -54,7 +67,12 @@ class ZonePreferenceTest {
             List<Instance> near = all.stream()
                     .filter(instance -> instance.spec().zone().equals("a"))
                     .toList();
-            boolean stays = near.stream().filter(Instance::healthy).count() >= enough;
+            boolean liveElsewhere =
+                    all.stream().anyMatch(each -> each.healthy() && !each.held() && !near.contains(each));
+            boolean stays = near.stream()
+                            .filter(each -> each.healthy() && !(liveElsewhere && each.held()))
+                            .count()
+                    >= enough;
             assertThat(selection.instances())
                     .as("%s enough of %s, seed %s", enough, all, ClientTestSeeds.seed())
                     .isEqualTo(stays ? near : all);

@@ -33,7 +33,7 @@ public final class BalancedService {
 
     private record Index(ServiceSnapshot snapshot, Map<String, List<Instance>> byAddress) {}
 
-    /** @param adapter converts an instance of the named cluster, or returns empty if it has no address */
+    /** @param adapter converts an instance of the named cluster to a new object with mutable metadata, or returns empty if it has no address */
     public BalancedService(
             Supplier<ServiceSnapshot> current, BiFunction<Instance, String, Optional<ServiceInstance>> adapter) {
         this.current = current;
@@ -91,7 +91,24 @@ public final class BalancedService {
 
     private List<ServiceInstance> adapt(Stream<Instance> instances) {
         String cluster = current.get().cluster();
-        return instances.flatMap(each -> adapter.apply(each, cluster).stream()).toList();
+        List<Instance> offered = instances.toList();
+        Set<String> liveZones = offered.stream().anyMatch(Instance::held)
+                ? offered.stream()
+                        .filter(each -> !each.held())
+                        .map(each -> each.spec().zone())
+                        .collect(Collectors.toSet())
+                : Set.of();
+        List<ServiceInstance> adapted = new ArrayList<>(offered.size());
+        for (Instance each : offered) {
+            adapter.apply(each, cluster).ifPresent(instance -> {
+                // Spring's zone preference would keep all calls in a zone that has only expired instances.
+                if (!liveZones.isEmpty() && !liveZones.contains(each.spec().zone())) {
+                    instance.getMetadata().remove("zone");
+                }
+                adapted.add(instance);
+            });
+        }
+        return List.copyOf(adapted);
     }
 
     private List<Instance> registeredAt(ServiceInstance instance) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api.operation;
 
+import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.EmptyReason;
 import io.serviceregistry.node.api.view.InstanceRows;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -27,6 +28,8 @@ public record SelectedInstances(
         MATCHING,
         IN_ZONE,
         HEALTHY_IN_ZONE,
+        LIVE_IN_ZONE,
+        LIVE_ELSEWHERE,
         EXPIRED,
         LEAVING,
         OTHER_STATUS
@@ -88,6 +91,12 @@ public record SelectedInstances(
             };
             return Optional.of(List.of(reason));
         }
+        if (criteria.hasPreferredZone() && instance.isKnownAlive()) {
+            return Optional.of(
+                    criteria.isInPreferredZone(instance)
+                            ? List.of(Group.MATCHING, Group.IN_ZONE, Group.HEALTHY_IN_ZONE, Group.LIVE_IN_ZONE)
+                            : List.of(Group.MATCHING, Group.LIVE_ELSEWHERE));
+        }
         if (!criteria.hasPreferredZone() || !criteria.isInPreferredZone(instance)) {
             return Optional.of(List.of(Group.MATCHING));
         }
@@ -99,7 +108,12 @@ public record SelectedInstances(
 
     /** Counts only healthy instances toward the zone minimum, even if the filter includes expired or draining ones. */
     private static boolean spillsOver(InstanceSelectionCriteria criteria, InstanceRows<?> rows) {
-        return criteria.hasPreferredZone() && rows.count(Group.HEALTHY_IN_ZONE) < criteria.minInZone();
+        return criteria.hasPreferredZone()
+                && TrafficRule.countInZone(
+                                rows.count(Group.LIVE_IN_ZONE),
+                                rows.count(Group.HEALTHY_IN_ZONE),
+                                rows.count(Group.LIVE_ELSEWHERE) > 0)
+                        < criteria.minInZone();
     }
 
     private static EmptyReason whyEmpty(InstanceRows<?> rows) {

@@ -148,11 +148,9 @@ final class XdsEndpointEncoder {
             XdsResourceName name, String zone, List<XdsMember> members) {
         boolean liveFirst = TrafficRule.excludesPreserved(
                 members, member -> member.instance().preserved());
-        long inZone = members.stream()
-                .filter(member -> !(liveFirst && member.instance().preserved())
-                        && member.spec().zone().equals(zone))
-                .count();
-        boolean preferZone = name.minInZone() > 0 && !zone.isEmpty() && inZone >= name.minInZone();
+
+        boolean preferZone =
+                name.minInZone() > 0 && !zone.isEmpty() && countInZone(zone, members, liveFirst) >= name.minInZone();
         IntFunction<String> weightClass = weightClasses(members);
         Map<Tier, SortedMap<Locality, List<XdsMember>>> tiers = new EnumMap<>(Tier.class);
         Function<Placement, List<XdsMember>> localityOf = place -> {
@@ -173,6 +171,22 @@ final class XdsEndpointEncoder {
             localities.computeIfAbsent(place, localityOf).add(member);
         }
         return tiers;
+    }
+
+    private static long countInZone(String zone, List<XdsMember> members, boolean liveFirst) {
+        int live = 0;
+        int healthy = 0;
+        boolean liveElsewhere = false;
+        for (XdsMember member : members) {
+            boolean alive = !member.instance().preserved();
+            if (member.spec().zone().equals(zone)) {
+                healthy++;
+                live += alive ? 1 : 0;
+            } else {
+                liveElsewhere |= alive;
+            }
+        }
+        return liveFirst ? live : TrafficRule.countInZone(live, healthy, liveElsewhere);
     }
 
     /** Returns the name of each weight's class. If there are too many weights, the classes divide their range into equal ratios. */

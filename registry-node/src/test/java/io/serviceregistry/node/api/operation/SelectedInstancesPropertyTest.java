@@ -40,7 +40,11 @@ class SelectedInstancesPropertyTest {
             List<InstanceView> inZone = all.instances().stream()
                     .filter(instance -> instance.instance().spec().zone().equals(zone))
                     .toList();
-            long healthy = inZone.stream().filter(InstanceView::isOffered).count();
+            boolean liveElsewhere =
+                    all.instances().stream().anyMatch(each -> each.isKnownAlive() && !inZone.contains(each));
+            long healthy = inZone.stream()
+                    .filter(liveElsewhere ? InstanceView::isKnownAlive : InstanceView::isOffered)
+                    .count();
             assertThat(chosen.spilledOver()).isEqualTo(healthy < min);
             assertThat(chosen.instances()).isEqualTo(chosen.spilledOver() ? all.instances() : inZone);
             assertThat(chosen.emptyReason()).isEqualTo(all.emptyReason());

@@ -96,6 +96,16 @@ class XdsEndpointEncoderTest {
     }
 
     @Test
+    void expiredInstancesInTheOwnZoneDoNotPrecedeALiveOne() {
+        InstanceView[] mostlyExpired = IntStream.rangeClosed(1, 5)
+                .mapToObj(i -> i == 5 ? live(host(i, "b", 1)) : expired(host(i, "own", 1), true))
+                .toArray(InstanceView[]::new);
+
+        assertThat(localities(encode("orders~near", mostlyExpired)))
+                .containsExactly("0 b/weight-1 1", "0 own/weight-1-preserved 4");
+    }
+
+    @Test
     void aLiveInstanceWinsAnAddressFromAPreservedOne() {
         assertThat(localities(encode("orders", expired(host(1, "a", 1), true), live(host(1, "a", 2)))))
                 .containsExactly("0 a/weight-2 2");
