@@ -84,6 +84,11 @@ record LeaseModel(
         if (preservation.usesZoneRule() && !expired.isEmpty()) {
             preservation.affectedServices(expired).forEach((service, partition) -> {
                 long requiredAlive = preservation.requiredAlive(service);
+                if (requiredAlive == 0
+                        && state.level >= WeightModel.LIVE_FIRST_LEVEL
+                        && !new WeightModel(state, changes, new ReadModel(state, preservation)).hasReliable(service)) {
+                    requiredAlive = preservation.requiredAliveWithoutReliable(service);
+                }
                 if (requiredAlive != 0) {
                     preserve(service, requiredAlive, partition, consulted);
                 }

@@ -330,6 +330,18 @@ record SelfPreservationModel(ModelState state) {
         return 100 * alive < requiredPercent * formerSize ? (requiredPercent * formerSize + 99) / 100 : 0;
     }
 
+    /** Returns the same number for a service whose live instances get no calls. */
+    long requiredAliveWithoutReliable(ModelServiceKey service) {
+        List<LapseRecord> lapses = of(service);
+        long survivors = alive(service)
+                .filter(instance -> lapses.stream()
+                        .anyMatch(lapse -> !lapse.getRemoved()
+                                && instance.getRegisteredAtMillis() <= renewedAtMillis(lapse.getLeaseId())))
+                .count();
+        long required = survivors + ((100L - state.settings.getStormPercent()) * lapses.size() + 99) / 100;
+        return alive(service).count() < required ? required : 0;
+    }
+
     /** Returns true if most leases in a zone, and in most of its services, have expired, or if the zone has stopped renewing. An empty name means the whole registry. */
     private boolean isUnresponsive(String zone, long longestTtlMillis) {
         long remembered = recordsIn(zone)

@@ -103,6 +103,16 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
         return Stream.concat(offered.stream(), reliable.stream()).distinct().count();
     }
 
+    /** Returns true if a service has a reliable instance once the fallbacks are updated. Leaves them as they are. */
+    boolean hasReliable(ModelServiceKey service) {
+        Map<WeightScopeRecord, WeightOverrideRecord> before = Map.copyOf(state.weights);
+        updateFallbacks(state.weights.keySet());
+        boolean found = reliable()
+                .anyMatch(spec -> ModelInstanceKey.of(spec.getKey()).service().equals(service));
+        state.weights.putAll(before);
+        return found;
+    }
+
     private static Set<List<String>> servicesOf(Stream<InstanceSpec> instances) {
         return instances
                 .map(InstanceSpec::getKey)

@@ -9,12 +9,14 @@ import static io.serviceregistry.node.testkit.Fixtures.service;
 import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
+import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.ArrayList;
 import java.util.List;
@@ -305,6 +307,27 @@ class PartitionDetectionTest {
     }
 
     @Test
+    void drainedSurvivorsDoNotPreventSelfPreservation() {
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.LIVE_INSTANCES_FIRST));
+        List<LeaseExpiryCandidate> cutOff = cutOffBesideADrainedZone();
+
+        assertThat(registry.healthy("payments")).hasSize(6).allMatch(id -> id.startsWith("i-"));
+
+        registry.renew(cutOff.get(0), cutOff.get(1));
+        assertThat(registry.holds("payments")).isTrue();
+        registry.renew(cutOff.get(2));
+        assertThat(registry.holds("payments")).isFalse();
+    }
+
+    @Test
+    void drainedSurvivorsPreventSelfPreservationAtLevel12() {
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.TRAFFIC_CONTROL));
+        cutOffBesideADrainedZone();
+
+        assertThat(registry.holds("payments")).isFalse();
+    }
+
+    @Test
     void deregistrationsDoNotCountAsExpiries() {
         List<LeaseExpiryCandidate> payments = registerIn("", "payments", 8);
         for (int i = 0; i < 6; i++) {
@@ -312,6 +335,14 @@ class PartitionDetectionTest {
         }
         advanceAndExpire(TTL_MILLIS);
         assertThat(registry.image().preserved()).as("two lapses are no storm").isEmpty();
+    }
+
+    private List<LeaseExpiryCandidate> cutOffBesideADrainedZone() {
+        renewing.addAll(registerIn("zone-b", "payments", 6, "drained-"));
+        registry.apply(Fixtures.override(Fixtures.zone("zone-b"), DeclaredInstanceStatus.DRAINING));
+        List<LeaseExpiryCandidate> cutOff = registerIn("zone-a", "payments", 6);
+        advanceAndExpire(TTL_MILLIS);
+        return cutOff;
     }
 
     private void raise() {

@@ -74,9 +74,9 @@ public final class CatalogDomain implements Domain {
                 .flatMap(service -> service.instances().values().stream())
                 .filter(preservation::retains)
                 .forEach(endpoints::onRetained);
-        expiry = new InstanceLeaseHandler(context, catalog, leases, preservation, endpoints, collector);
         weights = new InstanceWeightHandler(
                 context, catalog, new WeightOverrideTable(context, weightOverrides, quotas), collector);
+        expiry = new InstanceLeaseHandler(context, catalog, leases, preservation, endpoints, collector, weights);
         instanceCommands =
                 new InstanceCommandHandler(context, catalog, leases.table(), collector, expiry, weights, this.history);
         overrideCommands = new OverrideCommandHandler(context, catalog, this.overrides, collector, weights);

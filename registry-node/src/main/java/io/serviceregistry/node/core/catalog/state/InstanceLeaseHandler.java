@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     private final SelfPreservation preservation;
     private final ReusedEndpoints endpoints;
     private final ChangeCollector changes;
+    private final InstanceWeightHandler weights;
 
     // The services, zones and leases that the current batch of renewals or expiries has affected. Empty between
     // commands.
@@ -52,13 +54,15 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
             LeaseDomain leases,
             SelfPreservation preservation,
             ReusedEndpoints endpoints,
-            ChangeCollector changes) {
+            ChangeCollector changes,
+            InstanceWeightHandler weights) {
         this.context = context;
         this.catalog = catalog;
         this.leases = leases;
         this.preservation = preservation;
         this.endpoints = endpoints;
         this.changes = changes;
+        this.weights = weights;
     }
 
     @Override
@@ -281,19 +285,26 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
         long minLive = SelfPreservationThreshold.minLive(
                 service,
                 expiries.size(),
-                () -> oldestRenewalMillis(expiries),
+                () -> lastRenewalsMillis(expiries).min().orElseThrow(),
                 context.settings().massExpiryPercent());
+        if (minLive == SelfPreservationPeriod.ALL
+                && context.featureLevel() >= FeatureLevel.LIVE_INSTANCES_FIRST
+                && !weights.offersLiveInstance(key)) {
+            minLive = SelfPreservationThreshold.minLiveBesideIdleSurvivors(
+                    service,
+                    expiries.size(),
+                    lastRenewalsMillis(expiries).max().orElseThrow(),
+                    context.settings().massExpiryPercent());
+        }
         if (minLive != SelfPreservationPeriod.ALL) {
             preserve(key, minLive, partition);
         }
     }
 
-    private long oldestRenewalMillis(List<RecentLeaseExpiry> expiries) {
+    private LongStream lastRenewalsMillis(List<RecentLeaseExpiry> expiries) {
         return expiries.stream()
                 .flatMap(expiry -> Stream.ofNullable(leases.table().find(expiry.leaseId())))
-                .mapToLong(InstanceLeaseHandler::renewedAtMillis)
-                .min()
-                .orElseThrow();
+                .mapToLong(InstanceLeaseHandler::renewedAtMillis);
     }
 
     private void preserve(ServiceKey service, long minLive, DetectedPartition partition) {

@@ -109,6 +109,17 @@ record InstanceWeightHandler(
                 () -> instancesOf(service).map(view));
     }
 
+    /** Returns true if an instance with a valid lease gets calls once the current command has updated the fallbacks. */
+    boolean offersLiveInstance(ServiceKey service) {
+        return overrides
+                .of(service)
+                .healthy(() -> instancesOf(service)
+                        .filter(instance -> !instance.expired())
+                        .map(changes::view))
+                .findAny()
+                .isPresent();
+    }
+
     /** Evaluates every share of all calls again, after a new feature level has changed which instances justify its drain. */
     void updateAllFallbacks() {
         SortedSet<ServiceKey> services = new TreeSet<>();

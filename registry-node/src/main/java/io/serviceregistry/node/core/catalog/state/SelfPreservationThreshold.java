@@ -26,9 +26,20 @@ final class SelfPreservationThreshold {
         return live < minLive ? minLive : SelfPreservationPeriod.ALL;
     }
 
-    private static long replacements(Service service, long oldestRenewalMillis) {
+    /**
+     * Returns the same number for a service in which no live instance gets calls. Survivors that are drained or unhealthy cannot take over, so
+     * the service needs its share of the expired instances, or of their replacements, in addition to them.
+     *
+     * @param newestRenewalMillis the latest last-renewal time among the expired leases; instances registered later count as replacements
+     */
+    static long minLiveBesideIdleSurvivors(Service service, int expiries, long newestRenewalMillis, int percent) {
+        long missing = remainder(expiries, percent) - replacements(service, newestRenewalMillis);
+        return missing > 0 ? service.instances().size() - service.lapsed() + missing : SelfPreservationPeriod.ALL;
+    }
+
+    private static long replacements(Service service, long sinceMillis) {
         return service.instances().values().stream()
-                .filter(instance -> !instance.expired() && instance.registeredAtMillis() > oldestRenewalMillis)
+                .filter(instance -> !instance.expired() && instance.registeredAtMillis() > sinceMillis)
                 .count();
     }
 
