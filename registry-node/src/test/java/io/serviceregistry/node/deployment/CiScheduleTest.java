@@ -56,6 +56,12 @@ class CiScheduleTest {
     }
 
     @Test
+    void theSummaryHasTheElapsedAndCpuTimeOfEachLane() throws Exception {
+        assertThat(run("bash .ci/run").output())
+                .containsPattern("second +passed in \\d+ s \\(CPU time: \\d+ s, whole machine: \\d+ s\\)");
+    }
+
+    @Test
     void aCommandThatFailsInTheMiddleOfALaneFailsTheRun() throws Exception {
         Run run = run("FAILS=first bash .ci/run");
 
