@@ -31,8 +31,11 @@ jobs:
         with:
           persist-credentials: false
       - id: list
+        env:
+          # The nightly run, a manual run and the tag of a release get every lane.
+          KINDS: ${{ (github.event_name == 'pull_request' || (github.event_name == 'push' && github.ref_type == 'branch')) && 'required' || 'required|optional' }}
         run: |
-          lanes=$(.ci/run --list | jq -Rnc '[inputs | split(" ")[0]]')
+          lanes=$(.ci/run --list | grep -E " ($KINDS)," | jq -Rnc '[inputs | split(" ")[0]]')
           echo "lanes=$lanes" >>"$GITHUB_OUTPUT"
 
   lane:
