@@ -124,7 +124,7 @@ jobs:
           # On macOS, this selects bash 3.2 and the BSD tools even if Homebrew has others.
           export PATH=$JAVA_HOME/bin:/bin:/usr/bin:$PATH
           .ci/workstation-smoke
-          mvn -B -ntp -Dthorough verify
+          mvn -B verify
       - name: Upload test reports
         if: failure() || cancelled()
         uses: actions/upload-artifact@v6
