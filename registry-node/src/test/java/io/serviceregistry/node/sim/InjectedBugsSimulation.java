@@ -2,6 +2,8 @@ package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.testkit.InjectedBugReport;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +21,9 @@ class InjectedBugsSimulation {
     private static final int SEEDS = 300;
 
     private final InjectedBugReport report = new InjectedBugReport("simulated cluster");
+    private final Set<ControlRun> passed = new HashSet<>();
+
+    private record ControlRun(long seed, boolean withReplicas) {}
 
     @ParameterizedTest
     @MethodSource("bugs")
@@ -28,7 +33,7 @@ class InjectedBugsSimulation {
                 bug.violates(),
                 SEEDS,
                 seed -> run(seed, bug, bug.needsReplicas()),
-                seed -> run(seed, SimBug.NONE, bug.needsReplicas()));
+                seed -> runOnce(new ControlRun(seed, bug.needsReplicas())));
     }
 
     @ParameterizedTest
@@ -40,6 +45,14 @@ class InjectedBugsSimulation {
     @AfterAll
     void writeReport() {
         report.write();
+    }
+
+    /** Most bugs are detected with the same few seeds, and a simulation is deterministic. */
+    private void runOnce(ControlRun control) {
+        if (!passed.contains(control)) {
+            run(control.seed(), SimBug.NONE, control.withReplicas());
+            passed.add(control);
+        }
     }
 
     private static void run(long seed, SimBug bug, boolean withReplicas) {

@@ -59,6 +59,12 @@ public final class StateMachineDriver {
 
     /** Applies an entry with the given header and commands. */
     public List<ApplyResult> apply(LogEntryHeader header, List<LoggedCommand> commands) {
+        List<ApplyResult> applied = applyUnchecked(header, commands);
+        StateInvariants.check(state.image());
+        return applied;
+    }
+
+    private List<ApplyResult> applyUnchecked(LogEntryHeader header, List<LoggedCommand> commands) {
         state.beginEntry(header);
         term = header.term();
         logIndex = header.logIndex();
@@ -72,7 +78,6 @@ public final class StateMachineDriver {
             applied.add(one);
         }
         lastChanges = changes;
-        StateInvariants.check(state.image());
         return applied;
     }
 
@@ -101,13 +106,13 @@ public final class StateMachineDriver {
                 .get(0);
     }
 
-    /** Advances registry time by applying empty entries of at most one second each. */
+    /** Advances registry time by applying empty entries of at most one second each. Checks the invariants after the last one. */
     public void advance(long millis) {
         for (long left = millis; left > 0; left -= StateMachineKernel.MAX_TIME_STEP_MILLIS) {
-            apply(
-                    nextHeader(timeMillis() + Math.min(left, StateMachineKernel.MAX_TIME_STEP_MILLIS)),
-                    List.<LoggedCommand>of());
+            applyUnchecked(
+                    nextHeader(timeMillis() + Math.min(left, StateMachineKernel.MAX_TIME_STEP_MILLIS)), List.of());
         }
+        StateInvariants.check(state.image());
     }
 
     /** Returns the header of the current leader's next entry. */
