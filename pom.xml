@@ -95,6 +95,8 @@
     <!-- Options of every test JVM. Without useCacheForAllThreads=false, Ratis' Netty caches direct memory for every
          thread. -->
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
+    <!-- Huge pages halve the page faults of a test JVM. Only JVMs for Linux know the flag. -->
+    <test.jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.pages>
     <!-- JDK 24 and later warn about Netty's native and Unsafe access unless it is allowed. JDK 17 accepts these flags
          too. -->
     <test.jvm.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</test.jvm.access>
@@ -109,7 +111,7 @@
     <!-- The limit of a unit test, and in seconds that of its JVM, for a test that ignores the interrupt. -->
     <test.timeout>5m</test.timeout>
     <surefire.timeout>1200</surefire.timeout>
-    <test.jvm.args>${test.jvm.heap} ${test.jvm.access} -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.jvm.args>
+    <test.jvm.args>${test.jvm.heap} ${test.jvm.pages} ${test.jvm.access} -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false -Djunit.jupiter.execution.timeout.threaddump.enabled=true</test.jvm.args>
   </properties>
 
   <dependencyManagement>

@@ -16,9 +16,8 @@
 
   <properties>
     <java.module.name>io.serviceregistry.node</java.module.name>
-    <!-- The simulations run long enough to benefit from C2, with the inlining limits of bin/jvm.sh. Only JVMs for Linux
-         know the flag for huge pages. -->
-    <unit.test.jvm.tuning>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</unit.test.jvm.tuning>
+    <!-- The simulations run long enough to benefit from C2, with the inlining limits of bin/jvm.sh. -->
+    <unit.test.jvm.tuning>-XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</unit.test.jvm.tuning>
   </properties>
 
   <dependencies>
