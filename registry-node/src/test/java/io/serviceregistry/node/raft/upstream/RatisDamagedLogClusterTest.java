@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p><b>Note.</b> RATIS-1100 and RATIS-2507 are related. They concern the message for a gap, and a log that ends before the snapshot.
  */
+@LongForm
 class RatisDamagedLogClusterTest {
 
     @TempDir

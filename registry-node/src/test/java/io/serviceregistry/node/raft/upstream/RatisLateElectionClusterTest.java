@@ -5,6 +5,7 @@ import static io.serviceregistry.node.raft.upstream.PlainRatisServer.fixed;
 import static io.serviceregistry.node.raft.upstream.PlainRatisServer.from;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p><b>Note.</b> The timer has no replaceable clock, and a pause of the JVM shifts its phase. So each test asserts that a detection time
  * occurs among a few samples; normally it is the first.
  */
+@LongForm
 class RatisLateElectionClusterTest {
 
     private static final long TIMEOUT_MILLIS = 1_000;

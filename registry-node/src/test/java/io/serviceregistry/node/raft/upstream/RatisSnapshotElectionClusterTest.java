@@ -7,6 +7,7 @@ import static io.serviceregistry.node.raft.upstream.PlainRatisServer.from;
 import static io.serviceregistry.node.raft.upstream.PlainRatisServer.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p><b>Suggested fix.</b> Update the configuration in the locked section of {@code checkAndInstallSnapshot}, before
  * {@code reloadStateMachine}.
  */
+@LongForm
 class RatisSnapshotElectionClusterTest {
 
     private static final TermIndex SNAPSHOT = TermIndex.valueOf(1, 50);

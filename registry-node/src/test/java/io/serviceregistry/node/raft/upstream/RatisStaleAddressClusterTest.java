@@ -6,6 +6,7 @@ import static io.serviceregistry.node.raft.upstream.PlainRatisServer.fixed;
 import static io.serviceregistry.node.raft.upstream.PlainRatisServer.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p><b>Note.</b> RATIS-2082 is related: it proposed that {@code RaftPeer.equals} compare addresses. That would not fix this map, whose
  * key is the id.
  */
+@LongForm
 class RatisStaleAddressClusterTest {
 
     @TempDir

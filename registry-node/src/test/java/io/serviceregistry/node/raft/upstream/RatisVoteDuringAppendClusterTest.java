@@ -5,6 +5,7 @@ import static io.serviceregistry.node.raft.upstream.PlainRatisServer.fixed;
 import static io.serviceregistry.node.raft.upstream.PlainRatisServer.from;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Future;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code ServerState.initElection}. Checking the term again before the response is not enough, because the late append can truncate
  * entries of the new leader.
  */
+@LongForm
 class RatisVoteDuringAppendClusterTest {
 
     @TempDir
