@@ -41,7 +41,7 @@ _reservations: list[socket.socket] = []  # open until the process exits
 
 
 def reserve_ports() -> Iterator[int]:
-    """Yields ports that no other test process uses. As in the Java class FreePorts, a listener on its first port reserves a block."""
+    """Yields ports that no other test uses. As in FreePorts.java, a listener on its first port reserves a block."""
     block = 64
     for first in range(10240, 32768, block):  # below the ephemeral range, so that no outgoing connection takes a port
         with contextlib.suppress(OSError):
