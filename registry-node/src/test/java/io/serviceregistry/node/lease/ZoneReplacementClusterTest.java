@@ -55,6 +55,9 @@ class ZoneReplacementClusterTest {
                             .filteredOn(Instance::getHeld)
                             .hasSize(6));
             assertThat(offered(address)).filteredOn(each -> !each.getHeld()).hasSize(4);
+            assertThat(offered(address, "green"))
+                    .as("for a caller in the lost zone")
+                    .anyMatch(each -> !each.getHeld());
             assertThatThrownBy(() -> drainIfAvailable(address, "blue"))
                     .isInstanceOfSatisfying(
                             StatusRuntimeException.class,
@@ -104,7 +107,14 @@ class ZoneReplacementClusterTest {
     }
 
     private static List<Instance> offered(String address) {
-        DiscoverRequest request = DiscoverRequest.newBuilder().setService("web").build();
+        return offered(address, "");
+    }
+
+    private static List<Instance> offered(String address, String preferredZone) {
+        DiscoverRequest request = DiscoverRequest.newBuilder()
+                .setService("web")
+                .setPreferredZone(preferredZone)
+                .build();
         return call(
                         address,
                         channel -> DiscoveryServiceGrpc.newBlockingStub(channel).discover(request))

@@ -1,0 +1,164 @@
+package io.serviceregistry.node.outcome;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.serviceregistry.node.api.ApiOperations;
+import io.serviceregistry.node.api.FixedConsensusView;
+import io.serviceregistry.node.api.federation.FederationOperations;
+import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
+import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
+import io.serviceregistry.node.api.operation.ConsistentViewProvider;
+import io.serviceregistry.node.api.operation.DiscoveryOperations;
+import io.serviceregistry.node.api.operation.KeyValueOperations;
+import io.serviceregistry.node.api.operation.LocalCatalogSource;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.TrafficOperations;
+import io.serviceregistry.node.api.operation.WatchOperations;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.RequestIdGenerator;
+import io.serviceregistry.node.auth.RequestCredentials;
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.mirror.MirrorSet;
+import io.serviceregistry.node.net.limits.ClientBacklog;
+import io.serviceregistry.node.net.limits.MemoryReservation;
+import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.protocol.common.ApiMethodInvoker;
+import io.serviceregistry.node.protocol.common.ProtocolContext;
+import io.serviceregistry.node.protocol.grpc.InProcessGrpcInvoker;
+import io.serviceregistry.node.protocol.grpc.service.PublicGrpcServices;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.replication.read.ReadBarrier;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ManualReadiness;
+import io.serviceregistry.node.testkit.ManualScheduler;
+import io.serviceregistry.node.testkit.NodeConfigs;
+import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
+import io.serviceregistry.node.watch.WatchHub;
+import io.serviceregistry.node.watch.WatchLimits;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+
+/** The API of a node for lookups, watches and overrides, without sockets or threads. Its other operations are null. */
+final class InMemoryNode {
+    static final NodeConfig CONFIG =
+            NodeConfigs.with("xds: {enabled: true, push-interval: 1ms, max-push-size-per-second: 1GB}");
+    static final String CLUSTER_ID = CONFIG.cluster().id();
+    static final ApiCaller CALLER = new ApiCaller("127.0.0.1", Duration.ofSeconds(10), RequestCredentials.NONE);
+
+    final ManualClock clock;
+    final ManualScheduler thread;
+    final MirrorSet mirrors;
+    final ProtocolContext context;
+    private final ApiMethodInvoker grpc;
+
+    InMemoryNode(InMemoryLeader leader, ManualClock clock) {
+        this.clock = clock;
+        thread = new ManualScheduler(clock);
+        mirrors = new MirrorSet(SimLink.STALE_AFTER, Long.MAX_VALUE, clock, remote -> new CompletableFuture<>());
+        ReadBarrier barrier = timeout -> CompletableFuture.completedFuture(leader.views.current());
+        var admission = new AdmissionControl(
+                new ManualReadiness(),
+                AuthFixtures.auth(AuthFixtures.OPEN, AuthFixtures.NO_RATE_LIMITS, clock),
+                leader.views,
+                barrier,
+                (caller, kind) -> {});
+        ConsensusView consensus = FixedConsensusView.leader("n1");
+        ApiOperations operations = operations(leader, barrier, admission, consensus);
+        context = new ProtocolContext(
+                operations,
+                admission,
+                CONFIG.cluster(),
+                consensus,
+                ResponseMemoryFixtures.of(64 << 20, clock),
+                new ClientBacklog(clock),
+                CallMetricsRecorder.NONE,
+                clock,
+                null,
+                thread,
+                thread,
+                new Random(1));
+        grpc = new InProcessGrpcInvoker(
+                PublicGrpcServices.of(operations, null, admission, CONFIG.cluster(), consensus, thread, thread, null),
+                Integer.MAX_VALUE);
+    }
+
+    /** Calls a unary method of the gRPC API. */
+    Message call(io.grpc.MethodDescriptor<?, ?> method, Message.Builder request) {
+        try (MemoryReservation memory = reserve()) {
+            return await(grpc.call(CALLER, memory, schemaOf(method), request.build(), new CompletableFuture<>()))
+                    .get();
+        }
+    }
+
+    /** Opens a stream of the gRPC API. */
+    void open(io.grpc.MethodDescriptor<?, ?> method, Message.Builder request, ApiMethodInvoker.ResponseReader reader) {
+        grpc.open(CALLER, reserve(), schemaOf(method), request.build(), reader);
+    }
+
+    MemoryReservation reserve() {
+        return context.responses().open(CALLER.address(), () -> {});
+    }
+
+    /** Runs the queued tasks, which must complete the response. */
+    <T> T await(CompletableFuture<T> response) {
+        clock.runReady();
+        return Objects.requireNonNull(response.getNow(null), "no response");
+    }
+
+    private static MethodDescriptor schemaOf(io.grpc.MethodDescriptor<?, ?> method) {
+        return ((ProtoMethodDescriptorSupplier) method.getSchemaDescriptor()).getMethodDescriptor();
+    }
+
+    private ApiOperations operations(
+            InMemoryLeader leader, ReadBarrier barrier, AdmissionControl admission, ConsensusView consensus) {
+        var hub = new WatchHub(new WatchLimits(1_000, 1 << 20, 100), leader.views::current, thread, thread);
+        leader.feed.subscribe(hub, Runnable::run);
+        var writes = new ApiCommandSubmitter(
+                (priority, command, timeout) -> CompletableFuture.completedFuture(leader.apply(command)),
+                leader.views,
+                new RequestIdGenerator("n1", new SplittableRandom(1), leader.views),
+                admission);
+        var reads = new ConsistentViewProvider(barrier, leader.views, () -> OptionalLong.of(0), thread);
+        var discovery = new DiscoveryOperations(CLUSTER_ID, new LocalCatalogSource(reads, admission, leader.feed, hub));
+        var watches = new WatchOperations(CLUSTER_ID, reads, admission, hub);
+        var administration = new AdminOperations(
+                CONFIG.cluster(), consensus, null, null, null, null, null, writes, admission, thread, thread);
+        var traffic = new TrafficOperations(reads, admission, writes, thread);
+        var keys = new KeyValueOperations(CLUSTER_ID, false, writes, null);
+        var federation = new FederationOperations(
+                CLUSTER_ID,
+                CLUSTER_ID,
+                discovery,
+                watches,
+                new AuthorizedCatalogReader(reads, admission),
+                hub,
+                mirrors,
+                clock);
+        return new ApiOperations(
+                new RegistrationOperations(writes, null, admission),
+                discovery,
+                watches,
+                null,
+                administration,
+                null,
+                traffic,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                keys,
+                null,
+                federation);
+    }
+}
