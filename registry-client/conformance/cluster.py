@@ -18,7 +18,7 @@ from typing import Any
 from urllib.parse import quote
 
 from harness import CHECKOUT, PATIENCE, WORK, Json, Process, cleanup, equal, eventually, execute, free_port
-from sessions import URI, Driver, Session
+from sessions import BALANCER_ADDRESSES, BALANCERS, URI, Driver, Session
 
 NODES = ["n1", "n2", "n3"]
 CERTS = WORK / "certs"
@@ -129,9 +129,10 @@ class Cluster:
 
     def _create_certificates(self) -> ssl.SSLContext:
         ctl = CHECKOUT / "registry-cli/bin/registryctl"
-        execute(ctl, "certs", "init", CERTS, "--cluster", "test", *(f"{node}=127.0.0.1" for node in NODES))
+        members = [f"{node}=127.0.0.1" for node in NODES]
+        execute(ctl, "certs", "init", CERTS, "--cluster", "test", "--host", BALANCERS, *members)
         if self.replicas:
-            execute(ctl, "certs", "replica", CERTS, "127.0.0.1")
+            execute(ctl, "certs", "replica", CERTS, "127.0.0.1", BALANCERS)
         for workload in "app", "stranger":
             execute(ctl, "certs", "client", CERTS, workload)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -162,6 +163,7 @@ class Namespace:
         self.cluster, self.driver = cluster, driver
         self.name = f"{driver.language}-{secrets.token_hex(4)}"
         self.services = f"/v1/namespaces/{self.name}/services"
+        self._protocol = "grpc" if driver.language == "java" else "http"
         self._sessions: list[Session] = []
 
     def connect(self, proxies: list[Proxy] | None = None, **options: Any) -> Session:
@@ -186,8 +188,12 @@ class Namespace:
         self.cluster.api("POST", "/v1/grants", who=who, rules=rules, **fields)
 
     def proxies(self) -> list[Proxy]:
-        protocol = "grpc" if self.driver.language == "java" else "http"
-        return [Proxy(ports[protocol]) for ports in self.cluster.client_ports]
+        return [Proxy(ports[self._protocol]) for ports in self.cluster.client_ports]
+
+    def proxies_behind_one_name(self) -> list[Proxy]:
+        """Returns two proxies with the same `address`, in the order in which its host name resolves."""
+        target, port = self.cluster.client_ports[0][self._protocol], free_port()
+        return [Proxy(target, (address, port), BALANCERS) for address in BALANCER_ADDRESSES]
 
     def add(self, name: str, ttl: int = 0, service: str = "orders", uri: str = URI, **spec: Any) -> str:
         lease = {"ttl_millis": ttl * 1000} if ttl else {"no_ttl": True}
@@ -216,12 +222,12 @@ class Namespace:
 class Proxy:
     """Forwards connections to a port. While `muted` is set, it discards the responses."""
 
-    def __init__(self, port: int) -> None:
-        self.muted = False
+    def __init__(self, port: int, bind: tuple[str, int] = ("127.0.0.1", 0), host: str = "127.0.0.1") -> None:
+        self.muted = self._frozen = False
         self._sockets: list[socket.socket] = []
         self._hung: list[socket.socket] = []
-        listener = cleanup.enter_context(socket.create_server(("127.0.0.1", 0)))
-        self.address = f"127.0.0.1:{listener.getsockname()[1]}"
+        listener = cleanup.enter_context(socket.create_server(bind))
+        self.address = f"{host}:{listener.getsockname()[1]}"
         threading.Thread(target=self._accept, args=(listener, port), daemon=True).start()
 
     def reset(self) -> None:
@@ -235,6 +241,10 @@ class Proxy:
         """Discards all data of the open connections, and forwards new ones, like a load balancer with a hung node."""
         self._hung = list(self._sockets)
 
+    def freeze(self) -> None:
+        """Discards all data, also of new connections, like a stopped process whose kernel still accepts them."""
+        self._frozen = True
+
     def _accept(self, listener: socket.socket, port: int) -> None:
         with contextlib.suppress(OSError):
             while True:
@@ -246,6 +256,7 @@ class Proxy:
     def _copy(self, source: socket.socket, target: socket.socket, responses: bool) -> None:
         with contextlib.suppress(OSError):
             while data := source.recv(65536):
-                if not (responses and self.muted) and source not in self._hung:
+                if not self._frozen and not (responses and self.muted) and source not in self._hung:
                     target.sendall(data)
-            target.shutdown(socket.SHUT_RDWR)
+            if not self._frozen:
+                target.shutdown(socket.SHUT_RDWR)

@@ -90,6 +90,22 @@ def a_client_with_one_address_leaves_a_hung_node(space: Namespace) -> None:
 
 
 @scenario
+def clients_leave_the_frozen_address_of_a_name(space: Namespace) -> None:
+    first, _ = space.proxies_behind_one_name()
+    running = space.connect([first])
+    running.register()
+    running("watch", service="orders")
+    running.await_instances("a")
+    first.freeze()
+    starting = space.connect([first])
+    equal(starting("lookup", service="orders"), ["a"])
+    starting.register(id="b")
+    space.await_renewals(2)
+    equal(space.get()["lapses"], 0)
+    running.await_instances("a b")
+
+
+@scenario
 def an_idle_view_resumes(space: Namespace) -> None:
     proxy = space.proxies()[0]
     client = space.connect([proxy])

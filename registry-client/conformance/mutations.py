@@ -37,6 +37,11 @@ MUTATIONS = {
         "node": ("nodes.length === 1", "false"),
         "go": ("nodes == 1", "false"),
     },
+    "every_address_of_a_name_is_tried": {
+        "python": ("if node_failed and self._address:", "if False:"),
+        "node": ("this.#route?.failed()", "{}"),
+        "go": ("r.route.failed()", ""),
+    },
     "timeouts_grow": {
         "python": ("timeout *= 2", "timeout *= 1"),
         "node": ("timeoutMs *= 2", "timeoutMs *= 1"),

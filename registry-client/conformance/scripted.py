@@ -182,6 +182,30 @@ def timeouts_grow(client: Session, nodes: ScriptedNodes) -> None:
 
 
 @fast
+def every_address_of_a_name_is_tried(client: Session, nodes: ScriptedNodes) -> None:
+    def expect_at(node: int) -> Request:
+        equal((request := nodes.expect("GET")).node, node)
+        return request
+
+    client("connect", urls=[nodes.behind_one_name()], addresses=[])
+    lookup = client.start("lookup", service="orders")
+    expect_at(0)  # hangs
+    expect_at(1).respond(instances=[])
+    lookup.result(PATIENCE)
+    lookup = client.start("lookup", service="orders")
+    nodes.keep_alive(expect_at(1)).respond(instances=[])  # a new connection starts with the address that works
+    lookup.result(PATIENCE)
+    lookup = client.start("lookup", service="orders")
+    expect_at(1).reject(503, "NO_QUORUM")  # on the reused connection
+    expect_at(0).respond(instances=[])
+    lookup.result(PATIENCE)
+    client("watch", service="orders")
+    expect_at(0).reject(503, "NOT_READY")
+    expect_at(1).snapshot(instance("a"))
+    client.await_instances("a")
+
+
+@fast
 def one_url_is_retried_on_a_new_connection(client: Session, nodes: ScriptedNodes) -> None:
     def fill_the_pool() -> list[object]:
         lookups = [client.start("lookup", service="orders") for _ in range(2)]

@@ -14,7 +14,7 @@ from http.client import parse_headers
 from typing import Any
 
 from harness import PATIENCE, Json, cleanup, equal, eventually
-from sessions import URI
+from sessions import BALANCER_ADDRESSES, BALANCERS, URI
 
 LEASE = str(2**53 + 1)  # not representable as a double
 HEADER = {"cluster_id": "c", "founding_id": "1", "node_id": "n1", "revision": "10", "registry_time_millis": "9000000"}
@@ -104,6 +104,15 @@ class ScriptedNodes:
             listener = cleanup.enter_context(socket.create_server(("127.0.0.1", 0)))
             self.urls.append(f"http://127.0.0.1:{listener.getsockname()[1]}")
             threading.Thread(target=self._accept, args=(node, listener), daemon=True).start()
+
+    def behind_one_name(self) -> str:
+        """Returns a URL whose host has two addresses. Their requests count as those of the nodes 0 and 1."""
+        port = 0
+        for node, address in enumerate(BALANCER_ADDRESSES):
+            listener = cleanup.enter_context(socket.create_server((address, port)))
+            port = listener.getsockname()[1]
+            threading.Thread(target=self._accept, args=(node, listener), daemon=True).start()
+        return f"http://{BALANCERS}:{port}"
 
     def expect(self, method: str = "") -> Request:
         try:

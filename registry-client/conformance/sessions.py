@@ -20,6 +20,8 @@ with at most one registration and one view. Times are in seconds.
                body; stream; once (forbids repeating the function); throw (it throws an error with the text "unknown")
     measure    count; returns the nanoseconds per choice (not for Java)
     close
+
+In a driver, the host name BALANCERS resolves to BALANCER_ADDRESSES, always in that order.
 """
 
 from __future__ import annotations
@@ -37,6 +39,8 @@ from typing import Any
 from harness import LIBRARIES, PATIENCE, WORK, Json, Process, eventually, execute
 
 URI = "http://127.0.0.1:9"
+BALANCERS = "balancers.test"
+BALANCER_ADDRESSES = ["127.0.0.2", "127.0.0.3"]
 _numbers = itertools.count()
 
 
@@ -76,6 +80,7 @@ class Driver:
         if self.language == "java":
             java = Path(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
             flags = ["-XX:TieredStopAtLevel=1", f"-Dlogback.configurationFile={drivers}/logback.xml"]
+            flags.append(f"-Djdk.net.hosts.file={LIBRARIES}/conformance/drivers/hosts")
             return [java, *flags, "-cp", libraries / "examples/target/dist/lib/*", drivers / "ConformanceDriver.java"]
         return ["node", drivers / "driver.mjs"] if self.language == "node" else [sys.executable, drivers / "driver.py"]
 

@@ -7,7 +7,6 @@ package registry
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"log/slog"
 	"math/rand/v2"
@@ -53,6 +52,7 @@ type Query struct {
 type Client struct {
 	namespace string
 	nodes     []string
+	orders    []addressOrder // one for each node
 	preferred atomic.Int32
 	service   atomic.Pointer[string] // the reported service; nil until it is known
 	outage    outage
@@ -86,11 +86,13 @@ func New(config Config) (*Client, error) {
 	}
 	c := &Client{namespace: namespace, nodes: nodes, token: token, logs: logs, registrations: map[*Registration]bool{}}
 	c.adoptService(service)
-	dialer := &net.Dialer{Timeout: maxTimeout}
+	c.orders = make([]addressOrder, len(nodes))
 	c.transport = &http.Transport{
-		DialContext: dialer.DialContext,
-		DialTLSContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-			return (&tls.Dialer{NetDialer: dialer, Config: tlsConfig()}).DialContext(ctx, network, address)
+		DialContext: func(ctx context.Context, _, node string) (net.Conn, error) {
+			return dial(ctx, node, nil)
+		},
+		DialTLSContext: func(ctx context.Context, _, node string) (net.Conn, error) {
+			return dial(ctx, node, tlsConfig())
 		},
 		DisableCompression: true,
 		IdleConnTimeout:    90 * time.Second,

@@ -29,6 +29,7 @@ var errTimeout = errors.New("timed out")
 type retry struct {
 	client                                      *Client
 	logger                                      *slog.Logger
+	route                                       *route // of the latest attempt
 	node, failures                              int
 	timeout, minTimeout, maxTimeout, maxBackoff time.Duration
 	failingSince, warnedAt                      time.Time
@@ -62,7 +63,8 @@ func (r *retry) attempt(ctx context.Context, try func(context.Context, string, *
 	defer cancel(nil)
 	timer := time.AfterFunc(r.timeout, func() { cancel(errTimeout) })
 	defer timer.Stop()
-	err := try(ctx, r.client.nodes[r.node], timer)
+	r.route = &route{order: &r.client.orders[r.node]}
+	err := try(r.route.attach(ctx), r.client.nodes[r.node], timer)
 	var failure *Error
 	if err == nil {
 		return nil
@@ -125,6 +127,9 @@ func (r *retry) failed(err *Error) time.Duration {
 	}
 	nodes := len(r.client.nodes)
 	nodeFailed := err.Transient() && err.Status != http.StatusTooManyRequests
+	if nodeFailed && r.route != nil {
+		r.route.failed()
+	}
 	r.allNodesFailed = nodeFailed && r.failures%nodes == 0 && r.failures >= minOutageFailures
 	if r.allNodesFailed {
 		r.client.outage.begin()

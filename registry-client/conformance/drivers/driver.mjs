@@ -1,4 +1,5 @@
 // Drives the Node.js library. ../sessions.py describes the commands.
+import dns from 'node:dns';
 import {once} from 'node:events';
 import {request as httpRequest} from 'node:http';
 import {createInterface} from 'node:readline';
@@ -7,6 +8,14 @@ import {text} from 'node:stream/consumers';
 import {Client} from '../../node/index.js';
 
 const logger = {info() {}, warn: console.warn};
+
+const systemLookup = dns.lookup;
+Object.assign(dns, {
+  lookup(host, options, callback) {
+    if (host !== 'balancers.test') return systemLookup(host, options, callback);
+    return setImmediate(callback, null, ['127.0.0.2', '127.0.0.3'].map((address) => ({address, family: 4})));
+  },
+});
 
 async function* chunks(body) {
   for (let start = 0; start < body.length; start += 1000) yield Buffer.from(body.slice(start, start + 1000));

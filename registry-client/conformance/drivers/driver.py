@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 import os
+import socket
 import sys
 import threading
 import time
@@ -121,6 +122,12 @@ def execute(session: Session, command: dict[str, Any]) -> None:
         print(json.dumps({"number": command["number"], **reply}), flush=True)
 
 
+def resolve(host: Any, *args: Any, **options: Any) -> list[Any]:
+    hosts = ["127.0.0.2", "127.0.0.3"] if host == "balancers.test" else [host]
+    return [found for each in hosts for found in system_resolve(each, *args, **options)]
+
+
+system_resolve, socket.getaddrinfo = socket.getaddrinfo, resolve
 output = threading.Lock()
 sessions: defaultdict[str, Session] = defaultdict(Session)
 for command in map(json.loads, sys.stdin):

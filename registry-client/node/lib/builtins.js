@@ -5,6 +5,7 @@ module.exports = {
   cluster: /** @type {any} */ (process.getBuiltinModule?.('node:cluster') ?? require('node:cluster')),
   crypto: process.getBuiltinModule?.('node:crypto') ?? require('node:crypto'),
   diagnostics: process.getBuiltinModule?.('node:diagnostics_channel') ?? require('node:diagnostics_channel'),
+  dns: process.getBuiltinModule?.('node:dns') ?? require('node:dns'),
   events: process.getBuiltinModule?.('node:events') ?? require('node:events'),
   fs: process.getBuiltinModule?.('node:fs') ?? require('node:fs'),
   http: process.getBuiltinModule?.('node:http') ?? require('node:http'),

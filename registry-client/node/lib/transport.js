@@ -1,6 +1,7 @@
 'use strict';
 
 // HTTP requests to the nodes, and the policy for retrying them. Unlike fetch, node:https can trust a CA for one client only.
+const {AddressOrder, Route} = require('./addresses');
 const {http, https} = require('./builtins');
 const {tlsSource, tokenSource} = require('./credentials');
 const {RegistryError} = require('./model');
@@ -74,6 +75,7 @@ class Transport {
 
   constructor(nodes, options) {
     this.nodes = nodes.map((node) => [Math.random(), node]).sort(([a], [b]) => a - b).map(([, node]) => node);
+    this.orders = nodes.map(() => new AddressOrder());
     this.logger = options.logger;
     this.reportedService = options.reportedService;
     this.#token = tokenSource(options);
@@ -81,16 +83,17 @@ class Transport {
   }
 
   /** Returns a response with the status 200. */
-  async send(url, {method, headers, signal}, body) {
+  async send(url, {method, headers, signal, route}, body) {
     const token = this.#token();
     if (token) headers.authorization = `Bearer ${token}`;
     if (this.reportedService) headers['registry-reported-service'] = this.reportedService;
     if (body) headers['content-type'] = 'application/json';
     const response = await new Promise((resolve, reject) => {
       const request = url.startsWith('https:')
-        ? https.request(url, {method, headers, agent: this.#tlsAgent, ...this.#tls()}, resolve)
-        : http.request(url, {method, headers, agent: this.#plainAgent}, resolve);
+        ? https.request(url, {method, headers, lookup: route.lookup, agent: this.#tlsAgent, ...this.#tls()}, resolve)
+        : http.request(url, {method, headers, lookup: route.lookup, agent: this.#plainAgent}, resolve);
       signal.addEventListener('abort', () => request.destroy());
+      request.once('socket', (socket) => route.onSocket(socket));
       request.on('error', reject).end(body && JSON.stringify(body));
     });
     response.setEncoding('utf8');
@@ -122,6 +125,7 @@ class Retry {
   #task;
   #signal;
   #index = 0;
+  #route;
   #failingSince = 0;
   #warnedAt = -Infinity;
 
@@ -133,9 +137,11 @@ class Retry {
 
   /** Sends a request to the next node. `read` gets the response, and a function that restarts the timeout. Throws a RegistryError. */
   async attempt(method, path, headers, body, read) {
-    const {nodes, preferred} = this.#transport;
+    const {nodes, orders, preferred} = this.#transport;
     this.#index = this.failures ? (this.#index + 1) % nodes.length : preferred;
     this.timeoutMs = Math.min(this.timeoutMs, this.maxTimeoutMs);
+    const route = new Route(orders[this.#index]);
+    this.#route = route;
     const controller = new AbortController();
     const abort = () => controller.abort();
     let timer;
@@ -146,7 +152,7 @@ class Retry {
     restartTimeout(this.timeoutMs);
     this.#signal?.addEventListener('abort', abort);
     try {
-      const response = await this.#transport.send(nodes[this.#index] + path, {method, headers, signal: controller.signal}, body);
+      const response = await this.#transport.send(nodes[this.#index] + path, {method, headers, signal: controller.signal, route}, body);
       return await read(response, restartTimeout);
     } catch (error) {
       if (error instanceof RegistryError) throw error;
@@ -191,6 +197,7 @@ class Retry {
       this.#warnedAt = now;
     }
     const nodeFailed = error.transient && error.status !== 429;
+    if (nodeFailed) this.#route?.failed();
     this.allNodesFailed = nodeFailed && this.failures % nodes.length === 0 && this.failures >= MIN_OUTAGE_FAILURES;
     if (this.allNodesFailed) this.#transport.outage.begin();
     // A single URL may be a load balancer, behind which only a new connection reaches another node.

@@ -12,10 +12,11 @@ import time
 import weakref
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
-from http.client import BadStatusLine, HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
+from http.client import BadStatusLine, HTTPConnection, HTTPException, HTTPResponse
 from urllib.parse import SplitResult, quote
 
 from . import _fork
+from ._connection import AddressOrder, NodeConnection, TlsNodeConnection
 from ._log import log
 from ._model import Json, RegistryError
 
@@ -97,9 +98,10 @@ class Transport:
         self.preferred = 0
         self.service = ""  # configured, or else that of the first registration
         self.outage = Outage()
+        self.orders = {node: AddressOrder() for node in nodes}
         self._token = token
         self._tls = tls
-        self._idle: dict[SplitResult, list[HTTPConnection]] = {node: [] for node in nodes}
+        self._idle: dict[SplitResult, list[NodeConnection]] = {node: [] for node in nodes}
         self._sockets: weakref.WeakSet[socket.socket] = weakref.WeakSet()
         _fork.tracked.add(self)
 
@@ -110,14 +112,15 @@ class Transport:
     def reported_service(self) -> str:
         return self.service or ProcessService.name
 
-    def request(self, node: SplitResult, timeout: float, method: str, path: str, body: Json | None) -> Json:
+    def request(self, node: SplitResult, retry: Retry, method: str, path: str, body: Json | None) -> Json:
         headers = self.credentials()
         try:
             connection = self._idle[node].pop()
         except IndexError:
-            connection = self.connect(node, timeout)
+            connection = self.connect(node, retry)
+        retry.on_address(connection.address)
         try:
-            connection.sock.settimeout(timeout)
+            connection.sock.settimeout(retry.timeout)
             with self.send(connection, node, method, path, body, headers) as response:
                 result: Json = json.loads(read_body(response))
         except BaseException:
@@ -130,12 +133,12 @@ class Transport:
             connection.close()
         return result
 
-    def connect(self, node: SplitResult, timeout: float) -> HTTPConnection:
-        connection = HTTPConnection(node.netloc, timeout=timeout)
+    def connect(self, node: SplitResult, retry: Retry) -> NodeConnection:
+        connection = NodeConnection(node.netloc, timeout=retry.timeout)
         with _fork.delay_forks():
             if node.scheme == "https":
-                connection = HTTPSConnection(node.netloc, timeout=timeout, context=self._tls())
-            connection.connect()
+                connection = TlsNodeConnection(node.netloc, timeout=retry.timeout, context=self._tls())
+            connection.open(self.orders[node], retry.on_address)
             self._sockets.add(connection.sock)
         return connection
 
@@ -179,6 +182,7 @@ class Retry:
         self._transport = transport
         self._task = task
         self._index = 0
+        self._address = ""  # the IP address of the latest attempt, if it has connected
         self._failing_since = 0.0
         self._warned_at = -math.inf
 
@@ -188,6 +192,7 @@ class Retry:
         nodes = self._transport.nodes
         self._index = (self._index + 1) % len(nodes) if self.failures else self._transport.preferred
         self.timeout = min(self.timeout, self.max_timeout)
+        self._address = ""
         try:
             yield nodes[self._index]
         except (OSError, HTTPException, ValueError, LookupError, TypeError, AttributeError) as error:
@@ -201,8 +206,11 @@ class Retry:
         """Makes one attempt, which also fails if the block cannot decode the response."""
         start = time.monotonic()
         with self.attempt() as node:
-            yield self._transport.request(node, self.timeout, method, path, body)
+            yield self._transport.request(node, self, method, path, body)
         self.timeout = max(self.min_timeout, 2 * (time.monotonic() - start))
+
+    def on_address(self, address: str) -> None:
+        self._address = address
 
     def succeeded(self) -> None:
         self._transport.outage.end()
@@ -226,6 +234,8 @@ class Retry:
             self._warned_at = now
         rounds, rest = divmod(self.failures, len(self._transport.nodes))
         node_failed = error.transient and error.status != 429
+        if node_failed and self._address:
+            self._transport.orders[self._transport.nodes[self._index]].avoid(self._address)
         self.all_nodes_failed = node_failed and not rest and self.failures >= MIN_OUTAGE_FAILURES
         if self.all_nodes_failed:
             self._transport.outage.begin()

@@ -257,7 +257,7 @@ class View(Resource):
         local = position or (not self._synced and retry.failures >= 2)
         path = self._path + ("&read.consistency=local" if local else "")
         headers = self._transport.credentials() | ({"Last-Event-ID": position} if position else {})
-        with closing(self._transport.connect(node, retry.timeout)) as connection:
+        with closing(self._transport.connect(node, retry)) as connection:
             if self._watcher is not watcher:
                 return False
             self._socket = stream = connection.sock
