@@ -96,6 +96,10 @@
                   <shadedPattern>io.serviceregistry.internal.ShadedConsumerHeader</shadedPattern>
                 </relocation>
                 <relocation>
+                  <pattern>io.serviceregistry.internal.FirstReadyLoadBalancer</pattern>
+                  <shadedPattern>io.serviceregistry.internal.ShadedFirstReadyLoadBalancer</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>io.serviceregistry.internal.HostNameResolver</pattern>
                   <shadedPattern>io.serviceregistry.internal.ShadedHostNameResolver</shadedPattern>
                 </relocation>

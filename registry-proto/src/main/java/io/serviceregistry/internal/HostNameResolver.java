@@ -1,5 +1,6 @@
 package io.serviceregistry.internal;
 
+import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.ProxiedSocketAddress;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the host of one node for its channel. gRPC's own resolver rejects host names that {@link URI} considers invalid, even if the
@@ -42,14 +44,16 @@ public final class HostNameResolver extends NameResolver {
 
     private final Destination node;
     private final LastKnownHostResolver hosts;
+    private final @Nullable AddressOrder order;
     private final Args args;
     private final SynchronizationContext syncContext;
     private Optional<Listener2> listener = Optional.empty();
     private boolean resolving;
 
-    private HostNameResolver(Destination node, LastKnownHostResolver hosts, Args args) {
+    private HostNameResolver(Destination node, LastKnownHostResolver hosts, @Nullable AddressOrder order, Args args) {
         this.node = node;
         this.hosts = hosts;
+        this.order = order;
         this.args = args;
         this.syncContext = args.getSynchronizationContext();
     }
@@ -63,12 +67,22 @@ public final class HostNameResolver extends NameResolver {
         }
     }
 
-    /** Returns the resolver factory for a channel to a node. */
+    /** Returns the resolver factory for a host whose addresses all lead to the same process. gRPC tries them one after the other. */
     public static NameResolver.Factory of(Destination node, LastKnownHostResolver hosts) {
+        return factory(node, hosts, null);
+    }
+
+    /** Returns the resolver factory for a name that may stand for several nodes or load balancers, of which any may hang. */
+    public static NameResolver.Factory of(Destination node, LastKnownHostResolver hosts, AddressOrder order) {
+        return factory(node, hosts, order);
+    }
+
+    private static NameResolver.Factory factory(
+            Destination node, LastKnownHostResolver hosts, @Nullable AddressOrder order) {
         return new NameResolver.Factory() {
             @Override
             public NameResolver newNameResolver(URI target, Args args) {
-                return new HostNameResolver(node, hosts, args);
+                return new HostNameResolver(node, hosts, order, args);
             }
 
             @Override
@@ -138,9 +152,16 @@ public final class HostNameResolver extends NameResolver {
     }
 
     @SuppressWarnings("deprecation") // the replacement is missing from the oldest supported gRPC
-    private static Consumer<Listener2> resolved(List<EquivalentAddressGroup> addresses) {
-        return channel -> channel.onResult(
-                ResolutionResult.newBuilder().setAddresses(addresses).build());
+    private Consumer<Listener2> resolved(List<EquivalentAddressGroup> addresses) {
+        ResolutionResult.Builder result = ResolutionResult.newBuilder().setAddresses(addresses);
+        if (order != null && addresses.size() > 1) {
+            result.setServiceConfig(
+                            args.getServiceConfigParser().parseServiceConfig(FirstReadyLoadBalancer.serviceConfig()))
+                    .setAttributes(Attributes.newBuilder()
+                            .set(FirstReadyLoadBalancer.ORDER, order)
+                            .build());
+        }
+        return channel -> channel.onResult(result.build());
     }
 
     private Consumer<Listener2> unavailable(Throwable cause) {

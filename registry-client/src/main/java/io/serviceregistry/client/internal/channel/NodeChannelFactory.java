@@ -4,9 +4,11 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
 import io.serviceregistry.client.internal.tls.TlsErrorInterceptor;
+import io.serviceregistry.internal.AddressOrder;
 import io.serviceregistry.internal.HostNameResolver;
 import io.serviceregistry.internal.LastKnownHostResolver;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -26,12 +28,15 @@ final class NodeChannelFactory {
     /** A single address may be a load balancer, behind which only a new connection reaches another node. */
     private static final long SINGLE_ADDRESS_KEEPALIVE_TIMEOUT_SECONDS = 10;
 
+    private static final int MAX_NAMES = 256; // bounds the names taken from responses
+
     private final boolean singleAddress;
     private final Consumer<NettyChannelBuilder> options;
     private final LastKnownHostResolver hosts;
     private final @Nullable ClientTlsContexts tls;
     private final @Nullable BearerToken token;
     private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
+    private final Map<String, AddressOrder> orders = new ConcurrentHashMap<>();
     private final UnresolvedHostTracker names = new UnresolvedHostTracker();
 
     NodeChannelFactory(
@@ -59,7 +64,7 @@ final class NodeChannelFactory {
         if (token != null) {
             channel.intercept(token.interceptorFor(node));
         }
-        channel.nameResolverFactory(names.wrap(HostNameResolver.of(node.destination(), hosts), node))
+        channel.nameResolverFactory(names.wrap(HostNameResolver.of(node.destination(), hosts, orderOf(address)), node))
                 .channelFactory(sockets, InetSocketAddress.class)
                 .intercept(
                         new RootContextInterceptor(), new TlsErrorInterceptor(address, tls != null, loggedTlsFailures))
@@ -70,6 +75,14 @@ final class NodeChannelFactory {
                         TimeUnit.SECONDS);
         options.accept(channel);
         return channel;
+    }
+
+    /** Returns the order in which all channels to an address dial the IP addresses of its host. */
+    AddressOrder orderOf(String address) {
+        if (orders.size() > MAX_NAMES) {
+            orders.clear();
+        }
+        return orders.computeIfAbsent(address, unused -> new AddressOrder());
     }
 
     /** See {@link UnresolvedHostTracker#explain}. */

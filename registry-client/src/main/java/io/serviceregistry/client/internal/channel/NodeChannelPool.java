@@ -126,6 +126,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         if (closed) {
             return;
         }
+        factory.orderOf(address).avoidConnected();
         SharedChannel next = newShared(address);
         dedicated.put(next.channel(), address);
         var method = AdminServiceGrpc.getStatusMethod();

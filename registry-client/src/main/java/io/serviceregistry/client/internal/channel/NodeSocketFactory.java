@@ -8,15 +8,18 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.ssl.SslHandler;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** Creates the sockets of one gRPC channel, which gives access to two settings that gRPC does not expose. Thread-safe. */
 public final class NodeSocketFactory implements ChannelFactory<Channel> {
     /** A busy node queues handshakes. With Netty's timeout of 10 s, a client would leave the queue and join it again at the end. */
     private static final long TLS_HANDSHAKE_SECONDS = 60;
 
-    private volatile @Nullable Channel latest;
+    /** A channel has several sockets while it dials several addresses, or drains a connection. */
+    private final Set<Channel> open = ConcurrentHashMap.newKeySet();
 
     /** Extends the timeout of a new socket's TLS handshake, and returns the socket. */
     public static <C extends Channel> C extendHandshakeTimeout(C socket) {
@@ -40,14 +43,17 @@ public final class NodeSocketFactory implements ChannelFactory<Channel> {
     @Override
     public Channel newChannel() {
         Channel socket = extendHandshakeTimeout(new NioSocketChannel());
-        latest = socket;
+        open.removeIf(former -> !former.isOpen());
+        open.add(socket);
         return socket;
     }
 
     /** Returns the number of concurrent streams that the server allows, or {@link Integer#MAX_VALUE} if it has announced no limit yet. */
     int streamLimit() {
-        Channel socket = latest;
-        Http2ConnectionHandler http2 = socket == null ? null : socket.pipeline().get(Http2ConnectionHandler.class);
-        return http2 == null ? Integer.MAX_VALUE : http2.connection().local().maxActiveStreams();
+        return open.stream()
+                .flatMap(socket -> Stream.ofNullable(socket.pipeline().get(Http2ConnectionHandler.class)))
+                .mapToInt(http2 -> http2.connection().local().maxActiveStreams())
+                .min()
+                .orElse(Integer.MAX_VALUE);
     }
 }

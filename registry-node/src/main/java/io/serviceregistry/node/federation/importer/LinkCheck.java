@@ -3,6 +3,7 @@ package io.serviceregistry.node.federation.importer;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.netty.channel.EventLoopGroup;
+import io.serviceregistry.internal.AddressOrder;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.mirror.HomeMove;
 import io.serviceregistry.node.mirror.LinkFailure;
@@ -150,7 +151,8 @@ final class LinkCheck {
         for (String address : remote.addresses()) {
             for (boolean withCertificate : certificates) {
                 try {
-                    RemoteConnection connection = new RemoteConnection(remote, address, withCertificate, context, loop);
+                    RemoteConnection connection =
+                            new RemoteConnection(remote, address, new AddressOrder(), withCertificate, context, loop);
                     connections.add(connection);
                     var unused = probeAll(connection, namespaces, probe)
                             .thenAccept(failure -> failure.ifPresentOrElse(onFailure, () -> result.complete(PASSED)));

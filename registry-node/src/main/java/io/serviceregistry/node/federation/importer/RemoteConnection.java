@@ -10,6 +10,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.serviceregistry.internal.AddressOrder;
 import io.serviceregistry.internal.ConsumerHeader;
 import io.serviceregistry.internal.HostNameResolver;
 import io.serviceregistry.node.config.value.HostPort;
@@ -71,12 +72,18 @@ final class RemoteConnection {
     /**
      * Creates a channel, which connects at the first call.
      *
+     * @param order the order in which the IP addresses of the host are dialed
      * @param withCertificate true to offer the node's own certificate as a client certificate
      * @throws MirrorImportException if the settings are unusable
      */
     @SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
     RemoteConnection(
-            RemoteCluster remote, String address, boolean withCertificate, LinkContext context, EventLoopGroup loop) {
+            RemoteCluster remote,
+            String address,
+            AddressOrder order,
+            boolean withCertificate,
+            LinkContext context,
+            EventLoopGroup loop) {
         this.remote = remote;
         this.address = address;
         this.context = context;
@@ -90,7 +97,7 @@ final class RemoteConnection {
             } else {
                 builder.usePlaintext();
             }
-            this.channel = builder.nameResolverFactory(HostNameResolver.of(destination, HostPort.HOSTS))
+            this.channel = builder.nameResolverFactory(HostNameResolver.of(destination, HostPort.HOSTS, order))
                     .eventLoopGroup(loop)
                     .channelType(NioSocketChannel.class)
                     .executor(context::execute)

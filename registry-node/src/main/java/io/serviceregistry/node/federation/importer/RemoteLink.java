@@ -1,11 +1,14 @@
 package io.serviceregistry.node.federation.importer;
 
 import io.netty.channel.EventLoopGroup;
+import io.serviceregistry.internal.AddressOrder;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.mirror.MirrorImportException;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,7 @@ final class RemoteLink {
     private final LinkContext context;
     private final EventLoopGroup loop;
     private final Set<WatchSession> sessions = new LinkedHashSet<>();
+    private final Map<String, AddressOrder> orders = new HashMap<>();
 
     private int nextAddress;
     private boolean withCertificate;
@@ -60,7 +64,9 @@ final class RemoteLink {
         if (connection == null) {
             String address = remote.addresses().get(nextAddress);
             nextAddress = (nextAddress + 1) % remote.addresses().size();
-            connection = new RemoteConnection(remote, address, withCertificate, context, loop);
+            AddressOrder order = orders.computeIfAbsent(address, unused -> new AddressOrder());
+            order.avoidConnected();
+            connection = new RemoteConnection(remote, address, order, withCertificate, context, loop);
         }
         sessions.add(session);
         return connection;
