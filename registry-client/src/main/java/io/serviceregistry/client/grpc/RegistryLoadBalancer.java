@@ -6,30 +6,45 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
 import io.grpc.Status;
+import io.grpc.SynchronizationContext.ScheduledHandle;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.balance.OutlierEjection;
 import io.serviceregistry.client.balance.ZonePreference;
 import java.net.SocketAddress;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The gRPC load balancing policy {@link ResolverOptions#WEIGHTED_POLICY}. It connects to every instance, and lets a {@link Balancer} choose
- * among the connected ones. A call thus never goes to an instance that refuses connections.
+ * among the connected ones. A call thus never goes to an instance that refuses connections. A working connection is never given up for an
+ * instance that has not connected yet.
  *
  * <p>Confined to the channel's synchronization context. Its pickers are thread-safe.
  */
 final class RegistryLoadBalancer extends LoadBalancer {
+    /** How long the first calls wait for the preferred zone after another zone has connected. Otherwise they would race to any zone. */
+    private static final long ZONE_WAIT_MILLIS = 500;
+
     private final Helper channel;
     private final OutlierEjection outliers = OutlierEjection.defaults();
     private Map<Target, Connection> connections = new LinkedHashMap<>();
     private ZonePreference zone = ZonePreference.of("");
+
+    /** The working connections that the resolver has replaced. They get the calls until one of {@link #connections} is ready. */
+    private final List<Connection> displaced = new ArrayList<>();
+
+    private boolean mayWaitForZone = true;
+    private @Nullable ScheduledHandle zoneWait;
 
     /** The identity of a connection. It ignores the order of the addresses, which DNS servers rotate. */
     private record Target(InstanceKey key, Set<SocketAddress> addresses) {}
@@ -59,14 +74,18 @@ final class RegistryLoadBalancer extends LoadBalancer {
             connection.preferred = preferred.contains(group);
             connections.put(target, connection);
         });
+        displaced.addAll(unused.values());
+        if (!displaced.isEmpty()) {
+            Set<Instance> retainable = new HashSet<>(targets.retainable());
+            closeDisplaced(each -> !retainable.contains(each.instance));
+        }
         publish();
-        unused.values().forEach(Connection::close);
         return Status.OK;
     }
 
     @Override
     public void handleNameResolutionError(Status error) {
-        if (connections.values().stream().noneMatch(Connection::isReady)) {
+        if (displaced.isEmpty() && connections.values().stream().noneMatch(Connection::isReady)) {
             publish(ConnectivityState.TRANSIENT_FAILURE, PickResult.withError(error));
         }
     }
@@ -75,27 +94,61 @@ final class RegistryLoadBalancer extends LoadBalancer {
     public void shutdown() {
         connections.values().forEach(Connection::close);
         connections.clear();
+        closeDisplaced(each -> true);
+        if (zoneWait != null) {
+            zoneWait.cancel();
+        }
     }
 
     private void publish() {
-        List<Connection> usable =
-                connections.values().stream().filter(each -> !each.hasFailed()).toList();
-        if (usable.isEmpty()) {
+        List<Connection> ready =
+                connections.values().stream().filter(Connection::isReady).toList();
+        closeDisplaced(each -> !ready.isEmpty() || !each.isReady());
+        if (!displaced.isEmpty()) {
+            publishReady(displaced);
+        } else if (connections.values().stream().allMatch(Connection::hasFailed)) {
             Status failure = connections.values().stream()
                     .map(each -> each.state.getStatus())
                     .findFirst()
                     .orElse(Status.UNAVAILABLE.withDescription("the registry: resolver has supplied no instance"));
             publish(ConnectivityState.TRANSIENT_FAILURE, PickResult.withError(failure));
-            return;
-        }
-        // Calls wait for the preferred zone while it connects, even if another zone was faster.
-        List<Connection> preferred =
-                usable.stream().filter(each -> each.preferred).toList();
-        if ((preferred.isEmpty() ? usable : preferred).stream().noneMatch(Connection::isReady)) {
+        } else if (ready.isEmpty()) {
             publish(ConnectivityState.CONNECTING, PickResult.withNoResult());
-            return;
+        } else if (mayWaitForZone && isZoneConnecting()) {
+            startZoneWait();
+            publish(ConnectivityState.CONNECTING, PickResult.withNoResult());
+        } else {
+            publishReady(ready);
         }
-        List<Connection> ready = usable.stream().filter(Connection::isReady).toList();
+    }
+
+    private boolean isZoneConnecting() {
+        List<Connection> preferred = connections.values().stream()
+                .filter(each -> each.preferred && !each.hasFailed())
+                .toList();
+        return !preferred.isEmpty() && preferred.stream().noneMatch(Connection::isReady);
+    }
+
+    private void startZoneWait() {
+        if (zoneWait == null) {
+            Runnable end = () -> {
+                if (mayWaitForZone) {
+                    mayWaitForZone = false;
+                    publish();
+                }
+            };
+            zoneWait = channel.getSynchronizationContext()
+                    .schedule(end, ZONE_WAIT_MILLIS, TimeUnit.MILLISECONDS, channel.getScheduledExecutorService());
+        }
+    }
+
+    private void closeDisplaced(Predicate<Connection> condition) {
+        displaced.stream().filter(condition).forEach(Connection::close);
+        displaced.removeIf(each -> each.closed);
+    }
+
+    private void publishReady(List<Connection> ready) {
+        mayWaitForZone = false;
         channel.updateBalancingState(
                 ConnectivityState.READY,
                 new BalancedSubchannelPicker(

@@ -17,6 +17,7 @@ import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.internal.watch.WatchStateHolder;
 import io.serviceregistry.internal.LastKnownHostResolver.HostLookup;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +53,11 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
     private final ConfigOrError pickFirst;
     private final AsyncHostCache hosts;
     private final AtomicInteger pendingUpdates = new AtomicInteger();
-    private boolean hasPublished; // accessed only by the serialized update task
+
+    // Accessed only by the serialized update task.
+    private List<Instance> published = List.of();
+    private List<Instance> keptAfterExpiry = List.of();
+
     private volatile boolean lastRemovalWasExpiry; // the last instances expired; none was removed on purpose
     private volatile @Nullable ServiceView view;
     private volatile @Nullable Listener2 listener;
@@ -171,28 +177,36 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
     private void publish(Listener2 channel, ServiceSnapshot known, WatchState state) {
         List<Instance> callable = options.health().select(known.all()).instances();
         InstanceAddresses addresses = InstanceAddresses.of(callable, options.endpoint(), hosts);
+        List<Instance> resolved = List.copyOf(addresses.groups().keySet());
+        List<Instance> retainable =
+                Stream.concat(known.all().stream(), keptAfterExpiry.stream()).toList();
         List<EquivalentAddressGroup> preferred =
-                addresses.groupsOf(options.zone().select(callable).instances());
+                addresses.groupsOf(options.zone().select(resolved).instances());
         if (!preferred.isEmpty()) {
-            hasPublished = true;
+            published = resolved;
             Attributes targets = Attributes.newBuilder()
-                    .set(BalancedTargets.KEY, new BalancedTargets(addresses.groups(), options.zone()))
+                    .set(BalancedTargets.KEY, new BalancedTargets(addresses.groups(), options.zone(), retainable))
                     .build();
             channel.onResult(
                     result(preferred, serviceConfig).setAttributes(targets).build());
             return;
         }
+        boolean hasPublished = !published.isEmpty();
         boolean isUndecided =
                 known.source() == ServiceSnapshot.Source.NONE ? isFirstAttempt(state) : addresses.lookupPending();
         if (isUndecided && !hasPublished) {
             return; // calls wait for the first result
         }
         if (hasPublished && known.all().isEmpty() && lastRemovalWasExpiry) {
+            keptAfterExpiry = published;
             return; // keep the expired instances: they may be partitioned only from the registry
+        }
+        if (hasPublished && !callable.isEmpty() && new HashSet<>(retainable).containsAll(published)) {
+            return; // the instances that would take their place have no address yet
         }
         Status none = Status.UNAVAILABLE.withDescription(describeFailure(known, state, addresses.lookupPending()));
         if (hasPublished) {
-            hasPublished = false;
+            published = List.of();
             dropConnections(channel);
         }
         channel.onError(none);

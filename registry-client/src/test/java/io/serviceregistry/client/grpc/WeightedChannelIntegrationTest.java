@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.NameResolverRegistry;
@@ -14,6 +15,7 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.OverridesQuery;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WeightOverride;
@@ -22,6 +24,10 @@ import io.serviceregistry.client.WeightOverrideRequest;
 import io.serviceregistry.client.WeightScope;
 import io.serviceregistry.client.testkit.NameEchoServer;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,6 +116,58 @@ class WeightedChannelIntegrationTest {
     }
 
     @Test
+    void aSilentInstanceInTheOwnZoneStopsNeitherAWorkingNorANewChannel() throws IOException {
+        ResolverOptions inZone = ResolverOptions.DEFAULT.withZone("a");
+        client.register(start("silent", "far").withZone("b"));
+        ManagedChannel working = channel("silent", inZone);
+        NameEchoServer.fetchName(working);
+
+        whileASilentInstanceIsDialed("silent", () -> {
+            assertThat(count(working, "far", 20)).isEqualTo(20);
+            assertThat(count(channel("silent", inZone), "far", 20)).isEqualTo(20);
+        });
+
+        client.register(start("silent", "near").withZone("a"));
+        awaitShare(working, "near", 20, 20);
+    }
+
+    @Test
+    void anInstanceWithoutAnAddressDoesNotCountForItsZone() {
+        client.register(start("unresolved", "far").withZone("b"));
+        client.register(InstanceSpec.of("unresolved", "near", "grpc://near.invalid:1")
+                .withZone("a")
+                .withLease(LeasePolicy.withoutTtl()));
+
+        assertThat(count(channel("unresolved", ResolverOptions.DEFAULT.withZone("a")), "far", 20))
+                .isEqualTo(20);
+    }
+
+    @Test
+    void theLastResortGetsCallsUntilAHealthyInstanceHasConnected() throws IOException {
+        client.register(start("resort", "down").withStatus(ReportedStatus.DOWN));
+        ManagedChannel channel = channel("resort", ResolverOptions.DEFAULT);
+        NameEchoServer.fetchName(channel);
+
+        whileASilentInstanceIsDialed(
+                "resort", () -> assertThat(count(channel, "down", 20)).isEqualTo(20));
+
+        client.register(start("resort", "up"));
+        awaitShare(channel, "up", 20, 20);
+    }
+
+    @Test
+    void aDeregisteredInstanceGetsNoCallsEvenIfNoOtherHasConnected() throws IOException {
+        client.register(start("leaving", "old"));
+        ManagedChannel channel = channel("leaving", ResolverOptions.DEFAULT);
+        NameEchoServer.fetchName(channel);
+
+        whileASilentInstanceIsDialed("leaving", () -> {
+            client.deregister(InstanceKey.of("leaving", "old"));
+            await().untilAsserted(() -> assertThat(channel.getState(false)).isEqualTo(ConnectivityState.CONNECTING));
+        });
+    }
+
+    @Test
     void aHungInstanceIsAvoidedAfterFiveTimeouts() {
         client.register(start("hung", "good"));
         client.register(start("hung", "bad"));
@@ -144,6 +202,20 @@ class WeightedChannelIntegrationTest {
         assertThat(first.overrides()).extracting(WeightOverride::scope).isEqualTo(scopes.subList(0, 2));
         assertThat(last.overrides()).extracting(WeightOverride::scope).isEqualTo(scopes.subList(2, 3));
         assertThat(last.hasNext()).isFalse();
+    }
+
+    /** Registers an instance in zone a that never completes a handshake, and runs the check once a channel has dialed it. */
+    private static void whileASilentInstanceIsDialed(String service, Runnable check) throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"))) {
+            silent.setSoTimeout(30_000);
+            client.register(InstanceSpec.of(service, "silent", "grpc://127.0.0.1:" + silent.getLocalPort())
+                    .withZone("a")
+                    .withLease(LeasePolicy.withoutTtl()));
+            try (Socket dialed = silent.accept()) {
+                assertThat(dialed.getInputStream().read()).isNotNegative();
+                check.run();
+            }
+        }
     }
 
     private InstanceSpec start(String service, String id) {
