@@ -41,6 +41,9 @@ public final class ConsulUpstream {
     /** The registry's nodes in the order in which they are tried. */
     private final Deque<UpstreamNode> nodes = new ArrayDeque<>();
 
+    /** The blocking queries that were open when the only address last failed. */
+    private List<UpstreamExchange> stranded = List.of();
+
     private String noNodesReason = "the agent has not reached the registry yet";
 
     public ConsulUpstream(EventLoop loop, CliClock clock, AgentIdentity identity, String consulNode) {
@@ -101,7 +104,20 @@ public final class ConsulUpstream {
         if (nodes.size() > 1 && nodes.remove(node)) {
             nodes.addLast(node);
             List.copyOf(exchanges).forEach(exchange -> exchange.moveFrom(node));
+        } else {
+            stranded =
+                    exchanges.stream().filter(UpstreamExchange::isBlockingQuery).toList();
         }
+    }
+
+    /**
+     * Repeats the blocking queries from before a failure of the only address. It may be a load balancer, whose older connections still lead
+     * to the failed node. The queries stay until a heartbeat succeeds, because no other node is better without a quorum.
+     */
+    void onHeartbeatServed(UpstreamNode node) {
+        List<UpstreamExchange> waiting = stranded;
+        stranded = List.of();
+        waiting.forEach(exchange -> exchange.moveFrom(node));
     }
 
     private static final class BufferingListener implements UpstreamResponseListener {

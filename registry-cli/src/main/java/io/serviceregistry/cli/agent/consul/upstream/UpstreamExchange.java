@@ -100,6 +100,10 @@ public final class UpstreamExchange {
         }
     }
 
+    boolean isBlockingQuery() {
+        return waitMillis > 0;
+    }
+
     void moveFrom(UpstreamNode node) {
         Attempt attempt = current;
         if (attempt != null
@@ -113,6 +117,10 @@ public final class UpstreamExchange {
     /** Returns false if the nodes failed the request itself. Consul's API also uses 500 for errors such as an unknown datacenter. */
     private boolean maySucceedLater() {
         return nodeError == null || TRANSIENT_ERROR.matcher(nodeError.body()).find();
+    }
+
+    private boolean isHeartbeat() {
+        return request.target().equals(UpstreamRequest.HEARTBEAT);
     }
 
     private void fail(ConsulReply error) {
@@ -228,6 +236,9 @@ public final class UpstreamExchange {
                 relaying = !request.isFailure(status);
                 if (relaying) {
                     listener.onHead(head);
+                    if (isHeartbeat()) {
+                        upstream.onHeartbeatServed(node);
+                    }
                 }
             } else if (relaying) {
                 relay(context, (HttpContent) message);
@@ -302,7 +313,7 @@ public final class UpstreamExchange {
                 nodeError = null;
                 holdFromMillis = elapsedMillis();
             }
-            if (unreachable || request.target().equals(UpstreamRequest.HEARTBEAT)) {
+            if (unreachable || isHeartbeat()) {
                 upstream.onNodeFailure(node);
             }
             if (upstream.exchanges.contains(UpstreamExchange.this)) {

@@ -126,6 +126,25 @@ class ConsulUpstreamIntegrationTest {
     }
 
     @Test
+    void aBlockingQueryBehindOneLoadBalancerFollowsTheHeartbeatToAWorkingNode() throws IOException {
+        upstream.setNodes(
+                List.of(new UpstreamNode("localhost", (InetSocketAddress) first.getLocalSocketAddress())), "");
+        first.setSoTimeout(30_000);
+        CompletableFuture<ConsulReply> query = call(HttpMethod.GET, "kv/a?index=7&wait=10m");
+        try (Socket failed = first.accept()) {
+            readHead(failed);
+            var unused = call(HttpMethod.PUT, "agent/heartbeat");
+
+            assertThat(serve(first, "500 X", "No cluster leader")).startsWith("PUT");
+            assertThat(serve(first, "500 X", "No cluster leader")).startsWith("PUT");
+            assertThat(serve(first, "200 OK", "")).startsWith("PUT");
+
+            assertThat(serve(first, "200 OK", "[]")).startsWith("GET /v1/kv/a?index=7");
+            assertThat(query.join()).isEqualTo(new ConsulReply(200, "[]"));
+        }
+    }
+
+    @Test
     void aTokenIsSentWithoutSurroundingSpaces() throws IOException {
         var unused = upstream.call(
                 UpstreamRequest.of(HttpMethod.GET, "kv/a", "", ConsulCredential.ofCaller(" padded "), LONG));
