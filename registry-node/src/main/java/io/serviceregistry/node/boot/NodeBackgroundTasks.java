@@ -73,6 +73,7 @@ final class NodeBackgroundTasks {
                     .execute(() -> incidents.tick(
                             node.admission::view, node.engine.state().counts().leaseExpiries()));
         }
+        threads.completions().execute(node.quotas.clients().reconnects()::tick);
         threads.completions().execute(node.responses::tick);
         threads.completions().execute(CacheSweeper.SHARED::tick);
         publishReadiness.run();

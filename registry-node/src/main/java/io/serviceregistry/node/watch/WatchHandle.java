@@ -7,4 +7,7 @@ public interface WatchHandle {
 
     /** Cancels the watch because the watcher has disconnected. Nothing more is sent. */
     void cancel();
+
+    /** Closes the watch, and sends the error to the watcher. */
+    void end(RuntimeException cause);
 }

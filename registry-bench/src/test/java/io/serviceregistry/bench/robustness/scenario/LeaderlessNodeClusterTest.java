@@ -59,7 +59,7 @@ class LeaderlessNodeClusterTest {
     }
 
     @Test
-    void clientsLeaveAPartitionedFollowerWhichKeepsServingWatchesAndStaleReads() throws Exception {
+    void clientsLeaveAPartitionedFollowerEvenIfTheyOnlyWatchOrReadStaleData() throws Exception {
         try (NetworkNamespaces network = NetworkNamespaces.create(3);
                 NodeProcesses nodes =
                         NodeProcesses.planned(3, directory, network).withHttp(3).startAndAwait();
@@ -80,13 +80,15 @@ class LeaderlessNodeClusterTest {
                             .addresses("127.0.0.1:" + grpc.address().getPort())
                             .learnMembers(false)
                             .build();
-                    PassiveClient passive = new PassiveClient(grpc, http)) {
+                    PassiveClient passive = new PassiveClient(grpc, http);
+                    PassiveClient renewing = new PassiveClient(grpc, http)) {
                 Registration registration = client.keepRegistered(InstanceSpec.of("orders", "a", "http://h:1"));
                 registration.awaitRegistered(TIMEOUT);
                 ServiceView view = client.view(ViewQuery.of("orders"));
                 view.awaitSynced(TIMEOUT);
                 DistributedLock lock = client.locks().acquire(LockSpec.of("job"));
                 assertThat(passive.grpcNode()).isEqualTo(follower.id());
+                assertThat(renewing.staleRead()).contains(nodeField(follower.id()));
                 assertThat(passive.staleRead()).contains(nodeField(follower.id()));
                 MemberAddresses next = nodes.member(leader);
                 grpc.route(new InetSocketAddress(next.host(), next.grpcPort()));
@@ -94,20 +96,20 @@ class LeaderlessNodeClusterTest {
 
                 network.isolate(follower.id());
 
-                passive.renewUntilTheStreamIsClosed();
+                renewing.renewUntilTheStreamIsClosed();
+                assertThat(renewing.grpcNode()).isEqualTo(leader);
+                assertThat(renewing.renewOverHttp()).containsAnyOf("NO_LEADER", nodeField(leader));
+                assertThat(renewing.staleRead()).contains(nodeField(leader));
+                await().atMost(TIMEOUT)
+                        .untilAsserted(() -> assertThat(passive.staleRead()).contains(nodeField(leader)));
+                assertThat(passive.watchClosed)
+                        .succeedsWithin(TIMEOUT)
+                        .asString()
+                        .contains("cut off from the cluster");
                 assertThat(passive.grpcNode()).isEqualTo(leader);
-                assertThat(passive.staleRead()).contains(nodeField(follower.id()));
-                assertThat(passive.renewOverHttp()).contains("NO_LEADER");
-                assertThat(passive.staleRead()).contains(nodeField(leader));
-                passive.watched.clear();
                 direct.register(InstanceSpec.of("orders", "b", "http://h:2"));
                 long renewals = registration.counters().renewals();
                 await().atMost(TIMEOUT).untilAsserted(() -> {
-                    assertThat(passive.watched)
-                            .anyMatch(message -> message.getBookmark()
-                                    .getHeader()
-                                    .getNodeId()
-                                    .equals(follower.id()));
                     assertThat(view.current().all()).hasSize(2);
                     assertThat(registration.counters().renewals()).isGreaterThan(renewals);
                 });
@@ -127,7 +129,8 @@ class LeaderlessNodeClusterTest {
 
     /** Reconnects only if the node makes it, as the libraries of release 1.1.0 do. */
     private static final class PassiveClient implements AutoCloseable {
-        final Queue<WatchResponse> watched = new ConcurrentLinkedQueue<>();
+        final CompletableFuture<Throwable> watchClosed = new CompletableFuture<>();
+        private final Queue<WatchResponse> watched = new ConcurrentLinkedQueue<>();
         private final HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         private final ManagedChannel channel;
@@ -141,7 +144,7 @@ class LeaderlessNodeClusterTest {
             DiscoveryServiceGrpc.newStub(channel)
                     .watch(
                             WatchRequest.newBuilder().addServices("orders").build(),
-                            observer(watched::add, new CompletableFuture<>()));
+                            observer(watched::add, watchClosed));
             await().atMost(TIMEOUT).until(() -> watched.stream().anyMatch(WatchResponse::hasSynced));
         }
 

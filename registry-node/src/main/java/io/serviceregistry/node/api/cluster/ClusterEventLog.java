@@ -115,9 +115,16 @@ public final class ClusterEventLog {
                 .toList();
     }
 
-    /** Returns false if the latest polls show that the other members have no quorum. A member that is silent may be part of one. */
+    /**
+     * Returns false if the latest polls show that the other members have no quorum. A member that is silent may be part of one, unless it has
+     * announced its shutdown: a deleted pod refuses no connections.
+     */
     public synchronized boolean othersMayHaveQuorum() {
-        return 2 * peers.values().stream().filter(peer -> !peer.outsideQuorum).count() > peers.size() + 1;
+        return 2
+                        * peers.values().stream()
+                                .filter(peer -> !peer.outsideQuorum && !peer.stopped)
+                                .count()
+                > peers.size() + 1;
     }
 
     /** Returns true if another member was ready at the latest poll, and has not announced its shutdown. */

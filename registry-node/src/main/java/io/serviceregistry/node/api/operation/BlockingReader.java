@@ -68,7 +68,8 @@ public final class BlockingReader {
 
     /**
      * Admits a read and returns its view. With a {@code wait}, returns the view after the next change of its topic, or after its timeout.
-     * A wait may end early without a change, for example if the node stops. The caller is authorized before and after it.
+     * A wait may end early without a change, for example if the node stops or sends its clients away.
+     * The caller is authorized before and after it.
      */
     CompletableFuture<AuthorizedReadView> view(
             ApiCaller caller, RequiredPermission need, ReadConsistencyParameters read, @Nullable Wait wait) {
@@ -116,6 +117,7 @@ public final class BlockingReader {
         CompletableFuture<Void> changed = waiters.await(caller.address(), wait.topic())
                 .orElseThrow(() -> new TooManyWaitingReadsException(TopicWaiters.MAX_WAITERS));
         CompletableFuture<Void> ended = within(changed, wait, startNanos);
+        caller.reconnect().completeWhenRaised(changed);
         if (stopping || wait.isChanged().test(localView())) {
             changed.complete(null);
         }

@@ -3,6 +3,7 @@ package io.serviceregistry.node.api.request;
 import io.serviceregistry.internal.ConsumerHeader;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.consumer.ConsumerProtocol;
+import io.serviceregistry.node.net.limits.ReconnectSignal;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -13,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the request timeout
  * @param protocol the protocol under which the caller is listed as a consumer of the services that it reads
  * @param reportedService the service that the client says it belongs to, or empty
+ * @param reconnect ends the waits of the request if the node sends its client away
  */
 public record ApiCaller(
         String address,
         Duration timeout,
         RequestCredentials credentials,
         ConsumerProtocol protocol,
-        String reportedService) {
+        String reportedService,
+        ReconnectSignal reconnect) {
     /** The node itself, for writes that no client requested. Has all permissions. */
     public static final ApiCaller INTERNAL = new ApiCaller("", Duration.ofSeconds(10), RequestCredentials.INTERNAL);
 
@@ -30,18 +33,23 @@ public record ApiCaller(
 
     /** Creates a caller that reports no service. */
     public ApiCaller(String address, Duration timeout, RequestCredentials credentials, ConsumerProtocol protocol) {
-        this(address, timeout, credentials, protocol, "");
+        this(address, timeout, credentials, protocol, "", ReconnectSignal.NEVER);
     }
 
     /** Returns this caller with the service that it has reported. Ignores a value that is not a service name. */
     public ApiCaller reporting(@Nullable String service) {
         return service == null
                 ? this
-                : new ApiCaller(address, timeout, credentials, protocol, ConsumerHeader.serviceOrEmpty(service));
+                : new ApiCaller(
+                        address, timeout, credentials, protocol, ConsumerHeader.serviceOrEmpty(service), reconnect);
     }
 
     public ApiCaller withTimeout(Duration other) {
-        return new ApiCaller(address, other, credentials, protocol, reportedService);
+        return new ApiCaller(address, other, credentials, protocol, reportedService, reconnect);
+    }
+
+    public ApiCaller withReconnect(ReconnectSignal signal) {
+        return new ApiCaller(address, timeout, credentials, protocol, reportedService, signal);
     }
 
     /** Returns the smaller of the request timeout and {@code bound}. */

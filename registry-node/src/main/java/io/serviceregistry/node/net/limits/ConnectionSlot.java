@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The slot of one connection in its {@link ConnectionQuota}. Confined to the event loop of the connection, except for {@link #findRejection},
- * {@link #reserve} and {@link #release}.
+ * {@link #reserve}, {@link #release} and {@link #track}.
  */
 public final class ConnectionSlot {
     /** Number of open calls on the connection, maintained by the {@link ResponseMemoryPool}. */
@@ -27,6 +28,7 @@ public final class ConnectionSlot {
     private volatile @Nullable String rejection;
     private @Nullable Future<?> handshakeTimer;
     private boolean handshakeCompleted;
+    private @Nullable ReconnectSignal reconnect; // guarded by this; null before the first request
 
     ConnectionSlot(ConnectionQuota quota, InetAddress address) {
         this.quota = quota;
@@ -109,9 +111,25 @@ public final class ConnectionSlot {
         quota.rejections().record(limit, address, reason);
     }
 
+    /** Returns the signal of this connection. The first call passes the connection to {@link ReconnectPolicy#track}. */
+    public synchronized ReconnectSignal track(@Nullable String authority, Executor eventLoop, Runnable close) {
+        if (reconnect == null) {
+            reconnect = quota.reconnects().track(authority, openedNanos, eventLoop, close);
+        }
+        return reconnect;
+    }
+
+    private synchronized void untrack() {
+        if (reconnect != null) {
+            quota.reconnects().untrack(reconnect);
+        }
+        reconnect = ReconnectSignal.NEVER; // a queued call may start after its connection was closed
+    }
+
     /** Frees the slot after the socket has been closed. */
     public void onClosed() {
         cancelHandshakeTimer();
+        untrack();
         quota.onClosed(this);
     }
 

@@ -2,23 +2,55 @@ package io.serviceregistry.node.net.limits;
 
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node makes a client reconnect, because the node has no leader or {@link ClientShedding stays behind}. A client that knows
- * only a load balancer may retry on the same connection or stream, which never reaches another node.
+ * Decides whether a node makes a client reconnect, in every protocol. A client that knows only a load balancer may keep using one connection
+ * or stream, which never reaches another node. The protocol servers report an {@link Event}, and carry out the returned {@link Action}.
  *
- * <p>A node without a leader does nothing if it knows that the other members have no quorum either. If they are silent, it cannot tell a partition from
- * their loss. So it ends no watch or read, and limits the reconnects: they follow the clients' own failures, spare the clients that use the
- * node's own address, and stop early in the outage.
+ * <p>A node sends clients away if it {@link ClientShedding stays behind}, or if it is isolated: it has no leader, but the other members may
+ * have a quorum. An isolated node closes a connection as soon as a request fails. It closes the others, and ends their waiting queries and
+ * watches, once load balancers have had time to notice that it is not ready. Earlier, those clients might come back at once.
+ *
+ * <p>A node that knows that there is no quorum keeps its clients, for their stale reads. If the other members are silent, it cannot tell a
+ * partition from their loss. So it spreads the reconnects, and leaves a client that has come back alone for a while. It also keeps the
+ * clients that use its own address, which would only reach it again.
  *
  * <p>Thread-safe and non-blocking.
  */
 public final class ReconnectPolicy {
+
+    /** An occasion on which a client can be sent away. */
+    public enum Event {
+        /** A request is served, with any result. */
+        REQUEST,
+        /** A request has failed through no fault of its client. */
+        FAILED_REQUEST,
+        /** A renewal has arrived, as a request or on a stream. */
+        RENEWAL,
+        /** A renewal on a stream has failed for lack of a leader. */
+        FAILED_STREAM_RENEWAL
+    }
+
+    /** The treatment of the connection or stream on which an event has occurred. */
+    public enum Action {
+        KEEP,
+        /** Closes it after the response. */
+        CLOSE,
+        /**
+         * Responds with an error, and closes it, because only an error makes a client try its next node. The request is still carried out,
+         * in case the client has no other node.
+         */
+        FAIL_AND_CLOSE
+    }
 
     /** Covers the detection of a failed leader, and an election with one split vote. */
     private static final int ELECTION_TIMEOUTS = 3;
@@ -30,10 +62,15 @@ public final class ReconnectPolicy {
     private static final long DETECTION_NANOS = Duration.ofSeconds(5).toNanos();
 
     /**
-     * The part of an outage in which connections are closed. Long enough for the next renewal of most clients. A load balancer without a
-     * ready node may accept no new connection, so a client that loses its own also loses its stale reads.
+     * The longest time for which an isolated node keeps a connection that was opened during the outage. Its load balancer may have been slow,
+     * or may have a ready node by now.
      */
-    private static final long CLOSING_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long MAX_STAY_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /** The number of ticks over which the clients of an isolated node are sent away, so that they do not all reconnect at once. */
+    private static final int SPREAD_TICKS = 3;
+
+    private record TrackedConnection(long openedNanos, int turn, Runnable sendAway) {}
 
     private record Node(
             Set<String> addresses,
@@ -43,6 +80,9 @@ public final class ReconnectPolicy {
 
     private final Clock clock;
     private final ClientShedding shedding;
+    private final Map<ReconnectSignal, TrackedConnection> connections = new ConcurrentHashMap<>();
+    private final AtomicInteger turns = new AtomicInteger();
+    private final AtomicInteger ticks = new AtomicInteger();
     private volatile Node node = new Node(Set.of(), 0, OptionalLong::empty, () -> false);
 
     public ReconnectPolicy(Clock clock) {
@@ -72,50 +112,99 @@ public final class ReconnectPolicy {
                 othersMayHaveQuorum);
     }
 
-    public boolean isLeaderless() {
+    /**
+     * Returns the action for an event.
+     *
+     * @param authority the {@code host:port} that the client has dialed
+     * @param openedNanos the time at which the connection or stream was opened
+     */
+    public Action decide(Event event, @Nullable String authority, long openedNanos) {
+        if (event == Event.RENEWAL && isOlderThanShedding(openedNanos)) {
+            return Action.FAIL_AND_CLOSE;
+        }
+        boolean shed = isOlderThanShedding(openedNanos - DETECTION_NANOS);
+        boolean closes = switch (event) {
+            case REQUEST, RENEWAL -> shed;
+            case FAILED_REQUEST ->
+                shed || findIsolationStart().stream().anyMatch(start -> openedNanos - start < noticedNanos());
+            case FAILED_STREAM_RENEWAL -> findIsolationStart().isPresent();
+        };
+        return closes && !isDirect(authority) ? Action.CLOSE : Action.KEEP;
+    }
+
+    /** Returns false if a {@link Event#FAILED_REQUEST} would be treated like any other, so that a server need not inspect its response. */
+    public boolean needsFailures() {
         return node.leaderlessSince().get().isPresent();
     }
 
-    /** Returns true if a renewal stream should be closed. The authority is the {@code host:port} that its client has dialed. */
-    public boolean closesStream(@Nullable String authority) {
-        return findOutageStart(authority).isPresent();
-    }
-
-    /** Returns true if a connection should accept no further requests. */
-    public boolean closesConnection(@Nullable String authority, long openedNanos) {
-        OptionalLong start = findOutageStart(authority);
-        return start.isPresent()
-                && nowNanos() - start.getAsLong() < CLOSING_NANOS
-                && openedNanos - start.getAsLong() < node.electionNanos() + DETECTION_NANOS;
-    }
-
     /**
-     * Returns true if a stream or connection should be closed with an error at its next renewal, because the node stays behind. One that was
-     * opened later stays open, because its client may have no other node.
+     * Tracks a connection from its first request until {@link #untrack}, and returns the signal for its waiting queries and watches.
+     *
+     * @param close makes the connection accept no further requests, and lets the open ones finish; runs on {@code eventLoop}
      */
-    public boolean shedsRenewals(long openedNanos) {
-        OptionalLong start = shedding.sinceNanos();
-        return start.isPresent() && openedNanos - start.getAsLong() < 0;
+    public ReconnectSignal track(@Nullable String authority, long openedNanos, Executor eventLoop, Runnable close) {
+        if (isDirect(authority)) {
+            return ReconnectSignal.NEVER;
+        }
+        ReconnectSignal signal = new ReconnectSignal();
+        Runnable sendAway = () -> eventLoop.execute(() -> {
+            close.run(); // first, or the client might repeat its query on this connection
+            signal.raise();
+        });
+        connections.put(signal, new TrackedConnection(openedNanos, nextTurn(turns), sendAway));
+        return signal;
     }
 
-    /** Returns true if a connection should accept no further requests because the node stays behind. */
-    public boolean shedsConnection(@Nullable String authority, long openedNanos) {
-        return shedsRenewals(openedNanos - DETECTION_NANOS) && !isDirect(authority);
+    public void untrack(ReconnectSignal signal) {
+        connections.remove(signal);
+    }
+
+    /** Sends the clients of an isolated node away. Must be called once a second. */
+    public void tick() {
+        findIsolationStart().ifPresent(start -> {
+            int turn = nextTurn(ticks);
+            long outageNanos = nowNanos() - start;
+            connections.forEach((signal, connection) -> {
+                if (connection.turn() == turn
+                        && outageNanos >= dueNanos(connection.openedNanos() - start)
+                        && connections.remove(signal) != null) {
+                    connection.sendAway().run();
+                }
+            });
+        });
     }
 
     public long nowNanos() {
         return clock.monotonicNanos();
     }
 
-    private OptionalLong findOutageStart(@Nullable String authority) {
+    /** Returns when a connection is closed. Both times count from the start of the outage. The stay doubles with each return. */
+    private long dueNanos(long openedNanos) {
+        return openedNanos < noticedNanos() ? noticedNanos() : openedNanos + Math.min(openedNanos, MAX_STAY_NANOS);
+    }
+
+    /** Returns the time after the start of an outage by which load balancers should have noticed it. */
+    private long noticedNanos() {
+        return node.electionNanos() + DETECTION_NANOS;
+    }
+
+    /** A client that has connected after the shedding started is served, because it may have no other node. */
+    private boolean isOlderThanShedding(long openedNanos) {
+        OptionalLong start = shedding.sinceNanos();
+        return start.isPresent() && openedNanos - start.getAsLong() < 0;
+    }
+
+    private OptionalLong findIsolationStart() {
         OptionalLong start = node.leaderlessSince().get();
         boolean lasting = start.isPresent() && nowNanos() - start.getAsLong() >= node.electionNanos();
-        return lasting && !isDirect(authority) && node.othersMayHaveQuorum().getAsBoolean()
-                ? start
-                : OptionalLong.empty();
+        return lasting && node.othersMayHaveQuorum().getAsBoolean() ? start : OptionalLong.empty();
     }
 
     private boolean isDirect(@Nullable String authority) {
         return authority != null && node.addresses().contains(authority);
+    }
+
+    private static int nextTurn(AtomicInteger counter) {
+        return Math.floorMod(counter.getAndIncrement(), SPREAD_TICKS);
     }
 }

@@ -161,7 +161,7 @@ record ConsulBlockingQueries(
                             waiters.add(call.caller().address(), topic, index, catalogs::findCurrent);
                     ConsulConsumers.recordWatch(call, topic, authorized, change);
                     return call.awaitWithTimeout(options.jitteredWaitMillis(random), change)
-                            .thenCompose(woken -> read(call, topic, needs));
+                            .thenCompose(woken -> readAfterWait(call, topic, needs));
                 });
     }
 
@@ -222,17 +222,31 @@ record ConsulBlockingQueries(
                 .build();
     }
 
+    /**
+     * An isolated node could confirm no read, and an error would make the client back off. The local state is consistent enough, because it
+     * is no older than that of the read before the wait.
+     */
+    private CompletableFuture<AuthorizedConsulCatalog> readAfterWait(
+            ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
+        return call.caller().reconnect().isRaised()
+                ? requireLocalHome(call, topic, catalogs.read(call.caller(), ReadConsistencyParameters.LOCAL, needs))
+                : read(call, topic, needs);
+    }
+
     private CompletableFuture<AuthorizedConsulCatalog> read(
             ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
+        return requireLocalHome(call, topic, readAtConsistency(call, topic, needs));
+    }
+
+    private CompletableFuture<AuthorizedConsulCatalog> requireLocalHome(
+            ConsulRequest call, BlockingQueryTopic topic, CompletableFuture<AuthorizedConsulCatalog> read) {
         // Admission control finds the home from the namespace of a permission, and the list of names requires none.
-        return readAtConsistency(call, topic, needs)
-                .thenCompose(authorized -> topic.isInRemoteHome(authorized.catalog())
-                        ? catalogs.read(
-                                call.caller(),
-                                ReadConsistencyParameters.LOCAL,
-                                RequiredPermission.of(
-                                        AccessVerb.DISCOVER, AccessScope.anyServiceIn(catalogs.namespace())))
-                        : completedFuture(authorized));
+        return read.thenCompose(authorized -> topic.isInRemoteHome(authorized.catalog())
+                ? catalogs.read(
+                        call.caller(),
+                        ReadConsistencyParameters.LOCAL,
+                        RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(catalogs.namespace())))
+                : completedFuture(authorized));
     }
 
     private CompletableFuture<AuthorizedConsulCatalog> readAtConsistency(

@@ -85,7 +85,8 @@ public final class CallerContext implements ServerInterceptor {
             default -> ConsumerProtocol.GRPC;
         };
         ApiCaller caller = new ApiCaller(address, Duration.ZERO, credentials, protocol)
-                .reporting(headers.get(ConsumerHeader.REPORTED_SERVICE));
+                .reporting(headers.get(ConsumerHeader.REPORTED_SERVICE))
+                .withReconnect(ReconnectInterceptor.currentSignal());
         return Contexts.interceptCall(withCaller(caller), call, headers, next);
     }
 }

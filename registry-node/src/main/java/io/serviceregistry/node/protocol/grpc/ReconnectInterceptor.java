@@ -11,30 +11,27 @@ import io.grpc.Status;
 import io.netty.channel.Channel;
 import io.serviceregistry.node.net.limits.ConnectionSlot;
 import io.serviceregistry.node.net.limits.ReconnectPolicy;
+import io.serviceregistry.node.net.limits.ReconnectPolicy.Action;
+import io.serviceregistry.node.net.limits.ReconnectPolicy.Event;
+import io.serviceregistry.node.net.limits.ReconnectSignal;
 import io.serviceregistry.node.net.listener.ConnectionAcceptor;
 import io.serviceregistry.node.net.listener.TlsDetectionHandler;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
- * Sends GOAWAY at the end of a call, if the {@link ReconnectPolicy} requires it. The open calls of the connection continue, and the client
- * makes its next call on a new one.
+ * Carries out the decisions of the {@link ReconnectPolicy} for gRPC. It closes a connection with GOAWAY: the open calls continue, and the
+ * client makes its next call on a new one. Must run before {@link CallerContext}.
  */
 public final class ReconnectInterceptor implements ServerInterceptor {
 
-    private static final Context.Key<StreamClosing> CLOSING =
-            Context.keyWithDefault("stream-closing", new StreamClosing(() -> false, () -> false));
-
-    /**
-     * The tests of whether a bidirectional stream should be closed.
-     *
-     * @param withoutLeader applies after a request has failed for lack of a leader
-     * @param behind applies after any request
-     */
-    public record StreamClosing(BooleanSupplier withoutLeader, BooleanSupplier behind) {}
+    private static final Context.Key<ReconnectSignal> SIGNAL =
+            Context.keyWithDefault("reconnect-signal", ReconnectSignal.NEVER);
+    private static final Context.Key<Function<Event, Action>> STREAM_POLICY =
+            Context.keyWithDefault("stream-policy", event -> Action.KEEP);
 
     private final ReconnectPolicy policy;
     private final NodeTls tls;
@@ -44,30 +41,38 @@ public final class ReconnectInterceptor implements ServerInterceptor {
         this.tls = tls;
     }
 
-    public static StreamClosing ofCurrentStream() {
-        return CLOSING.get();
+    /** Returns the policy for the events on the current bidirectional stream. */
+    public static Function<Event, Action> ofCurrentStream() {
+        return STREAM_POLICY.get();
+    }
+
+    static ReconnectSignal currentSignal() {
+        return SIGNAL.get();
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        Channel connection = Objects.requireNonNull(call.getAttributes().get(ClientConnectionNegotiator.CONNECTION));
+        ConnectionSlot slot = ConnectionAcceptor.slotOf(connection);
+        String authority = call.getAuthority();
+        Runnable goAway = () -> TlsDetectionHandler.closeGracefully(connection, slot.age(), tls);
         ServerCall<Q, A> observed = new SimpleForwardingServerCall<>(call) {
             @Override
             public void close(Status status, Metadata trailers) {
-                boolean lacksLeader = lacksLeader(status);
-                if (lacksLeader || policy.shedding().sinceNanos().isPresent()) {
-                    closeConnection(call, lacksLeader);
+                Event event = lacksLeader(status) ? Event.FAILED_REQUEST : Event.REQUEST;
+                if (policy.decide(event, authority, slot.openedNanos()) != Action.KEEP) {
+                    goAway.run();
                 }
                 super.close(status, trailers);
             }
         };
-        if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
-            return next.startCall(observed, headers);
+        Context context = Context.current().withValue(SIGNAL, slot.track(authority, connection.eventLoop(), goAway));
+        if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+            long openedNanos = policy.nowNanos();
+            context = context.withValue(STREAM_POLICY, event -> policy.decide(event, authority, openedNanos));
         }
-        long openedNanos = policy.nowNanos();
-        StreamClosing closing = new StreamClosing(
-                () -> policy.closesStream(call.getAuthority()), () -> policy.shedsRenewals(openedNanos));
-        return Contexts.interceptCall(Context.current().withValue(CLOSING, closing), observed, headers, next);
+        return Contexts.interceptCall(context, observed, headers, next);
     }
 
     private static boolean lacksLeader(Status status) {
@@ -77,14 +82,5 @@ public final class ReconnectInterceptor implements ServerInterceptor {
         }
         ErrorReason reason = ApiErrors.describe(cause).reason();
         return reason == ErrorReason.ERROR_REASON_NO_LEADER || reason == ErrorReason.ERROR_REASON_NO_QUORUM;
-    }
-
-    private void closeConnection(ServerCall<?, ?> call, boolean lacksLeader) {
-        Channel connection = Objects.requireNonNull(call.getAttributes().get(ClientConnectionNegotiator.CONNECTION));
-        ConnectionSlot slot = ConnectionAcceptor.slotOf(connection);
-        if ((lacksLeader && policy.closesConnection(call.getAuthority(), slot.openedNanos()))
-                || policy.shedsConnection(call.getAuthority(), slot.openedNanos())) {
-            TlsDetectionHandler.closeGracefully(connection, slot.age(), tls);
-        }
     }
 }

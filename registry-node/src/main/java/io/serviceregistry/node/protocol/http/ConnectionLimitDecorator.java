@@ -9,34 +9,24 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
-import io.serviceregistry.node.net.limits.ClientShedding;
 import io.serviceregistry.node.net.limits.ConnectionSlot;
 import io.serviceregistry.node.net.limits.PortLimitKind;
-import io.serviceregistry.node.net.limits.ReconnectPolicy;
 import io.serviceregistry.node.net.listener.ConnectionAcceptor;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Rejects requests on connections that exceed the connection limit, and limits HTTP/1 pipelining to the HTTP/2 stream limit. Also closes a
- * connection after a response, if the {@link ReconnectPolicy} requires it.
- */
+/** Rejects requests on connections that exceed the connection limit, and limits HTTP/1 pipelining to the HTTP/2 stream limit. */
 final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
     /** Paths that are served even under overload, so that an overloaded node stays observable and is not restarted. */
     static final Set<String> EXEMPT_PATHS = Set.of("/livez", "/readyz", "/health", "/metrics");
 
-    private static final String RENEW_PATH = "/v1/leases:renew";
-
     private static final AttributeKey<AtomicInteger> PIPELINED =
             AttributeKey.valueOf(ConnectionLimitDecorator.class, "PIPELINED");
 
-    private final ReconnectPolicy reconnects;
-
-    ConnectionLimitDecorator(HttpService service, ReconnectPolicy reconnects) {
+    ConnectionLimitDecorator(HttpService service) {
         super(service);
-        this.reconnects = reconnects;
     }
 
     @Override
@@ -52,31 +42,13 @@ final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
             return overloaded(reason);
         }
         Optional<String> rejection = slot.findRejection();
-        boolean shedsRenewal =
-                reconnects.shedsRenewals(slot.openedNanos()) && ctx.path().equals(RENEW_PATH);
-        if (rejection.isPresent()
-                || shedsRenewal
-                || reconnects.shedsConnection(request.authority(), slot.openedNanos())) {
+        if (rejection.isPresent()) {
             ctx.setAdditionalResponseHeader(HttpHeaderNames.CONNECTION, "close");
+            if (!EXEMPT_PATHS.contains(ctx.path())) {
+                return overloaded(rejection.get());
+            }
         }
-        if (rejection.isPresent() && !EXEMPT_PATHS.contains(ctx.path())) {
-            return overloaded(rejection.get());
-        }
-        HttpResponse response = unwrap().serve(ctx, request);
-        if (shedsRenewal) {
-            // Only an error makes a client try its next node. The renewal proceeds, in case it has none.
-            return HttpResponse.of(response.aggregate()
-                    .thenApply(renewed -> ProblemDetails.of(
-                                    HttpStatus.SERVICE_UNAVAILABLE, "NOT_READY", ClientShedding.REASON)
-                            .toHttpResponse()));
-        }
-        if (ctx.sessionProtocol().isMultiplex() || !reconnects.isLeaderless()) {
-            return response;
-        }
-        return response.mapHeaders(headers ->
-                headers.status().isServerError() && reconnects.closesConnection(request.authority(), slot.openedNanos())
-                        ? headers.withMutations(closing -> closing.set(HttpHeaderNames.CONNECTION, "close"))
-                        : headers);
+        return unwrap().serve(ctx, request);
     }
 
     private static int countOpen(Channel connection, ServiceRequestContext ctx) {

@@ -70,7 +70,8 @@ public final class HttpCallerResolver {
         InetAddress address = Objects.requireNonNullElse(
                 request.attr(ADDRESS), request.remoteAddress().getAddress());
         return new ApiCaller(address.getHostAddress(), TIMEOUT, credentials, protocol)
-                .reporting(request.request().headers().get(ConsumerHeader.REPORTED_SERVICE_NAME));
+                .reporting(request.request().headers().get(ConsumerHeader.REPORTED_SERVICE_NAME))
+                .withReconnect(ReconnectDecorator.signalOf(request));
     }
 
     private static List<String> authorization(ServiceRequestContext request) {

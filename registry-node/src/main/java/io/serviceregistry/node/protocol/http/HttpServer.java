@@ -58,8 +58,9 @@ public final class HttpServer implements ProtocolServer {
                 .errorHandler(new HttpErrorHandler());
         routes.forEach(each -> each.addTo(builder));
         builder.decorator(HttpCallerResolver.addressDecorator(listener.proxies()));
-        builder.decorator(service ->
-                new ConnectionLimitDecorator(service, listener.quota().reconnects()));
+        builder.decorator(
+                service -> new ReconnectDecorator(service, listener.quota().reconnects()));
+        builder.decorator(ConnectionLimitDecorator::new);
         builder.decorator(service -> new RequestMetricsDecorator(service, observer));
         this.server = builder.build();
     }

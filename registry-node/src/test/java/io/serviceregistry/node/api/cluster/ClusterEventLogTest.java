@@ -87,6 +87,17 @@ class ClusterEventLogTest {
     }
 
     @Test
+    void aSilentMemberThatHasAnnouncedItsShutdownIsPartOfNoQuorum() {
+        advanceSeconds(1);
+        eventLog.onStopping("n3");
+        uptimes.remove("n2");
+        uptimes.remove("n3");
+        advanceSeconds(1);
+
+        assertThat(eventLog.othersMayHaveQuorum()).isFalse();
+    }
+
+    @Test
     void toleratesMissedPollsBelowTheLimit() {
         uptimes.remove("n3");
         advanceSeconds(ClusterEventLog.MAX_FAILED_POLLS - 1);

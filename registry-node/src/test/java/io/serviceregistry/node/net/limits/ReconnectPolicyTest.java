@@ -2,11 +2,18 @@ package io.serviceregistry.node.net.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.net.limits.ReconnectPolicy.Action;
+import io.serviceregistry.node.net.limits.ReconnectPolicy.Event;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReconnectPolicyTest {
 
@@ -15,6 +22,7 @@ class ReconnectPolicyTest {
     private final ManualClock clock = new ManualClock();
     private final ReconnectPolicy policy = new ReconnectPolicy(clock);
     private final long startNanos = clock.monotonicNanos();
+    private final AtomicInteger closed = new AtomicInteger();
     private OptionalLong leaderlessSince = OptionalLong.of(startNanos);
     private boolean othersMayHaveQuorum = true;
 
@@ -50,32 +58,94 @@ class ReconnectPolicyTest {
     }
 
     @Test
-    void aConnectionThatArrivesAfterLoadBalancersHaveNoticedTheOutageStaysOpen() {
+    void aConnectionThatArrivesAfterLoadBalancersHaveNoticedTheOutageSurvivesFailures() {
         clock.advance(Duration.ofMillis(7_999));
         long earlyNanos = clock.monotonicNanos();
         clock.advance(Duration.ofMillis(1));
         long lateNanos = clock.monotonicNanos();
         clock.advance(Duration.ofSeconds(10));
 
-        assertThat(policy.closesConnection(BALANCER, earlyNanos)).isTrue();
-        assertThat(policy.closesConnection(BALANCER, lateNanos)).isFalse();
-        assertThat(policy.closesStream(BALANCER)).isTrue();
+        assertThat(policy.decide(Event.FAILED_REQUEST, BALANCER, earlyNanos)).isEqualTo(Action.CLOSE);
+        assertThat(policy.decide(Event.FAILED_REQUEST, BALANCER, lateNanos)).isEqualTo(Action.KEEP);
+        assertThat(policy.decide(Event.FAILED_STREAM_RENEWAL, BALANCER, startNanos))
+                .isEqualTo(Action.CLOSE);
     }
 
     @Test
-    void noConnectionIsClosedLateInAnOutage() {
-        clock.advance(Duration.ofMillis(29_999));
-        assertCloses(BALANCER, true);
+    void aFailureClosesAnOldConnectionHoweverLateInTheOutage() {
+        clock.advance(Duration.ofHours(1));
 
-        clock.advance(Duration.ofMillis(1));
-        assertThat(policy.closesConnection(BALANCER, startNanos)).isFalse();
-        assertThat(policy.closesStream(BALANCER)).isTrue();
+        assertCloses(BALANCER, true);
+    }
+
+    @Test
+    void connectionsWithoutFailuresAreClosedOnceAndGraduallyAfterLoadBalancersHaveNoticed() {
+        IntStream.range(0, 30).forEach(i -> connect(BALANCER));
+
+        tick(7);
+        assertThat(closed).hasValue(0);
+        tick(1);
+        assertThat(closed).hasValue(10);
+        tick(2);
+        assertThat(closed).hasValue(30);
+        tick(60);
+        assertThat(closed).hasValue(30);
+    }
+
+    @Test
+    void waitsEndAfterTheirConnectionHasStoppedAcceptingRequests() {
+        ReconnectSignal signal = connect(BALANCER);
+        CompletableFuture<Void> wait = new CompletableFuture<>();
+        CompletableFuture<Integer> closedBefore = wait.thenApply(ended -> closed.get());
+        signal.completeWhenRaised(wait);
+
+        tick(10);
+        CompletableFuture<Void> late = new CompletableFuture<>();
+        signal.completeWhenRaised(late);
+
+        assertThat(closedBefore).isCompletedWithValue(1);
+        assertThat(late).isCompleted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9,9", "20,20", "600,30"})
+    void aClientThatComesBackIsSentAwayAgainAfterAGrowingStay(int openedSeconds, int staySeconds) {
+        tick(openedSeconds);
+        connect(BALANCER);
+
+        tick(staySeconds - 1);
+        assertThat(closed).hasValue(0);
+        tick(3);
+        assertThat(closed).hasValue(1);
+    }
+
+    @Test
+    void waitsContinueWithALeaderAndWithoutAnyQuorum() {
+        ReconnectSignal signal = connect(BALANCER);
+
+        othersMayHaveQuorum = false;
+        tick(60);
+        othersMayHaveQuorum = true;
+        leaderlessSince = OptionalLong.empty();
+        tick(60);
+
+        assertThat(signal.isRaised()).isFalse();
+    }
+
+    @Test
+    void directAndClosedConnectionsAreNotSentAway() {
+        connect("n1:7401");
+        policy.untrack(connect(BALANCER));
+
+        tick(60);
+
+        assertThat(closed).hasValue(0);
     }
 
     @Test
     void aNodeThatStaysBehindShedsEarlierStreamsAndTheConnectionsOfLoadBalancers() {
-        assertThat(policy.shedsRenewals(startNanos)).isFalse();
-        assertThat(policy.shedsConnection(BALANCER, startNanos)).isFalse();
+        assertThat(policy.decide(Event.RENEWAL, "n1:7401", startNanos)).isEqualTo(Action.KEEP);
+        assertThat(policy.decide(Event.REQUEST, BALANCER, startNanos)).isEqualTo(Action.KEEP);
 
         policy.shedding().tick("n2");
         policy.shedding().onResponse("n2", true);
@@ -84,15 +154,28 @@ class ReconnectPolicyTest {
 
         long sinceNanos = clock.monotonicNanos();
         long detectedNanos = sinceNanos + Duration.ofSeconds(5).toNanos();
-        assertThat(policy.shedsRenewals(sinceNanos - 1)).isTrue();
-        assertThat(policy.shedsRenewals(sinceNanos)).isFalse();
-        assertThat(policy.shedsConnection(BALANCER, detectedNanos - 1)).isTrue();
-        assertThat(policy.shedsConnection(BALANCER, detectedNanos)).isFalse();
-        assertThat(policy.shedsConnection("n1:7401", startNanos)).isFalse();
+        assertThat(policy.decide(Event.RENEWAL, "n1:7401", sinceNanos - 1)).isEqualTo(Action.FAIL_AND_CLOSE);
+        assertThat(policy.decide(Event.RENEWAL, "n1:7401", sinceNanos)).isEqualTo(Action.KEEP);
+        assertThat(policy.decide(Event.REQUEST, BALANCER, detectedNanos - 1)).isEqualTo(Action.CLOSE);
+        assertThat(policy.decide(Event.REQUEST, BALANCER, detectedNanos)).isEqualTo(Action.KEEP);
+        assertThat(policy.decide(Event.REQUEST, "n1:7401", startNanos)).isEqualTo(Action.KEEP);
+    }
+
+    private ReconnectSignal connect(String authority) {
+        return policy.track(authority, clock.monotonicNanos(), Runnable::run, closed::incrementAndGet);
+    }
+
+    private void tick(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            clock.advance(Duration.ofSeconds(1));
+            policy.tick();
+        }
     }
 
     private void assertCloses(String authority, boolean expected) {
-        assertThat(policy.closesStream(authority)).isEqualTo(expected);
-        assertThat(policy.closesConnection(authority, startNanos)).isEqualTo(expected);
+        assertThat(policy.decide(Event.FAILED_STREAM_RENEWAL, authority, startNanos))
+                .isEqualTo(expected ? Action.CLOSE : Action.KEEP);
+        assertThat(policy.decide(Event.FAILED_REQUEST, authority, startNanos))
+                .isEqualTo(expected ? Action.CLOSE : Action.KEEP);
     }
 }

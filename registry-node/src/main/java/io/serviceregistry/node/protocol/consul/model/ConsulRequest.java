@@ -75,9 +75,13 @@ public record ConsulRequest(
         return new ConsulJsonObject("body", JsonRequestParser.read(request));
     }
 
-    /** Returns a future that completes when {@code wait} does or the timeout elapses, and fails as soon as the client disconnects. */
+    /**
+     * Returns a future that completes when {@code wait} does, the timeout elapses, or the node sends the client away. It fails as soon as the
+     * client disconnects.
+     */
     public CompletableFuture<Void> awaitWithTimeout(long millis, CompletableFuture<Void> wait) {
         var unused = context.log().whenComplete().thenRun(() -> wait.complete(null));
+        caller.reconnect().completeWhenRaised(wait);
         return completeAfter(millis, wait);
     }
 

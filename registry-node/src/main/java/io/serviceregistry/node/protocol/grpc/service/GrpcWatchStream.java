@@ -1,11 +1,13 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import io.grpc.stub.ServerCallStreamObserver;
+import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.federation.FederatedWatchSink;
 import io.serviceregistry.node.api.operation.WatchParameters;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.net.limits.MemoryReservation;
+import io.serviceregistry.node.net.limits.ReconnectSignal;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.ResponseMemoryInterceptor;
@@ -34,6 +36,7 @@ final class GrpcWatchStream implements FederatedWatchSink {
     private final WatchParameters query;
     private final BookmarkSharing sharing;
     private final CompletableFuture<WatchHandle> subscription = new CompletableFuture<>();
+    private final CompletableFuture<Void> sentAway = new CompletableFuture<>(); // cancelled when the watch ends
     private volatile WatchResponseMapper.Source source;
 
     private GrpcWatchStream(
@@ -69,22 +72,30 @@ final class GrpcWatchStream implements FederatedWatchSink {
             GrpcWatchStream stream = new GrpcWatchStream(caller, mapper, mapper.local(federated), query.get(), sharing);
             caller.setOnReadyHandler(stream::wake);
             caller.setOnCancelHandler(stream::cancel);
-            var unused = starter.start(CallerContext.forStreamStart(), stream.query, stream)
-                    .whenComplete((started, failure) -> {
-                        if (started != null) {
-                            stream.subscription.complete(started);
-                            started.wake();
-                        } else if (failure != null) {
-                            caller.onError(UnaryResponder.error(failure, CallKind.READ));
-                        }
-                    });
+            ApiCaller watcher = CallerContext.forStreamStart();
+            var unused = starter.start(watcher, stream.query, stream).whenComplete((started, failure) -> {
+                if (started != null) {
+                    stream.subscription.complete(started);
+                    stream.endWhenRaised(watcher.reconnect(), started);
+                    started.wake();
+                } else if (failure != null) {
+                    caller.onError(UnaryResponder.error(failure, CallKind.READ));
+                }
+            });
         } catch (RuntimeException e) {
             caller.onError(UnaryResponder.error(e, CallKind.READ));
         }
     }
 
+    private void endWhenRaised(ReconnectSignal reconnect, WatchHandle watch) {
+        var unused = sentAway.thenRun(
+                () -> watch.end(new NotServingException(NotServingException.Reason.NOT_READY, ReconnectSignal.REASON)));
+        reconnect.completeWhenRaised(sentAway);
+    }
+
     /** Cancels the watch, now or as soon as it has started. */
     private void cancel() {
+        sentAway.cancel(false);
         var unused = subscription.thenAccept(WatchHandle::cancel);
     }
 
@@ -121,6 +132,7 @@ final class GrpcWatchStream implements FederatedWatchSink {
 
     @Override
     public void end(RuntimeException cause) {
+        sentAway.cancel(false);
         reservation.cancelEstimate();
         source = mapper.local(false); // releases the view, because the call of a stalled client stays alive
         caller.onError(UnaryResponder.error(cause, CallKind.READ));

@@ -10,6 +10,8 @@ import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.operation.RegistrationOperations.Renewed;
 import io.serviceregistry.node.mapper.ResponseHeaderMapper;
 import io.serviceregistry.node.net.limits.ClientShedding;
+import io.serviceregistry.node.net.limits.ReconnectPolicy.Action;
+import io.serviceregistry.node.net.limits.ReconnectPolicy.Event;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.grpc.CallerContext;
@@ -25,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +61,7 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     private final ResponseHeaderMapper headers;
     private final BookmarkSource bookmarks;
     private final OpenKeepAliveStreams all;
-    private final ReconnectInterceptor.StreamClosing closing = ReconnectInterceptor.ofCurrentStream();
+    private final Function<Event, Action> reconnects = ReconnectInterceptor.ofCurrentStream();
     private final Queue<CompletableFuture<KeepAliveResponse>> pending = new ArrayDeque<>();
     private @Nullable RuntimeException closeCause; // if set, new requests are ignored
     private int responsesSent; // since messages were last requested
@@ -108,8 +111,7 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
             }
             try {
                 renewed = registrations.renew(CallerContext.current(), leaseIds);
-                if (closing.behind().getAsBoolean()) {
-                    // Only an error makes a client try its next node. The renewal proceeds, in case it has none.
+                if (reconnects.apply(Event.RENEWAL) == Action.FAIL_AND_CLOSE) {
                     closeCause = new NotServingException(NotServingException.Reason.NOT_READY, ClientShedding.REASON);
                     renewed = CompletableFuture.failedFuture(closeCause);
                 }
@@ -201,7 +203,7 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
             Throwable thrown = failure == null ? new IllegalStateException("neither renewed nor failed") : failure;
             ErrorReason reason = UnaryResponder.reason(thrown);
             boolean leaves = reason == ErrorReason.ERROR_REASON_NO_LEADER
-                    && closing.withoutLeader().getAsBoolean();
+                    && reconnects.apply(Event.FAILED_STREAM_RENEWAL) == Action.CLOSE;
             if (ApiErrors.cause(thrown) instanceof RuntimeException cause && (leaves || isCredentialFailure(cause))) {
                 setCloseCause(cause);
             }
