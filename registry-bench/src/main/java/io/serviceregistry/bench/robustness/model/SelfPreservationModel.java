@@ -288,6 +288,16 @@ record SelfPreservationModel(ModelState state) {
                     .ifPresent(partition -> affected.putIfAbsent(
                             ModelInstanceKey.of(lease.getKey()).service(), partition));
         }
+        if (state.level >= WeightModel.LIVE_FIRST_LEVEL) {
+            state.holds.values().stream()
+                    .flatMap(hold -> ongoingPartition(hold.getPartitionZone()).stream())
+                    .max(Comparator.comparingLong(Partition::atMillis)
+                            .thenComparing(Partition::zone, Comparator.reverseOrder()))
+                    .filter(partition -> isSilent("", ttl -> Math.max(partition.atMillis(), state.nowMillis - ttl / 2)))
+                    .ifPresent(partition -> recordsIn("")
+                            .filter(lapse -> !lapse.getRemoved())
+                            .forEach(lapse -> affected.putIfAbsent(ModelState.serviceOf(lapse), partition)));
+        }
         affected.keySet().removeIf(this::isActive);
         return affected;
     }

@@ -328,6 +328,22 @@ class PartitionDetectionTest {
     }
 
     @Test
+    void thePartitionOfAZoneSpreadsOnlyIfTheWholeRegistryIsSilent() {
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.LIVE_INSTANCES_FIRST));
+        registerIn("zone-a", "payments", 6);
+        registry.register(register(inZone("zone-b", spec("orders/i-0", 2 * TTL_MILLIS, REMOVE_AFTER_MILLIS))));
+        renewing.addAll(registerIn("zone-b", "users", 2));
+        advanceAndExpire(TTL_MILLIS);
+        advanceAndExpire(TTL_MILLIS);
+        assertThat(registry.holds("orders")).isFalse();
+
+        renewing.clear();
+        advanceAndExpire(TTL_MILLIS);
+
+        assertThat(registry.healthy("users")).hasSize(2);
+    }
+
+    @Test
     void deregistrationsDoNotCountAsExpiries() {
         List<LeaseExpiryCandidate> payments = registerIn("", "payments", 8);
         for (int i = 0; i < 6; i++) {

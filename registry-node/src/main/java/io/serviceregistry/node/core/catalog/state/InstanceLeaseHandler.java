@@ -226,7 +226,24 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
                 affected.putIfAbsent(instance.key().service(), partition);
             }
         }
+        if (context.featureLevel() >= FeatureLevel.LIVE_INSTANCES_FIRST) {
+            addIfAllZonesAreSilent(affected);
+        }
         affected.forEach(this::preserveIfTooFewLive);
+    }
+
+    /**
+     * Extends the partition of one zone to the whole registry if that is silent too. A partition of all zones shows first in the zone with the
+     * shortest TTLs, and the leases that expire later elsewhere may be too few for a mass expiry of their own.
+     */
+    private void addIfAllZonesAreSilent(SortedMap<ServiceKey, DetectedPartition> affected) {
+        DetectedPartition latest = preservation.latestPartitionAnywhere(
+                context.timeMillis() - context.settings().maxPreservationMillis());
+        if (latest != null && isSilentSince(latest, ZoneLiveness.ALL_ZONES)) {
+            SortedMap<String, DetectedPartition> everywhere = new TreeMap<>();
+            everywhere.put(ZoneLiveness.ALL_ZONES, latest);
+            preservation.affectedServices(everywhere).forEach(affected::putIfAbsent);
+        }
     }
 
     /** Returns a new partition if the recent expiries of a zone show one, the ongoing one if the zone is silent, and otherwise null. */

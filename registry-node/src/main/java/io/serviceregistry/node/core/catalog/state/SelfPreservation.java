@@ -201,6 +201,18 @@ final class SelfPreservation {
         return latest;
     }
 
+    /** Returns the latest such partition of any zone, or null. Of two with the same time, returns the first by zone. */
+    @Nullable
+    DetectedPartition latestPartitionAnywhere(long afterMillis) {
+        DetectedPartition latest = null;
+        for (DetectedPartition each : partitions.keySet()) {
+            if (each.isKnown() && each.atMillis() > (latest == null ? afterMillis : latest.atMillis())) {
+                latest = each;
+            }
+        }
+        return latest;
+    }
+
     /** Returns true if enough of a service's leases have expired to start self-preservation, given its current number of instances. */
     boolean isMassExpiry(ServiceKey service, int instances, ClusterSettings settings) {
         ServiceExpiries count = counts.get(service);
