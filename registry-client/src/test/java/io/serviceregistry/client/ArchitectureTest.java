@@ -17,6 +17,7 @@ import com.tngtech.archunit.library.cycle_detection.CycleDetector;
 import com.tngtech.archunit.library.cycle_detection.Edge;
 import io.serviceregistry.client.internal.concurrent.ClientLog;
 import io.serviceregistry.internal.ExponentialDelay;
+import io.serviceregistry.internal.SystemErrors;
 import io.serviceregistry.internal.TrafficRule;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +59,7 @@ class ArchitectureTest {
                             "io.serviceregistry.client.balance",
                             "java..",
                             "org.jspecify..")
-                    .or(belongToAnyOf(TrafficRule.class, ExponentialDelay.class)))
+                    .or(belongToAnyOf(TrafficRule.class, ExponentialDelay.class, SystemErrors.class)))
             .allowEmptyShould(true)
             .because("instances are chosen for calls of any kind");
 
