@@ -102,7 +102,8 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
             graceMillis = command.getAdoptSettings().getSettings().getGraceMillis();
         } else if (command.hasRegister() && effect.outcome().hasRegisteredLeaseId()) {
             granted++;
-            String name = effect.changes().get(0).name().toString();
+            String name = ModelInstanceKey.of(command.getRegister().getSpec().getKey())
+                    .toString();
             long ttl = command.getRegister().getSpec().getTtlMillis();
             leases.put(effect.outcome().getRegisteredLeaseId(), new LeaseState(name, ttl, nowMillis));
         } else if (command.hasOpenSession() && effect.outcome().hasRegisteredLeaseId()) {
