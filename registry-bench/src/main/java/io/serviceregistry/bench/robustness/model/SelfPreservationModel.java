@@ -293,7 +293,11 @@ record SelfPreservationModel(ModelState state) {
                     .flatMap(hold -> ongoingPartition(hold.getPartitionZone()).stream())
                     .max(Comparator.comparingLong(Partition::atMillis)
                             .thenComparing(Partition::zone, Comparator.reverseOrder()))
-                    .filter(partition -> isSilent("", ttl -> Math.max(partition.atMillis(), state.nowMillis - ttl / 2)))
+                    .filter(partition -> isSilent(
+                            "",
+                            ttl -> Math.max(
+                                    Math.min(partition.atMillis(), state.nowMillis - longestTtlMillis / 2),
+                                    state.nowMillis - ttl / 2)))
                     .ifPresent(partition -> recordsIn("")
                             .filter(lapse -> !lapse.getRemoved())
                             .forEach(lapse -> affected.putIfAbsent(ModelState.serviceOf(lapse), partition)));

@@ -344,6 +344,26 @@ class PartitionDetectionTest {
     }
 
     @Test
+    void aPartitionDoesNotSpreadToAZoneWhoseNextRenewalsAreNotDueYet() {
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.LIVE_INSTANCES_FIRST));
+        registerIn("zone-b", "orders", 1);
+        renewing.addAll(registerIn("zone-b", "users", 10));
+        registerIn("zone-a", "payments", 6);
+        advance(100);
+        registerIn("zone-a", "payments", 1, "late-");
+        advance(TTL_MILLIS - 600);
+        registry.advance(500);
+        registry.expireAll();
+        assertThat(registry.holds("payments")).isTrue();
+        assertThat(registry.healthy("orders")).isEmpty();
+
+        registry.advance(100);
+        registry.expireAll();
+
+        assertThat(registry.healthy("orders")).as("an unrelated crash").isEmpty();
+    }
+
+    @Test
     void deregistrationsDoNotCountAsExpiries() {
         List<LeaseExpiryCandidate> payments = registerIn("", "payments", 8);
         for (int i = 0; i < 6; i++) {

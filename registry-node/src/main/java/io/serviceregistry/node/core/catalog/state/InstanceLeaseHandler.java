@@ -239,7 +239,9 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     private void addIfAllZonesAreSilent(SortedMap<ServiceKey, DetectedPartition> affected) {
         DetectedPartition latest = preservation.latestPartitionAnywhere(
                 context.timeMillis() - context.settings().maxPreservationMillis());
-        if (latest != null && isSilentSince(latest, ZoneLiveness.ALL_ZONES)) {
+        // Just after the detection, even a healthy zone has not renewed yet, so the silence must have lasted.
+        long lastingSinceMillis = context.timeMillis() - longestTtlMillis / 2;
+        if (latest != null && isSilentSince(Math.min(latest.atMillis(), lastingSinceMillis), ZoneLiveness.ALL_ZONES)) {
             SortedMap<String, DetectedPartition> everywhere = new TreeMap<>();
             everywhere.put(ZoneLiveness.ALL_ZONES, latest);
             preservation.affectedServices(everywhere).forEach(affected::putIfAbsent);
@@ -254,7 +256,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
                     : DetectedPartition.NONE;
         }
         DetectedPartition ongoing = ongoingPartition(zone);
-        return ongoing != null && isSilentSince(ongoing, zone) ? ongoing : null;
+        return ongoing != null && isSilentSince(ongoing.atMillis(), zone) ? ongoing : null;
     }
 
     /** Services that join a partition do not change its time, so they cannot prolong it. */
@@ -264,9 +266,9 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     }
 
     /** A lease that was renewed after the partition began shows that its zone is reachable, until its next renewal is overdue. */
-    private boolean isSilentSince(DetectedPartition partition, String zone) {
+    private boolean isSilentSince(long beganAtMillis, String zone) {
         ToLongFunction<Lease> sinceMillis =
-                lease -> Math.max(partition.atMillis(), context.timeMillis() - lease.ttlMillis() / 2);
+                lease -> Math.max(beganAtMillis, context.timeMillis() - lease.ttlMillis() / 2);
         return catalog.liveness().isSilent(zone, key -> renewedSince(sinceMillis, key, zone));
     }
 
