@@ -75,6 +75,9 @@ final class ProtoFieldParameters {
 
     /** Sets a field of the request from a path variable. Rejects the request if the body has set a different value. */
     void setFromPath(Message.Builder request, String name, String value) {
+        if (value.isBlank()) {
+            throw FieldValidationException.describing(name, "empty", "a value in the path");
+        }
         List<FieldDescriptor> fieldPath = fieldPath(name);
         FieldDescriptor field = fieldPath.get(fieldPath.size() - 1);
         Message.Builder parent = parent(request, fieldPath, name);

@@ -92,6 +92,11 @@ class EmptyScopeGuardTest {
                 .isEmpty();
     }
 
+    @Test
+    void aBlankNamespaceInThePathIsNotTheDefaultNamespace() throws Exception {
+        assertRejected("namespace", send("DELETE", "/v1/namespaces/%20/keys/value?prefix=true", ""));
+    }
+
     private static void assertRejected(String field, HttpResponse<String> response) throws Exception {
         assertThat(rest.problem(response, 400, "INVALID_FIELD").get("detail").asText())
                 .startsWith(field + ':');
