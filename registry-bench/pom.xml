@@ -17,8 +17,6 @@
 
   <properties>
     <java.module.name>io.serviceregistry.bench</java.module.name>
-    <!-- Run cluster tests one at a time, because each measures how a cluster behaves under load. -->
-    <cluster.test.forks>1</cluster.test.forks>
   </properties>
 
   <dependencies>
@@ -117,6 +115,17 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <configuration>
+            <!-- Run cluster tests one at a time, because each measures how a cluster behaves under load. -->
+            <forkCount>1</forkCount>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

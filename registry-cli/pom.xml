@@ -16,7 +16,7 @@
 
   <properties>
     <java.module.name>io.serviceregistry.cli</java.module.name>
-    <!-- Run cluster tests one at a time, because each starts full clusters that use all processors. -->
+    <!-- Run cluster tests one at a time by default, because the long ones start full clusters that use all processors. -->
     <cluster.test.forks>1</cluster.test.forks>
   </properties>
 
