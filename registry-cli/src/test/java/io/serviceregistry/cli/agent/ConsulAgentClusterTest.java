@@ -248,6 +248,7 @@ class ConsulAgentClusterTest {
 
     @Test
     @Order(FAULTS + 2)
+    @LongForm
     void maintenanceSurvivesARestartButDoesNotPassToANewAgent() throws Exception {
         put("/v1/agent/service/maintenance/plain?enable=true", "");
         put("/v1/agent/maintenance?enable=true", "");

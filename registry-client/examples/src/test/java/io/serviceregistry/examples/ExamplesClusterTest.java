@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs both example services against a real cluster, and verifies that kills, shutdowns and registry outages lose no orders. */
+@LongForm
 class ExamplesClusterTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String RATE = "50"; // so that calls are in flight during every fault
@@ -107,7 +108,6 @@ class ExamplesClusterTest {
     }
 
     @Test
-    @LongForm
     void ordersFailOverIfAPaymentInstanceIsKilled() {
         OrderOutput orders = startOrders();
         first.kill();
@@ -139,7 +139,6 @@ class ExamplesClusterTest {
     }
 
     @Test
-    @LongForm
     void gracefulShutdownLosesAndDuplicatesNoOrder() {
         OrderOutput orders = startOrders("--attempts", "1");
         assertThat(first.terminate()).isEqualTo(EXIT_OF_SIGTERM);

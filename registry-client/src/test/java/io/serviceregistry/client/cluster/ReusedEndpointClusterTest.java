@@ -11,6 +11,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.internal.port.FreePorts;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what each protocol of a node process offers if another service takes the address of an instance in self-preservation. */
+@LongForm
 class ReusedEndpointClusterTest {
     private static final Pattern ADDRESS = Pattern.compile("10\\.0\\.0\\.[0-9]");
     private static final String PROTOCOLS =

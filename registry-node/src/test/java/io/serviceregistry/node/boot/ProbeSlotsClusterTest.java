@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.util.concurrent.Futures;
 import com.sun.net.httpserver.HttpServer;
 import io.serviceregistry.node.metrics.MetricSamples;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.NodeProcessSteps;
 import io.serviceregistry.proto.v1.InstanceSpec;
 import io.serviceregistry.proto.v1.Probe;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node process shares its probe slots fairly. A low open file limit makes 500 hung instances enough to fill them. */
 @EnabledOnOs(OS.LINUX)
+@LongForm
 class ProbeSlotsClusterTest {
     private static final int HUNG = 500;
     private static final String PROBES = "registry_check_probes_total";
