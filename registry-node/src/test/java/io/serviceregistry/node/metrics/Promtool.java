@@ -44,9 +44,7 @@ public final class Promtool {
     private static Result result(String input, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("promtool"));
         command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("GOGC", "800"); // rule tests allocate heavily on a small heap
-        Process promtool = builder.start();
+        Process promtool = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (OutputStream stdin = promtool.getOutputStream()) {
             stdin.write(input.getBytes(UTF_8));
         }
