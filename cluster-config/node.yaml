@@ -256,6 +256,11 @@ auth:
   # identifies the caller for Consul node names, rate limits and the audit log, over HTTP and gRPC. Each listed load
   # balancer must set or append the header in every request.
   trusted-proxies: ""
+  # IP addresses or CIDR blocks of TCP load balancers that send a PROXY protocol header
+  # (docs/guides/http.md#the-callers-address), version 1 or 2, to the client ports. The header identifies the caller for
+  # Consul node names, connection and rate limits, consumers and the audit log. Each listed load balancer must send it
+  # on every connection that it forwards. A header from another address is rejected.
+  proxy-protocol-sources: ""
   # The required `iss` claim of JWTs, such as the URL of an OIDC provider.
   jwt-issuer: ""
   # The required `aud` claim of JWTs.

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.config.section;
 
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ProxyProtocolSources;
 import io.serviceregistry.node.config.value.SettingsSection;
 import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.config.value.TypedConfigReader;
@@ -12,7 +13,12 @@ import java.util.Optional;
  *
  * @param enforced true if the node enforces access control from its first request, and enables it for the whole cluster when it is the leader
  */
-public record AuthConfig(boolean enforced, Optional<Path> operators, TrustedProxies proxies, Optional<JwtConfig> jwt) {
+public record AuthConfig(
+        boolean enforced,
+        Optional<Path> operators,
+        TrustedProxies proxies,
+        ProxyProtocolSources proxyProtocolSources,
+        Optional<JwtConfig> jwt) {
     public static final String MODE = "auth.mode";
     public static final String OPERATORS = "auth.operators";
 
@@ -46,6 +52,11 @@ public record AuthConfig(boolean enforced, Optional<Path> operators, TrustedProx
                         IP addresses or CIDR blocks of load balancers, such as `[10.0.0.5, 10.1.0.0/24]`. Their `X-Forwarded-For` header
                         identifies the caller for Consul node names, rate limits and the audit log, over HTTP and gRPC. Each listed load
                         balancer must set or append the header in every request.""")),
+                ProxyProtocolSources.parse(section.list(ProxyProtocolSources.KEY, "", """
+                        IP addresses or CIDR blocks of TCP load balancers that send a
+                        [PROXY protocol header](../guides/http.md#the-callers-address), version 1 or 2, to the client ports. The header
+                        identifies the caller for Consul node names, connection and rate limits, consumers and the audit log. Each listed
+                        load balancer must send it on every connection that it forwards. A header from another address is rejected.""")),
                 JwtConfig.read(section, values));
     }
 }

@@ -18,17 +18,21 @@ public record TrustedProxies(List<CidrBlock> networks) {
 
     /** Parses IP addresses and CIDR blocks, and throws {@link ConfigException} if an entry is neither. */
     public static TrustedProxies parse(List<String> entries) {
-        return new TrustedProxies(entries.stream()
+        return new TrustedProxies(parseNetworks(KEY, entries));
+    }
+
+    static List<CidrBlock> parseNetworks(String key, List<String> entries) {
+        return entries.stream()
                 .map(entry ->
-                        CidrBlock.parse(entry).orElseThrow(() -> new ConfigException(KEY, entry, CidrBlock.SYNTAX)))
-                .toList());
+                        CidrBlock.parse(entry).orElseThrow(() -> new ConfigException(key, entry, CidrBlock.SYNTAX)))
+                .toList();
     }
 
     /**
      * Returns the address of the caller: the last hop that is not a trusted proxy. Each proxy appends the address of its own peer, so
      * everything to the left of that hop may be forged. If a proxy appends something other than an address, the proxy is the caller.
      *
-     * @param peer the remote address of the connection
+     * @param peer the client of the connection, which is not the TCP load balancer if that has sent a PROXY protocol header
      * @param forwardedFor all values of the header, in order
      */
     public InetAddress caller(InetAddress peer, Iterable<String> forwardedFor) {

@@ -85,6 +85,15 @@ public final class ConnectionQuota {
         return Optional.of(slot);
     }
 
+    /** Changes the address of a connection that is pending, or was evicted and is about to close. */
+    synchronized void reassign(ConnectionSlot slot, InetAddress client) {
+        boolean pending = waiting.remove(slot);
+        slot.setAddress(client);
+        if (pending) {
+            waiting.add(slot);
+        }
+    }
+
     /** Closes pending connections until at most {@code max} count against the handshake limit. */
     synchronized void evictPendingAbove(int max) {
         while (waiting.size - borrowedSlots() > max) {

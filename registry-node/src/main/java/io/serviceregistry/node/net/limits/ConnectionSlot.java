@@ -21,10 +21,10 @@ public final class ConnectionSlot {
     final AtomicInteger calls = new AtomicInteger();
 
     private final ConnectionQuota quota;
-    private final InetAddress address;
     private final long openedNanos;
     private final CompletableFuture<Boolean> evicted = new CompletableFuture<>();
     private final AtomicLong requestBytes = new AtomicLong();
+    private volatile InetAddress address;
     private volatile @Nullable String rejection;
     private @Nullable Future<?> handshakeTimer;
     private boolean handshakeCompleted;
@@ -143,8 +143,19 @@ public final class ConnectionSlot {
         return Duration.ofNanos(quota.reconnects().nowNanos() - openedNanos);
     }
 
+    /** Returns the address of the client: the one from the PROXY protocol header, or else that of the socket. May be called on any thread. */
     public InetAddress address() {
         return address;
+    }
+
+    /** Makes the connection count for the client that a load balancer has named. Must precede the handshake. */
+    public void assignTo(InetAddress client) {
+        quota.reassign(this, client);
+    }
+
+    /** The caller must hold the lock of the quota, which groups the slots by address. */
+    void setAddress(InetAddress client) {
+        address = client;
     }
 
     /** Marks the connection as rejected, unless it already is. The caller must hold the lock of the quota. */

@@ -11,7 +11,9 @@ public enum PortLimitKind {
     REQUEST_TIME,
     REQUEST_MEMORY,
     /** Too many stream resets, pings or pipelined requests. */
-    FLOOD;
+    FLOOD,
+    /** A PROXY protocol header that is invalid, or comes from an address that is not listed. */
+    PROXY_HEADER;
 
     public String label() {
         return name().toLowerCase(Locale.ROOT);

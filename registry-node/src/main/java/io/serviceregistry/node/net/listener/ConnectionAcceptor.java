@@ -5,11 +5,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.util.AttributeKey;
+import io.serviceregistry.node.config.value.ProxyProtocolSources;
 import io.serviceregistry.node.net.limits.ConnectionQuota;
 import io.serviceregistry.node.net.limits.ConnectionSlot;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns a connection slot to each accepted socket, or closes the socket if none is free. Must be the first handler of the server channel.
@@ -19,13 +22,21 @@ public final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<ConnectionSlot> SLOT = AttributeKey.valueOf(ConnectionAcceptor.class, "SEAT");
 
     private final ConnectionQuota quota;
+    private final ProxyProtocolSources proxies;
 
-    public ConnectionAcceptor(ConnectionQuota quota) {
+    public ConnectionAcceptor(ConnectionQuota quota, ProxyProtocolSources proxies) {
         this.quota = quota;
+        this.proxies = proxies;
     }
 
     public static ConnectionSlot slotOf(Channel connection) {
         return Objects.requireNonNull(connection.attr(SLOT).get());
+    }
+
+    /** Returns the {@linkplain ConnectionSlot#address address of the client}, or empty if no acceptor has seen the connection. */
+    public static Optional<InetAddress> findClient(@Nullable Channel connection) {
+        ConnectionSlot slot = connection == null ? null : connection.attr(SLOT).get();
+        return slot == null ? Optional.empty() : Optional.of(slot.address());
     }
 
     @Override
@@ -39,6 +50,9 @@ public final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
             return;
         }
         connection.attr(SLOT).set(slot.get());
+        if (proxies.isEnabled()) {
+            ProxyHeaderDetector.install(connection, proxies.contains(slot.get().address()));
+        }
         connection.pipeline().addFirst(new SlotInitializer());
         ctx.fireChannelRead(connection);
     }

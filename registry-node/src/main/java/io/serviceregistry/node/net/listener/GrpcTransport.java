@@ -110,7 +110,7 @@ public final class GrpcTransport {
 
     private ServerChannel newServerChannel(ListenerSettings listener) {
         ServerChannel channel = new NioServerSocketChannel();
-        channel.pipeline().addFirst(new ConnectionAcceptor(listener.quota()));
+        channel.pipeline().addFirst(new ConnectionAcceptor(listener.quota(), listener.proxyProtocolSources()));
         if (this == FOR_CLIENTS) {
             channel.pipeline().addLast(new TransportDeferringHandler());
         }

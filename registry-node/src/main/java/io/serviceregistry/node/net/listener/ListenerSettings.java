@@ -8,6 +8,7 @@ import io.serviceregistry.node.config.cluster.NodeAddresses;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.section.CompatApiConfig;
 import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.config.value.ProxyProtocolSources;
 import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.fault.Causes;
 import io.serviceregistry.node.net.limits.ConnectionQuota;
@@ -29,22 +30,29 @@ import java.util.concurrent.locks.LockSupport;
  * @param key the configuration key of the address, for error messages if it cannot be bound
  */
 public record ListenerSettings(
-        String key, InetSocketAddress address, NodeTls tls, ConnectionQuota quota, TrustedProxies proxies) {
+        String key,
+        InetSocketAddress address,
+        NodeTls tls,
+        ConnectionQuota quota,
+        TrustedProxies proxies,
+        ProxyProtocolSources proxyProtocolSources) {
 
     private static final Duration FREE_POLL = Duration.ofMillis(5);
 
     /** Creates a listener that trusts no proxy. */
     public ListenerSettings(String key, InetSocketAddress address, NodeTls tls, ConnectionQuota quota) {
-        this(key, address, tls, quota, TrustedProxies.NONE);
+        this(key, address, tls, quota, TrustedProxies.NONE, ProxyProtocolSources.NONE);
     }
 
     public static ListenerSettings forClients(NodeConfig config, NodeTls tls, PortQuotas quotas) {
-        return of(config, tls, quotas.clients(), "grpc", config.self().grpc());
+        return of(config, tls, quotas.clients(), "grpc", config.self().grpc()).behindProxies(config);
     }
 
     /** Returns the listener of the HTTP port, or empty if the node has no HTTP address. */
     public static Optional<ListenerSettings> forHttp(NodeConfig config, NodeTls tls, PortQuotas quotas) {
-        return config.self().http().map(http -> of(config, tls, quotas.clients(), "http", http));
+        return config.self()
+                .http()
+                .map(http -> of(config, tls, quotas.clients(), "http", http).behindProxies(config));
     }
 
     /** Returns the listener of a protocol that has a dedicated port. It binds to the same host as the node's other client ports. */
@@ -52,7 +60,7 @@ public record ListenerSettings(
             NodeConfig config, CompatApiConfig protocol, NodeTls tls, PortQuotas quotas) {
         HostPort bound = config.bind(config.self().http().orElse(config.self().grpc()));
         var address = new InetSocketAddress(bound.host(), protocol.port());
-        return new ListenerSettings(protocol.portKey(), address, tls, quotas.clients(), config.proxies());
+        return new ListenerSettings(protocol.portKey(), address, tls, quotas.clients()).behindProxies(config);
     }
 
     public static ListenerSettings forPeers(NodeConfig config, NodeTls tls, PortQuotas quotas) {
@@ -84,7 +92,13 @@ public record ListenerSettings(
         HostPort bound = config.bind(advertised);
         var address = new InetSocketAddress(bound.host(), bound.port());
         String key = index < 0 ? LocalNodeConfig.addressKey(name) : "cluster.members[" + index + "]." + name;
-        return new ListenerSettings(key, address, tls, quota, config.proxies());
+        return new ListenerSettings(key, address, tls, quota);
+    }
+
+    /** Returns these settings with the configured proxies. Only client ports have any. */
+    private ListenerSettings behindProxies(NodeConfig config) {
+        return new ListenerSettings(
+                key, address, tls, quota, config.proxies(), config.auth().proxyProtocolSources());
     }
 
     public interface ServerStarter {

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.net.tls.TlsHandshakeMonitor;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -35,8 +36,7 @@ public abstract class TlsDetectionHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         boolean encrypted = acceptsTls && bytes.getByte(bytes.readerIndex()) == TlsHandshakeMonitor.TLS_HANDSHAKE_BYTE;
-        String connection =
-                "from " + ctx.channel().remoteAddress() + " to " + ctx.channel().localAddress();
+        String connection = describe(ctx.channel());
         if (acceptsTls && !encrypted && !handshakes.admitPlaintext(connection)) {
             bytes.release();
             var unused = ctx.close();
@@ -57,6 +57,15 @@ public abstract class TlsDetectionHandler extends ChannelInboundHandlerAdapter {
         }
         ctx.pipeline().remove(this);
         ctx.fireChannelRead(bytes);
+    }
+
+    private static String describe(Channel connection) {
+        String proxiedClient = ConnectionAcceptor.findClient(connection)
+                .filter(client -> connection.remoteAddress() instanceof InetSocketAddress peer
+                        && !client.equals(peer.getAddress()))
+                .map(client -> client.getHostAddress() + " through ")
+                .orElse("");
+        return "from " + proxiedClient + connection.remoteAddress() + " to " + connection.localAddress();
     }
 
     /**

@@ -7,6 +7,7 @@ import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.config.value.ProxyProtocolSources;
 import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -43,8 +44,10 @@ public record ConsulRegistrationHandler(
 
     private static final String REPLACED_WARNING =
             "Service ID %s of Consul node %s at %s was replaced by one at %s, registered from %s."
-                    + " If these are different hosts behind a proxy, make it send X-Forwarded-For and add it to "
+                    + " If these are different hosts behind an HTTP proxy, make it send X-Forwarded-For and add it to "
                     + TrustedProxies.KEY
+                    + "; behind a TCP load balancer, make it send the PROXY protocol and add it to "
+                    + ProxyProtocolSources.KEY
                     + "; behind NAT, send X-Registry-Node or use unique IDs";
 
     CompletableFuture<Void> register(ConsulRequest call) {

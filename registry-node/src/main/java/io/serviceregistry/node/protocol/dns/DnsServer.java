@@ -88,7 +88,7 @@ public final class DnsServer implements ProtocolServer {
         bind(new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
-                .handler(new ConnectionAcceptor(listener.quota()))
+                .handler(new ConnectionAcceptor(listener.quota(), listener.proxyProtocolSources()))
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel connection) {

@@ -18,13 +18,13 @@ import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.ConnectionAcceptor;
 import io.serviceregistry.node.protocol.dns.wire.DnsQuery;
-import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the DNS queries of one TCP connection, one per event loop iteration. A response may overtake those that wait for the leader (RFC
@@ -39,22 +39,20 @@ final class TcpDnsHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int ESTIMATED_BYTES = 16 << 10;
 
     private final SocketChannel connection;
-    private final InetAddress sender;
     private final ConnectionSlot slot;
     private final DnsMessageHandler handler;
-    private final MemoryReservation reservation;
+    private final ResponseMemoryPool budget;
     private final AtomicInteger unwritten = new AtomicInteger();
     private final Queue<byte[]> queries = new ArrayDeque<>();
+    private @Nullable MemoryReservation reservation;
     private int inFlight;
     private boolean nextScheduled;
 
     private TcpDnsHandler(SocketChannel connection, DnsMessageHandler handler, ResponseMemoryPool budget) {
         this.connection = connection;
-        this.sender = connection.remoteAddress().getAddress();
         this.slot = ConnectionAcceptor.slotOf(connection);
         this.handler = handler;
-        this.reservation = budget.open(sender.getHostAddress(), this::close);
-        connection.closeFuture().addListener(closed -> reservation.close());
+        this.budget = budget;
     }
 
     static void serve(SocketChannel connection, DnsMessageHandler handler, ResponseMemoryPool budget) {
@@ -125,10 +123,20 @@ final class TcpDnsHandler extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
+    /** Opens the reservation at the first query, because a PROXY protocol header may change the client's address until then. */
+    private MemoryReservation reservation() {
+        if (reservation == null) {
+            MemoryReservation opened = budget.open(slot.address().getHostAddress(), this::close);
+            connection.closeFuture().addListener(closed -> opened.close());
+            reservation = opened;
+        }
+        return reservation;
+    }
+
     private boolean reserve() {
         try {
-            return reservation.tryReserve(
-                    ESTIMATED_BYTES, () -> connection.eventLoop().execute(this::scheduleNext));
+            return reservation()
+                    .tryReserve(ESTIMATED_BYTES, () -> connection.eventLoop().execute(this::scheduleNext));
         } catch (ResponseMemoryException e) {
             close();
             return false;
@@ -137,7 +145,7 @@ final class TcpDnsHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void process(byte[] query) {
         Optional<CompletableFuture<byte[]>> response =
-                slot.findRejection().isPresent() ? Optional.empty() : handler.handle(query, sender, false);
+                slot.findRejection().isPresent() ? Optional.empty() : handler.handle(query, slot.address(), false);
         if (response.isEmpty()) {
             close();
             return;
@@ -150,14 +158,14 @@ final class TcpDnsHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private void send(byte[] response) {
         unwritten.incrementAndGet();
         try {
-            reservation.charge(response.length);
+            reservation().charge(response.length);
         } catch (ResponseMemoryException e) {
             close();
             return;
         }
         var unused = connection.writeAndFlush(Unpooled.wrappedBuffer(response)).addListener(written -> {
             if (unwritten.decrementAndGet() == 0) {
-                reservation.onDrained();
+                reservation().onDrained();
             }
             if (written.isSuccess()) {
                 inFlight--;

@@ -12,7 +12,7 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.consumer.ConsumerProtocol;
-import java.net.InetSocketAddress;
+import io.serviceregistry.node.net.limits.ConnectionSlot;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -73,9 +73,9 @@ public final class CallerContext implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Iterable<String> forwardedFor = Objects.requireNonNullElse(headers.getAll(FORWARDED_FOR), List.of());
-        String address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
-                ? proxies.caller(remote.getAddress(), forwardedFor).getHostAddress()
-                : "";
+        ConnectionSlot slot = call.getAttributes().get(ClientConnectionNegotiator.SLOT);
+        String address =
+                slot == null ? "" : proxies.caller(slot.address(), forwardedFor).getHostAddress();
         RequestCredentials credentials = RequestCredentials.of(
                 Objects.requireNonNullElse(headers.getAll(AUTHORIZATION), List.of()),
                 call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));

@@ -11,6 +11,7 @@ import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.net.http.HttpTlsHandler;
+import io.serviceregistry.node.net.listener.ConnectionAcceptor;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -33,8 +34,8 @@ public final class HttpCallerResolver {
     /** Returns the decorator that determines the address of each caller. */
     static DecoratingHttpServiceFunction addressDecorator(TrustedProxies proxies) {
         return (service, context, request) -> {
-            InetAddress peer = context.remoteAddress().getAddress();
-            context.setAttr(ADDRESS, proxies.caller(peer, request.headers().getAll(TrustedProxies.HEADER)));
+            context.setAttr(
+                    ADDRESS, proxies.caller(clientOf(context), request.headers().getAll(TrustedProxies.HEADER)));
             return service.serve(context, request);
         };
     }
@@ -67,11 +68,15 @@ public final class HttpCallerResolver {
 
     private static ApiCaller caller(
             ServiceRequestContext request, ConsumerProtocol protocol, RequestCredentials credentials) {
-        InetAddress address = Objects.requireNonNullElse(
-                request.attr(ADDRESS), request.remoteAddress().getAddress());
+        InetAddress address = Objects.requireNonNullElseGet(request.attr(ADDRESS), () -> clientOf(request));
         return new ApiCaller(address.getHostAddress(), TIMEOUT, credentials, protocol)
                 .reporting(request.request().headers().get(ConsumerHeader.REPORTED_SERVICE_NAME))
                 .withReconnect(ReconnectDecorator.signalOf(request));
+    }
+
+    private static InetAddress clientOf(ServiceRequestContext request) {
+        return ConnectionAcceptor.findClient(request.log().partial().channel())
+                .orElseGet(() -> request.remoteAddress().getAddress());
     }
 
     private static List<String> authorization(ServiceRequestContext request) {

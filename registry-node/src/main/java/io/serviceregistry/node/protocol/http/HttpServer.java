@@ -43,7 +43,7 @@ public final class HttpServer implements ProtocolServer {
         PortLimits port = listener.quota().limits();
         ServerBuilder builder = Server.builder()
                 .http(listener.address())
-                .bossGroupFactory(name -> new AcceptorEventLoop(name, listener.quota()))
+                .bossGroupFactory(name -> new AcceptorEventLoop(name, listener))
                 .childChannelPipelineCustomizer(pipeline -> initPipeline(pipeline, listener.tls()))
                 .maxRequestLength(limits.maxRequestBytes())
                 .http1MaxInitialLineLength(MAX_REQUEST_LINE_BYTES)

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.serviceregistry.node.config.value.ProxyProtocolSources;
 import io.serviceregistry.node.net.limits.ClientBacklog;
 import io.serviceregistry.node.net.limits.ConnectionQuota;
 import io.serviceregistry.node.net.limits.HandshakePacer;
@@ -80,7 +81,7 @@ class HandshakePacingTest {
                 return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
             }
         };
-        new EmbeddedChannel(new ConnectionAcceptor(quota)).writeInbound(connection);
+        new EmbeddedChannel(new ConnectionAcceptor(quota, ProxyProtocolSources.NONE)).writeInbound(connection);
         connection.pipeline().addLast(new HandshakePacingHandler());
         assertThatCode(connection::register).doesNotThrowAnyException();
         byte[] hello = new byte[HandshakePacingHandler.MAX_BUFFERED_BYTES];
