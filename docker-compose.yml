@@ -41,8 +41,8 @@ x-node: &node
   image: service-registry:${IMAGE_TAG:-local}
   # Restart after a crash or a reboot, but not after `stop`. Docker backs off between restarts.
   restart: unless-stopped
-  # Longer than the sum of the shutdown timeouts (stop.drain, stop.leadership, stop.close) plus one second each.
-  stop_grace_period: 25s
+  # Longer than the sum of the shutdown timeouts (stop.handoff, stop.drain, stop.leadership, stop.close) plus one second each.
+  stop_grace_period: 31s
   # The Java heap may grow to half of this limit. There is no CPU limit, because a leader that is throttled for an
   # election timeout loses its leadership.
   mem_limit: 1g

@@ -397,8 +397,11 @@ xds:
   # The node closes its xDS streams if it has had no contact with a quorum for this long. `0s` serves data of any age.
   max-staleness: 15s  # 0s, or 3s to 1h
 
-# Graceful shutdown. A graceful shutdown has three consecutive phases. Each key sets the timeout of one phase.
+# Graceful shutdown. A graceful shutdown has four consecutive phases. Each key sets the timeout of one phase.
 stop:
+  # The time for moving clients to other nodes, if a load balancer checks /readyz. Set it to at least twice the time
+  # that the load balancer needs to notice a failed check.
+  handoff: 5s  # 0ms to 10m
   # The time for in-flight calls to complete.
   drain: 5s  # 0ms to 10m
   # The time for transferring leadership to another node.

@@ -120,8 +120,8 @@ spec:
       automountServiceAccountToken: false
       # Service links would add REGISTRY_... variables for the client Service, which the node would read as settings.
       enableServiceLinks: false
-      # Longer than preStop plus the node's three shutdown timeouts, with one extra second each.
-      terminationGracePeriodSeconds: 30
+      # Longer than preStop plus the node's four shutdown timeouts, with one extra second each.
+      terminationGracePeriodSeconds: 36
       securityContext:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch

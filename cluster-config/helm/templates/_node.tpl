@@ -57,17 +57,17 @@
 {{- end }}
 {{- end }}
 
-{{/* The seconds for preStop and the node's three shutdown phases, with a margin. */}}
+{{/* The seconds for preStop and the node's four shutdown phases, with a margin. */}}
 {{- define "registry.gracePeriod" -}}
 {{- $millis := 0 }}
 {{- $units := dict "ms" 1 "s" 1000 "m" 60000 "h" 3600000 "d" 86400000 }}
 {{- $stop := get (.Values.config | default dict) "stop" | default dict }}
-{{- range list ($stop.drain | default "5s") ($stop.leadership | default "3s") ($stop.close | default "10s") }}
+{{- range list ($stop.handoff | default "5s") ($stop.drain | default "5s") ($stop.leadership | default "3s") ($stop.close | default "10s") }}
 {{- range regexFindAll "[0-9]+(ms|[smhd])" . -1 }}
 {{- $millis = add $millis (mul (regexFind "[0-9]+" . | atoi) (get $units (regexFind "[a-z]+" .))) }}
 {{- end }}
 {{- end }}
-{{- add 12 (div (add $millis 999) 1000) }}
+{{- add 13 (div (add $millis 999) 1000) }}
 {{- end }}
 
 {{/* The node id comes first, because $(...) expands only earlier variables. */}}

@@ -23,7 +23,7 @@ spec:
   automountServiceAccountToken: {{ pick $auth "jwt-keys-ca" "jwt-keys-token-file" | toJson | contains "/secrets/kubernetes.io/serviceaccount/" }}
   # Service links would add REGISTRY_... variables for the client Service, which the node would read as settings.
   enableServiceLinks: false
-  # Longer than preStop plus the node's three shutdown timeouts, with one extra second each.
+  # Longer than preStop plus the node's four shutdown timeouts, with one extra second each.
   terminationGracePeriodSeconds: {{ include "registry.gracePeriod" . }}
   {{- include "registry.optional" (list 2 (pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" "serviceAccountName")) }}
   {{- include "registry.optional" (list 2 (dict "securityContext" .Values.podSecurityContext)) }}

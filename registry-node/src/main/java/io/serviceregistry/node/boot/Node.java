@@ -134,8 +134,7 @@ public final class Node {
     }
 
     /**
-     * Stops the node gracefully: rejects new requests, drains those in flight, transfers leadership and closes all components. Thread-safe:
-     * the first caller stops the node, and other callers wait for it.
+     * Stops the node gracefully, with the steps of {@link NodeShutdown}. Thread-safe: the first caller stops the node, and other callers wait for it.
      *
      * @return a message that names the step that timed out, or empty if none did. Acknowledged writes are on disk in either case
      */
@@ -154,7 +153,7 @@ public final class Node {
     private Optional<String> stopComponents() throws InterruptedException {
         stopping = true;
         try {
-            return new NodeShutdown(components, tasks, servers).run();
+            return new NodeShutdown(components, tasks, servers, this::publishReadiness).run();
         } finally {
             threads.shutdownNow();
             Optional.ofNullable(metrics).ifPresent(NodeMetrics::close);

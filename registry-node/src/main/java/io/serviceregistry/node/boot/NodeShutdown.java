@@ -12,8 +12,12 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stops a node gracefully: rejects new requests, drains those in flight, transfers leadership and closes all components. */
-record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<ProtocolServer> servers) {
+/**
+ * Stops a node gracefully: moves the clients of a load balancer away, rejects new requests, drains those in flight, transfers leadership and
+ * closes all components.
+ */
+record NodeShutdown(
+        NodeComponents node, NodeBackgroundTasks tasks, List<ProtocolServer> servers, Runnable publishReadiness) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShutdown.class);
 
     /** Time after the drain timeout in which the servers close their client connections gracefully. */
@@ -38,6 +42,7 @@ record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<Protoco
         ShutdownConfig timeouts = node.config.stop();
         LOG.info("Stopping node {}", nodeId);
         return new ShutdownSequence(nodeId + "-stop")
+                .then("handing off clients", timeouts.handoff().plus(SLACK), this::handOff)
                 .then(
                         "draining requests",
                         timeouts.drain().plus(DISCONNECT_TIMEOUT).plus(SLACK),
@@ -48,6 +53,15 @@ record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<Protoco
                         () -> node.role.transferLeadership(timeouts.leadership()))
                 .then("closing", timeouts.close().plus(SLACK), this::close)
                 .run();
+    }
+
+    private void handOff() throws InterruptedException {
+        Runnable failReadiness = () -> {
+            node.readiness.onStopping();
+            publishReadiness.run();
+        };
+        new ClientHandoff(node.quotas.clients().reconnects(), failReadiness, node.clock)
+                .run(node.config.stop().handoff());
     }
 
     private void drain() throws InterruptedException {

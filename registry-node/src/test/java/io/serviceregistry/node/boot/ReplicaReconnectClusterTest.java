@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +119,34 @@ class ReplicaReconnectClusterTest {
         assertThat(queries).noneMatch(CompletableFuture::isDone);
         assertAllRead(pollers, "before-the-fault");
         assertThat(balancer.acceptedConnections()).isEqualTo(connections);
+    }
+
+    @Test
+    void aGracefulStopFailsNoRequestIfALoadBalancerChecksTheReadiness() {
+        InetSocketAddress replica =
+                new InetSocketAddress("127.0.0.1", nodes.member("r1").httpPort());
+        WebClient checks = WebClient.of("h1c://" + nodes.member("r1").http());
+        BooleanSupplier isReady =
+                () -> checks.get("/readyz").aggregate().join().status().isSuccess();
+        balancer.route(replica);
+        await().during(Duration.ofSeconds(2))
+                .pollInterval(Duration.ofMillis(500))
+                .until(isReady::getAsBoolean);
+
+        nodes.process("r1").signal("TERM");
+
+        await().until(() -> !isReady.getAsBoolean());
+        assertAllRead(List.of(new PersistentClient("h1c", HEALTH)), "before-the-fault");
+        balancer.route(new InetSocketAddress("127.0.0.2", nodes.member("n1").httpPort()));
+        await().atMost(RestNode.TIMEOUT).pollInterval(Duration.ofMillis(20)).until(() -> {
+            assertAllRead(pollers, "before-the-fault");
+            return !nodes.isRunning("r1");
+        });
+        assertThat(queries)
+                .allSatisfy(query -> assertThat(query.join().contentUtf8()).contains("before-the-fault"));
+        assertThat(eventStream.join().contentUtf8()).contains("event: error", "stopping");
+        assertAllRead(waiters, "before-the-fault");
+        assertThat(nodes.process("r1").exitCode()).hasValue(0);
     }
 
     private static void assertAllRead(List<PersistentClient> clients, String text) {

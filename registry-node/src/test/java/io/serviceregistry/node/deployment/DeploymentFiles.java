@@ -52,8 +52,12 @@ final class DeploymentFiles {
                 .toList();
     }
 
-    /** Returns the sum of the three shutdown timeouts plus one second each. Excludes the two extra seconds for closing connections. */
+    /** Returns the sum of the four shutdown timeouts plus one second each. Excludes the two extra seconds for closing connections. */
     static Duration longestStop(ShutdownConfig stop) {
-        return stop.drain().plus(stop.leadership()).plus(stop.close()).plusSeconds(3);
+        return stop.handoff()
+                .plus(stop.drain())
+                .plus(stop.leadership())
+                .plus(stop.close())
+                .plusSeconds(4);
     }
 }

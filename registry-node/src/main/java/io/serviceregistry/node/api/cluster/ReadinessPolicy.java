@@ -21,6 +21,7 @@ public final class ReadinessPolicy implements NodeReadiness {
     private final Duration readyPeriod;
     private final Clock clock;
     private volatile boolean listening;
+    private volatile boolean stopping;
 
     /** The facts about a node on which its readiness depends. Thread-safe and non-blocking. */
     public interface Conditions {
@@ -78,6 +79,11 @@ public final class ReadinessPolicy implements NodeReadiness {
         listening = true;
     }
 
+    /** Records that the node is about to stop. It still serves requests, but the status is not ready. */
+    public void onStopping() {
+        stopping = true;
+    }
+
     /** Returns true until this node can serve any read, even a stale one. */
     public boolean isStarting() {
         return !hasCaughtUp() && !staleReads.areServed();
@@ -120,6 +126,9 @@ public final class ReadinessPolicy implements NodeReadiness {
         Optional<String> problem = divergence().or(this::notReadyReason).or(node::stall);
         if (problem.isPresent()) {
             return notReady(problem.get());
+        }
+        if (stopping) {
+            return notReady("the node is stopping");
         }
         if (node.shedsClients()) {
             return notReady(ClientShedding.REASON);

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.net.limits;
 
+import io.serviceregistry.node.net.limits.ReconnectSignal.Cause;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.Map;
@@ -7,8 +8,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A node that knows that there is no quorum keeps its clients, for their stale reads. If the other members are silent, it cannot tell a
  * partition from their loss. So it spreads the reconnects, and leaves a client that has come back alone for a while. It also keeps the
  * clients that use its own address, which would only reach it again.
+ *
+ * <p>A node that stops behind a load balancer also sends its clients away, {@link #sendAwayBeforeStop before} it rejects requests.
  *
  * <p>Thread-safe and non-blocking.
  */
@@ -67,10 +73,10 @@ public final class ReconnectPolicy {
      */
     private static final long MAX_STAY_NANOS = Duration.ofSeconds(30).toNanos();
 
-    /** The number of ticks over which the clients of an isolated node are sent away, so that they do not all reconnect at once. */
+    /** The number of ticks over which the clients are sent away, so that they do not all reconnect at once. */
     private static final int SPREAD_TICKS = 3;
 
-    private record TrackedConnection(long openedNanos, int turn, Runnable sendAway) {}
+    private record TrackedConnection(long openedNanos, int turn, AtomicBoolean sentAway, Consumer<Cause> sendAway) {}
 
     private record Node(
             Set<String> addresses,
@@ -80,6 +86,7 @@ public final class ReconnectPolicy {
 
     private final Clock clock;
     private final ClientShedding shedding;
+    private final ReadinessCheckTracker readinessChecks;
     private final Map<ReconnectSignal, TrackedConnection> connections = new ConcurrentHashMap<>();
     private final AtomicInteger turns = new AtomicInteger();
     private final AtomicInteger ticks = new AtomicInteger();
@@ -88,6 +95,11 @@ public final class ReconnectPolicy {
     public ReconnectPolicy(Clock clock) {
         this.clock = clock;
         this.shedding = new ClientShedding(clock);
+        this.readinessChecks = new ReadinessCheckTracker(clock);
+    }
+
+    public ReadinessCheckTracker readinessChecks() {
+        return readinessChecks;
     }
 
     public ClientShedding shedding() {
@@ -147,11 +159,11 @@ public final class ReconnectPolicy {
             return ReconnectSignal.NEVER;
         }
         ReconnectSignal signal = new ReconnectSignal();
-        Runnable sendAway = () -> eventLoop.execute(() -> {
+        Consumer<Cause> sendAway = cause -> eventLoop.execute(() -> {
             close.run(); // first, or the client might repeat its query on this connection
-            signal.raise();
+            signal.raise(cause);
         });
-        connections.put(signal, new TrackedConnection(openedNanos, nextTurn(turns), sendAway));
+        connections.put(signal, new TrackedConnection(openedNanos, nextTurn(turns), new AtomicBoolean(), sendAway));
         return signal;
     }
 
@@ -162,20 +174,30 @@ public final class ReconnectPolicy {
     /** Sends the clients of an isolated node away. Must be called once a second. */
     public void tick() {
         findIsolationStart().ifPresent(start -> {
-            int turn = nextTurn(ticks);
             long outageNanos = nowNanos() - start;
-            connections.forEach((signal, connection) -> {
-                if (connection.turn() == turn
-                        && outageNanos >= dueNanos(connection.openedNanos() - start)
-                        && connections.remove(signal) != null) {
-                    connection.sendAway().run();
-                }
-            });
+            sendAway(Cause.ISOLATED, connection -> outageNanos >= dueNanos(connection.openedNanos() - start));
         });
+    }
+
+    /** Sends the next group of clients away from a stopping node. Must be repeated until it returns false, because all have left. */
+    public boolean sendAwayBeforeStop() {
+        sendAway(Cause.STOPPING, connection -> true);
+        return !connections.isEmpty();
     }
 
     public long nowNanos() {
         return clock.monotonicNanos();
+    }
+
+    private void sendAway(Cause cause, Predicate<TrackedConnection> isDue) {
+        int turn = nextTurn(ticks);
+        for (TrackedConnection connection : connections.values()) {
+            if (connection.turn() == turn
+                    && isDue.test(connection)
+                    && !connection.sentAway().getAndSet(true)) {
+                connection.sendAway().accept(cause);
+            }
+        }
     }
 
     /** Returns when a connection is closed. Both times count from the start of the outage. The stay doubles with each return. */

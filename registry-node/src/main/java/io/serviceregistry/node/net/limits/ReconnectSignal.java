@@ -3,6 +3,7 @@ package io.serviceregistry.node.net.limits;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the waiting queries and watches of one connection when the {@link ReconnectPolicy} sends its client away. Unlike a future, it retains
@@ -12,16 +13,26 @@ public final class ReconnectSignal {
     /** The signal of a caller that is never sent away. */
     public static final ReconnectSignal NEVER = new ReconnectSignal();
 
-    /** The reason that the node gives to a watcher. */
+    /** The reason that an isolated node gives to a watcher. */
     public static final String REASON = "the node is cut off from the cluster; reconnect to reach another node";
 
+    /** Why a client is sent away. */
+    public enum Cause {
+        ISOLATED,
+        STOPPING
+    }
+
     private final Set<CompletableFuture<Void>> waits = ConcurrentHashMap.newKeySet(1);
-    private volatile boolean raised;
+    private volatile @Nullable Cause cause;
 
     ReconnectSignal() {}
 
     public boolean isRaised() {
-        return raised;
+        return cause != null;
+    }
+
+    public boolean isRaisedBy(Cause expected) {
+        return cause == expected;
     }
 
     /** Completes {@code wait} once the signal is raised. The caller must complete or cancel it if the wait ends for another reason. */
@@ -31,13 +42,13 @@ public final class ReconnectSignal {
         }
         waits.add(wait);
         var unused = wait.handle((done, failure) -> waits.remove(wait));
-        if (raised) {
+        if (isRaised()) {
             wait.complete(null);
         }
     }
 
-    void raise() {
-        raised = true;
+    void raise(Cause by) {
+        cause = by;
         waits.forEach(wait -> wait.complete(null));
     }
 }

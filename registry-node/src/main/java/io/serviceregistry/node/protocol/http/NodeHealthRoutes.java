@@ -19,10 +19,12 @@ import java.util.function.Supplier;
  */
 public record NodeHealthRoutes(Supplier<NodeStatusReport> status, Supplier<Optional<String>> failure)
         implements HttpRoutes {
+    static final String READY_PATH = "/readyz";
+
     @Override
     public void addTo(ServerBuilder server) {
         server.route().get("/livez").build((ctx, request) -> live());
-        server.route().get("/readyz").build((ctx, request) -> ready());
+        server.route().get(READY_PATH).build((ctx, request) -> ready());
     }
 
     private HttpResponse live() {

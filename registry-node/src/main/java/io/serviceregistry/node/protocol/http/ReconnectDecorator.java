@@ -17,12 +17,20 @@ import io.serviceregistry.node.net.limits.ReconnectPolicy.Action;
 import io.serviceregistry.node.net.limits.ReconnectPolicy.Event;
 import io.serviceregistry.node.net.limits.ReconnectSignal;
 import io.serviceregistry.node.net.listener.ConnectionAcceptor;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the decisions of the {@link ReconnectPolicy} for all APIs on HTTP. */
 final class ReconnectDecorator extends SimpleDecoratingHttpService {
     private static final String RENEW_PATH = "/v1/leases:renew";
+
+    /**
+     * The time for which an idle HTTP/1 connection stays open after its client was sent away. HTTP/1 can announce a close only in a response,
+     * and a request that crosses an unannounced close fails. So a busy client gets the time to send one more request.
+     */
+    private static final Duration LINGER = Duration.ofSeconds(2);
 
     private static final AttributeKey<ReconnectSignal> SIGNAL =
             AttributeKey.valueOf(ReconnectDecorator.class, "SIGNAL");
@@ -60,6 +68,10 @@ final class ReconnectDecorator extends SimpleDecoratingHttpService {
                                     HttpStatus.SERVICE_UNAVAILABLE, "NOT_READY", ClientShedding.REASON)
                             .toHttpResponse()));
         }
+        if (ctx.path().equals(NodeHealthRoutes.READY_PATH)) {
+            response = response.peekHeaders(
+                    headers -> policy.readinessChecks().onCheck(headers.status().isSuccess()));
+        }
         if (!policy.needsFailures()) {
             return response;
         }
@@ -86,6 +98,7 @@ final class ReconnectDecorator extends SimpleDecoratingHttpService {
          */
         private @Nullable ServiceRequestContext open;
 
+        private boolean http2;
         private boolean closing;
 
         private GracefulCloser(Channel connection) {
@@ -101,12 +114,13 @@ final class ReconnectDecorator extends SimpleDecoratingHttpService {
         }
 
         void onRequest(ServiceRequestContext ctx) {
-            boolean http2 = ctx.sessionProtocol().isMultiplex();
-            if (closing) {
-                if (http2) {
-                    var unused = connection.close(); // a busy client must not stay until a long request has ended
-                }
+            http2 = ctx.sessionProtocol().isMultiplex();
+            if (closing && http2) {
+                var unused = connection.close(); // a busy client must not stay until a long request has ended
                 return;
+            }
+            if (closing) {
+                closeAfterResponse(ctx);
             }
             open = ctx;
             var unused = ctx.log().whenComplete().thenAccept(log -> {
@@ -122,10 +136,19 @@ final class ReconnectDecorator extends SimpleDecoratingHttpService {
 
         void close() {
             closing = true;
-            if (open == null) {
-                var unused = connection.close(); // with HTTP/2, this sends GOAWAY and waits for the open streams
-            } else {
+            if (open != null) {
                 closeAfterResponse(open);
+            } else if (http2) {
+                var unused = connection.close(); // sends GOAWAY, and waits for the open streams
+            } else {
+                var unused =
+                        connection.eventLoop().schedule(this::closeIfIdle, LINGER.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        }
+
+        private void closeIfIdle() {
+            if (open == null) {
+                var unused = connection.close();
             }
         }
     }

@@ -6,6 +6,7 @@ import io.serviceregistry.node.net.limits.ReconnectPolicy.Action;
 import io.serviceregistry.node.net.limits.ReconnectPolicy.Event;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -159,6 +160,22 @@ class ReconnectPolicyTest {
         assertThat(policy.decide(Event.REQUEST, BALANCER, detectedNanos - 1)).isEqualTo(Action.CLOSE);
         assertThat(policy.decide(Event.REQUEST, BALANCER, detectedNanos)).isEqualTo(Action.KEEP);
         assertThat(policy.decide(Event.REQUEST, "n1:7401", startNanos)).isEqualTo(Action.KEEP);
+    }
+
+    @Test
+    void aStoppingNodeSendsClientsAwayGraduallyAndWaitsUntilTheirConnectionsHaveClosed() {
+        leaderlessSince = OptionalLong.empty();
+        connect("n1:7401");
+        List<ReconnectSignal> signals = List.of(connect(BALANCER), connect(BALANCER), connect(BALANCER));
+
+        for (int expected : List.of(1, 2, 3, 3)) {
+            assertThat(policy.sendAwayBeforeStop()).isTrue();
+            assertThat(closed).hasValue(expected);
+        }
+
+        assertThat(signals).allMatch(signal -> signal.isRaisedBy(ReconnectSignal.Cause.STOPPING));
+        signals.forEach(policy::untrack);
+        assertThat(policy.sendAwayBeforeStop()).isFalse();
     }
 
     private ReconnectSignal connect(String authority) {

@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.grpc.service;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.federation.FederatedWatchSink;
+import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.WatchParameters;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
@@ -88,8 +89,10 @@ final class GrpcWatchStream implements FederatedWatchSink {
     }
 
     private void endWhenRaised(ReconnectSignal reconnect, WatchHandle watch) {
-        var unused = sentAway.thenRun(
-                () -> watch.end(new NotServingException(NotServingException.Reason.NOT_READY, ReconnectSignal.REASON)));
+        var unused = sentAway.thenRun(() -> watch.end(
+                reconnect.isRaisedBy(ReconnectSignal.Cause.STOPPING)
+                        ? AdmissionControl.stopping()
+                        : new NotServingException(NotServingException.Reason.NOT_READY, ReconnectSignal.REASON)));
         reconnect.completeWhenRaised(sentAway);
     }
 
