@@ -17,13 +17,12 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from harness import CHECKOUT, PATIENCE, WORK, Json, Process, cleanup, equal, eventually, execute, free_port
+from harness import CHECKOUT, PATIENCE, WORK, Json, Process, cleanup, eventually, execute, free_port
 from sessions import BALANCER_ADDRESSES, BALANCERS, URI, Driver, Session
 
 NODES = ["n1", "n2", "n3"]
 CERTS = WORK / "certs"
 CA = CERTS / "ca.pem"
-CLUSTER_REPLACED = 78  # the exit code of a replica
 
 
 def new_token(name: str) -> tuple[Path, str]:
@@ -77,13 +76,9 @@ class Cluster:
 
     def lose_data(self) -> None:
         self.kill_voters()
-        replicas = [self.running.pop(node) for node in self.replicas]
         for node in self.voters:
             shutil.rmtree(WORK / "data" / node)
-        self.start(*self.voters)
-        for replica in replicas:
-            equal(replica.wait(PATIENCE), CLUSTER_REPLACED)
-        self.start()
+        self.start()  # The replicas keep running, and load the new state by themselves.
 
     @contextlib.contextmanager
     def slow_disks(self) -> Iterator[None]:

@@ -6,7 +6,6 @@ import io.serviceregistry.node.boot.threads.FatalExceptionHandler;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.config.value.ConfigException;
-import io.serviceregistry.node.datadir.ClusterRecovery;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
@@ -18,16 +17,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.Security;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 
 /** Runs a node, or one of the {@link OfflineCommands}. On failure, prints one line to standard error and exits. */
 public final class Main {
-    /** See {@link ClusterJoiner#await}. An embedded node does not listen, because its cluster never grows. */
-    private static final Duration LISTEN_TIME = Duration.ofSeconds(1);
-
     private Main() {}
 
     /** Runs an offline command, or starts the node and runs until the process receives a termination signal. */
@@ -91,27 +84,20 @@ public final class Main {
         FaultHandler faults = new HaltingFaultHandler(System.err, StandardStreams::flush);
         FatalExceptionHandler uncaught = new FatalExceptionHandler(faults);
         Thread.setDefaultUncaughtExceptionHandler(uncaught);
-        CompletableFuture<Node> started = new CompletableFuture<>();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(started, faults, uncaught), "stop"));
-        try {
-            started.complete(new NodeStartup(config, faults, NodeTestHooks.STANDARD).run(LISTEN_TIME));
-        } catch (StartException e) {
-            if (!(e.getCause() instanceof RecoveredClusterException recovered)) {
-                throw e;
-            }
-            ClusterRecovery.adopt(config, recovered.clusterId());
-            started.complete(Node.start(load(arguments), faults));
-        }
+        NodeRunner runner = new NodeRunner(() -> load(arguments), faults, uncaught);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(runner, faults), "stop"));
+        runner.start(config);
         if (Boolean.getBoolean(HeapSizer.PROPERTY)) {
             HeapSizer.start();
         }
-        new CountDownLatch(1).await(); // blocks until a signal terminates the process
+        while (true) { // until a signal terminates the process
+            runner.restartOnceReplaced();
+        }
     }
 
     /** The shutdown hook. Stops the node gracefully, unless the node is still starting or waiting to join the cluster. */
-    private static void stop(CompletableFuture<Node> started, FaultHandler faults, FatalExceptionHandler uncaught) {
-        uncaught.shuttingDown();
-        Optional<String> timedOut = started.isDone() ? started.join().stop() : Optional.empty();
+    private static void stop(NodeRunner runner, FaultHandler faults) {
+        Optional<String> timedOut = runner.stop();
         timedOut.ifPresent(step -> faults.onFault(
                 FaultKind.STOP_TIMEOUT,
                 "graceful shutdown failed: " + step + " (acknowledged writes are on disk)",

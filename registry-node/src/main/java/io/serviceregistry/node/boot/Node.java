@@ -9,6 +9,7 @@ import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.listener.ProtocolServer;
+import io.serviceregistry.node.replica.ClusterLineage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -56,7 +57,7 @@ public final class Node {
 
     /** Like {@link #start(NodeConfig, FaultHandler)}, with components that a test replaces. */
     static Node start(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) throws StartException {
-        return new NodeStartup(config, faults, hooks).run(Duration.ZERO);
+        return new NodeStartup(config, faults, hooks, new ClusterLineage()).run(Duration.ZERO);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.datadir.KnownVotersFile;
+import io.serviceregistry.node.datadir.ReplicaDataDirectory;
 import io.serviceregistry.node.datadir.StartFailureMapper;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.FaultHandler;
@@ -23,6 +24,7 @@ import io.serviceregistry.node.peer.OriginSource;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
 import io.serviceregistry.node.raft.storage.TermAndVoteFile;
 import io.serviceregistry.node.replica.ClusterIdProbe;
+import io.serviceregistry.node.replica.ClusterLineage;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -32,15 +34,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts a node: opens the data directory, waits to bootstrap or join if the directory is empty, and maps failures to exit codes. */
-record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) {
+record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks, ClusterLineage lineage) {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
     /** See {@link Node#start}, and {@link ClusterJoiner#await} for {@code listenTime}. */
     Node run(Duration listenTime) throws StartException {
         LOG.info("Starting node {}, version {}", config.node().id(), NodeVersion.CURRENT);
         NodeTls tls = loadTlsAndWarn(config);
-        DataDirectory directory = DataDirectory.open(
-                config.node().dataDir(), config.cluster().id(), config.node().id());
+        DataDirectory directory = config.node().replica().isPresent()
+                ? ReplicaDataDirectory.open(config)
+                : DataDirectory.open(
+                        config.node().dataDir(),
+                        config.cluster().id(),
+                        config.node().id());
         Node node = null;
         try {
             node = config.node().replica().isPresent()
@@ -105,9 +111,9 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
             throws StartException, IOException, PortInUseException {
         AuthServices auth = AuthServices.of(config.auth(), config.budget(), config.audit(), new SystemClock());
         requireFreePorts(tls);
-        String clusterId = ClusterIdProbe.find(config, tls, new SystemClock());
+        String clusterId = ClusterIdProbe.find(config, lineage, tls, new SystemClock());
         NodeResources resources = new NodeResources(config, clusterId, tls, auth, faults, directory, hooks);
-        return new Node(new NodeComponents(resources, new ReplicaComponents(resources, clusterId)));
+        return new Node(new NodeComponents(resources, new ReplicaComponents(resources, clusterId, lineage)));
     }
 
     /** Loads the certificates, and logs the warnings about the configuration. */

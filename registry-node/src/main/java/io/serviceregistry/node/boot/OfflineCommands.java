@@ -10,6 +10,7 @@ import io.serviceregistry.node.datadir.ClusterRecovery;
 import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.datadir.DataDirectorySalvage;
 import io.serviceregistry.node.datadir.LogExporter;
+import io.serviceregistry.node.datadir.ReplicaDataDirectory;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.net.tls.NodeTls;
@@ -40,8 +41,14 @@ record OfflineCommands(NodeConfig config, NodeArguments arguments) {
     void check() throws StartException {
         LoggingConfigurator.apply(new LoggingConfig(config.log().format(), LoggingConfig.Level.WARN));
         NodeTls tls = NodeStartup.loadTlsAndWarn(config);
-        DataDirectory.check(
-                config.node().dataDir(), config.cluster().id(), config.node().id());
+        if (config.node().replica().isPresent()) {
+            ReplicaDataDirectory.check(config);
+        } else {
+            DataDirectory.check(
+                    config.node().dataDir(),
+                    config.cluster().id(),
+                    config.node().id());
+        }
         AuthServices.check(config, new SystemClock());
         Logger log = LoggerFactory.getLogger(Node.class);
         if (config.audit()

@@ -17,6 +17,7 @@ import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.node.replica.AbsentLog;
+import io.serviceregistry.node.replica.ClusterLineage;
 import io.serviceregistry.node.replica.FollowedCluster;
 import io.serviceregistry.node.replica.LogFeedFollower;
 import io.serviceregistry.node.replica.RelayedConsumerReports;
@@ -62,13 +63,15 @@ final class ReplicaComponents implements RoleComponents {
     private boolean reporting = true; // guarded by this
     private int unreadyChecks;
 
-    ReplicaComponents(NodeResources resources, String clusterId) {
+    ReplicaComponents(NodeResources resources, String clusterId, ClusterLineage lineage) {
         this.resources = resources;
         NodeConfig config = resources.config;
         String id = config.self().id();
         LogApplier applier = resources.state.applier();
-        this.cluster = new FollowedCluster(new ClusterConfig(
-                clusterId, config.cluster().members(), config.cluster().configuredId()));
+        this.cluster = new FollowedCluster(
+                new ClusterConfig(
+                        clusterId, config.cluster().members(), config.cluster().configuredId()),
+                lineage);
         this.peers = cluster.newClient(id, resources.tls, resources.clock);
         this.voters = new VoterTracker(cluster, resources.faults, resources.clock);
         this.exits = new VoterExitDetector(cluster.newClient(id, resources.tls, resources.clock), voters);

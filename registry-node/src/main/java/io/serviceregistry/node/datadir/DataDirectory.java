@@ -114,7 +114,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void requireComplete(Path root) throws StartException {
+    static void requireComplete(Path root) throws StartException {
         if (Files.exists(root.resolve(RECOVERY_STAGING))) {
             throw rejected(root, "contains a recovery that was interrupted: run it again");
         }
@@ -338,6 +338,10 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the directory of the saved mirrors of remote clusters, which exists only if there are any. */
     public Path mirrors() {
+        return mirrorsIn(root);
+    }
+
+    static Path mirrorsIn(Path root) {
         return root.resolve("mirrors");
     }
 

@@ -34,7 +34,7 @@ public enum ExitCode {
     NEWER_LEVEL(76),
     /** The running node found that the cluster rejects its data directory. After a restart, it waits and reports the cause. */
     WRONG_DIRECTORY(77),
-    /** A replica has diverged, its cluster was replaced, or the cluster has too many replicas. A restart discards its state. */
+    /** A replica has diverged, has failed to restart itself after its cluster was replaced, or exceeds the limit of replicas. */
     REPLICA_REJECTED(78);
 
     private final int number;
@@ -54,7 +54,7 @@ public enum ExitCode {
             case REMOVED -> REMOVED;
             case NEWER_LEVEL -> NEWER_LEVEL;
             case WRONG_DIRECTORY -> WRONG_DIRECTORY;
-            case REPLICA_REJECTED -> REPLICA_REJECTED;
+            case REPLICA_REJECTED, CLUSTER_REPLACED -> REPLICA_REJECTED;
         };
     }
 

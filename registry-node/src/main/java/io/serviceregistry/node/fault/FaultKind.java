@@ -1,6 +1,6 @@
 package io.serviceregistry.node.fault;
 
-/** The categories of fatal errors, which guide an operator's diagnosis. Each has its own exit code. */
+/** The categories of fatal errors, which guide an operator's diagnosis. Each determines an exit code. */
 public enum FaultKind {
     /** A bug or unexpected data: a violated invariant, a log entry that cannot be decoded, or a dead thread. */
     BROKEN_INVARIANT,
@@ -18,6 +18,8 @@ public enum FaultKind {
     NEWER_LEVEL,
     /** The data directory is superseded, is an outdated copy, or belongs to another bootstrap than most members. */
     WRONG_DIRECTORY,
-    /** A replica has diverged, its cluster was replaced, or the cluster has too many replicas. */
-    REPLICA_REJECTED
+    /** A replica has diverged, or the cluster has too many replicas. */
+    REPLICA_REJECTED,
+    /** The cluster of a replica was replaced. The process starts a new replica, and exits only if that fails. */
+    CLUSTER_REPLACED
 }

@@ -12,15 +12,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Finds the id that a cluster has got in a disaster recovery. A voter has it on its disk, but a replica stores nothing. */
 public final class ClusterIdProbe {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /** How long the other voters may still report a recovered id after one has reported the configured id. */
+    private static final Duration RECOVERED_ID_WAIT = Duration.ofSeconds(1);
+
     private ClusterIdProbe() {}
 
-    /** Returns the id of the first ready voter, or the configured id if none is ready. Blocks for up to ten seconds. */
-    public static String find(NodeConfig config, NodeTls tls, Clock clock) {
+    /**
+     * Returns the recovered id of a ready voter, or else the configured id. A recovered id wins, because the cluster that it has replaced may
+     * still run. Blocks for up to ten seconds.
+     */
+    public static String find(NodeConfig config, ClusterLineage lineage, NodeTls tls, Clock clock) {
         ClusterConfig cluster = config.cluster();
         try (PeerGrpcClient peers =
                 new FollowedCluster(cluster).newClient(config.self().id(), tls, clock)) {
@@ -32,13 +39,20 @@ public final class ClusterIdProbe {
                         .build();
                 calls.add(peers.call(voter.id(), ReplicaServiceGrpc.getReportMethod(), request, TIMEOUT)
                         .thenAccept(response -> {
-                            if (response.getReady() && cluster.isConfiguredOrRecovered(response.getClusterId())) {
-                                found.complete(response.getClusterId());
+                            String id = response.getClusterId();
+                            if (!response.getReady() || lineage.isSuperseded(response)) {
+                                return;
+                            }
+                            if (id.equals(cluster.configuredId())) {
+                                var unused = found.completeOnTimeout(
+                                        id, RECOVERED_ID_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+                            } else if (cluster.isConfiguredOrRecovered(id)) {
+                                found.complete(id);
                             }
                         }));
             }
             var unused = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
-                    .whenComplete((done, failure) -> found.complete(cluster.id()));
+                    .whenComplete((done, failure) -> found.complete(cluster.configuredId()));
             return found.join();
         }
     }

@@ -24,12 +24,19 @@ import java.util.stream.Stream;
  */
 public final class FollowedCluster implements ClusterTopology, IdentityCheck {
     private final ClusterConfig configured;
+    private final ClusterLineage lineage;
     private final AtomicReference<String> bootstrapHash = new AtomicReference<>("");
     private final Set<String> atConfiguredAddress = ConcurrentHashMap.newKeySet();
     private volatile List<ClusterMember> voters;
 
-    /** @param configured the cluster's effective id, and the voters to contact first */
+    /** Creates the first cluster that a process follows. */
     public FollowedCluster(ClusterConfig configured) {
+        this(configured, new ClusterLineage());
+    }
+
+    /** @param configured the cluster's effective id, and the voters to contact first */
+    public FollowedCluster(ClusterConfig configured, ClusterLineage lineage) {
+        this.lineage = lineage;
         this.configured = configured;
         this.voters = configured.members();
     }
@@ -100,13 +107,17 @@ public final class FollowedCluster implements ClusterTopology, IdentityCheck {
         return !headerFor("").isEmpty();
     }
 
+    boolean isSuperseded(ReplicaReportResponse voter) {
+        return lineage.isSuperseded(voter);
+    }
+
     /** Returns true if a response comes from this cluster. */
     boolean accepts(ReplicaReportResponse voter) {
-        if (!voter.getClusterId().equals(id())) {
+        if (!voter.getClusterId().equals(id()) || isSuperseded(voter)) {
             return false;
         }
-        if (voter.getReady()) {
-            bootstrapHash.compareAndSet("", voter.getBootstrapHash());
+        if (voter.getReady() && bootstrapHash.compareAndSet("", voter.getBootstrapHash())) {
+            lineage.onFollow(voter);
         }
         return voter.getBootstrapHash().equals(bootstrapHash.get());
     }

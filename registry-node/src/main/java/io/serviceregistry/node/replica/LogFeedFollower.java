@@ -175,7 +175,7 @@ public final class LogFeedFollower implements Runnable {
         }
         if (status.getCode() == Status.Code.DATA_LOSS) {
             faults.onFault(
-                    FaultKind.REPLICA_REJECTED, "the cluster has returned to an earlier state: " + problem, null);
+                    FaultKind.CLUSTER_REPLACED, "the cluster has returned to an earlier state: " + problem, null);
         }
         voters.onFeedFailure(voter);
         return RETRY_DELAY;

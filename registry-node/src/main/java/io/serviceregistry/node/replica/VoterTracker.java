@@ -78,6 +78,8 @@ public final class VoterTracker {
         if (voter.response != null) {
             highestIndex = Math.max(highestIndex, response.getLogIndex());
             quorumSeenNanos = response.getReady() ? clock.monotonicNanos() : quorumSeenNanos;
+        } else if (cluster.isSuperseded(response)) {
+            voter.problem = "belongs to a cluster that was replaced (restart this replica to follow it again)";
         } else if (response.getReady()) {
             onOtherCluster(id, response.getClusterId());
         }
@@ -192,7 +194,7 @@ public final class VoterTracker {
                 && 2 * responding <= cluster.members().size()
                 && clock.monotonicNanos() - quorumSeenNanos >= REPLACEMENT_DELAY.toNanos()) {
             faults.onFault(
-                    FaultKind.REPLICA_REJECTED, "the cluster was replaced: " + id + ' ' + voter(id).problem, null);
+                    FaultKind.CLUSTER_REPLACED, "the cluster was replaced: " + id + ' ' + voter(id).problem, null);
         }
     }
 

@@ -4,6 +4,7 @@ import static io.serviceregistry.node.boot.RestNode.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.internal.file.DurableFiles;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.LongForm;
@@ -81,6 +82,20 @@ class ReplicaFailureClusterTest {
         assertStaysRegistered(node("n1").awaitReady(), "no replica is ready");
         nodes.start("r1");
         eventually(() -> assertThat(node("r1").instances()).isEmpty());
+    }
+
+    @Test
+    void aReplicaServesARebuiltClusterWithoutASupervisor() throws IOException {
+        start(1, 1, "");
+        node("r1").register("former");
+
+        nodes.kill("n1");
+        DurableFiles.deleteTree(nodes.dataDirectory("n1"));
+        nodes.start("n1");
+        node("n1").awaitReady().register("rebuilt");
+
+        eventually(() -> assertThat(nodes.log("r1")).contains("Discarding the state of this replica"));
+        assertThat(node("r1").awaitReady().instances()).containsExactly("rebuilt");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.peer.PeerResponses;
 import io.serviceregistry.node.testkit.ManualClock;
@@ -17,6 +18,8 @@ import io.serviceregistry.proto.peer.v1.ReplicaServiceGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,19 +65,51 @@ class ClusterIdentificationTest {
 
         assertThat(faults.faults())
                 .containsExactly(new RecordingFaultHandler.Fault(
-                        FaultKind.REPLICA_REJECTED, "the cluster was replaced: n2 " + problem, null));
+                        FaultKind.CLUSTER_REPLACED, "the cluster was replaced: n2 " + problem, null));
     }
 
     @ParameterizedTest
     @CsvSource({"other, true, 0", RECOVERED + ", false, 0", RECOVERED + ", true, 1"})
-    void aNewReplicaExitsOnlyForAClusterThatItWouldFollowAfterARestart(String clusterId, boolean isReady, int exits) {
+    void aNewReplicaRestartsOnlyForAClusterThatItWouldFollowAfterARestart(
+            String clusterId, boolean isReady, int restarts) {
         clock.advance(Duration.ofMinutes(1));
 
         voters.onResponse(
                 "n1", ready("n1").setClusterId(clusterId).setReady(isReady).build(), 0);
 
-        assertThat(faults.faults()).hasSize(exits);
+        assertThat(faults.faults()).hasSize(restarts);
         assertThat(voters.sources()).isEmpty();
+    }
+
+    @Test
+    void aReplicaDoesNotReturnToTheClusterThatItHasLeft() {
+        ClusterLineage lineage = new ClusterLineage();
+        ClusterConfig config = new ClusterConfig("test", cluster.members());
+        ReplicaReportResponse former = ready("n1").build();
+        assertThat(new FollowedCluster(config, lineage).accepts(former)).isTrue();
+        assertThat(new FollowedCluster(config, lineage).accepts(former))
+                .as("before it has a successor")
+                .isTrue();
+        VoterTracker restarted = new VoterTracker(new FollowedCluster(config, lineage), faults, clock);
+        restarted.onResponse("n2", ready("n2").setBootstrapHash("new").build(), 0);
+        restarted.onFailure("n2", Status.UNAVAILABLE.asException());
+        clock.advance(Duration.ofMinutes(1));
+
+        restarted.onResponse("n1", former, 0);
+
+        assertThat(faults.faults()).isEmpty();
+        assertThat(restarted.sources()).isEmpty();
+        assertThat(restarted.problems())
+                .anyMatch(problem -> problem.startsWith("n1 belongs to a cluster that was replaced"));
+        assertThat(new FollowedCluster(config, lineage).accepts(former)).isFalse();
+    }
+
+    @Test
+    void aStartingReplicaPrefersARecoveredClusterToTheOneThatItHasReplaced() {
+        try (ScriptedVoters former = voterOf("test", true);
+                ScriptedVoters recovered = voterOf(RECOVERED, true)) {
+            assertThat(probe(former, recovered)).isEqualTo(RECOVERED);
+        }
     }
 
     @Test
@@ -103,22 +138,32 @@ class ClusterIdentificationTest {
     @ParameterizedTest
     @CsvSource({RECOVERED + ", true, " + RECOVERED, RECOVERED + ", false, test", "other, true, test"})
     void aStartingReplicaAdoptsOnlyTheRecoveredIdOfAReadyVoter(String clusterId, boolean isReady, String adopted) {
-        var service = new ReplicaServiceGrpc.ReplicaServiceImplBase() {
+        try (ScriptedVoters voter = voterOf(clusterId, isReady)) {
+            assertThat(probe(voter)).isEqualTo(adopted);
+        }
+    }
+
+    private static ScriptedVoters voterOf(String clusterId, boolean isReady) {
+        return new ScriptedVoters(new ReplicaServiceGrpc.ReplicaServiceImplBase() {
             @Override
             public void report(ReplicaReportRequest request, StreamObserver<ReplicaReportResponse> call) {
                 PeerResponses.send(
                         call,
                         ready("n1").setClusterId(clusterId).setReady(isReady).build());
             }
-        };
-        try (ScriptedVoters voter = new ScriptedVoters(service)) {
-            String yaml = """
-                    cluster: {id: test, members: [{id: n1, grpc: "127.0.0.1:1", peer: "%s", raft: "127.0.0.1:3"}]}
-                    node: {id: n1, data-dir: unused/n1}
-                    """.formatted(voter.address());
+        });
+    }
 
-            assertThat(ClusterIdProbe.find(NodeConfigLoader.parse(yaml, Map.of()), PlaintextFixtures.TLS, clock))
-                    .isEqualTo(adopted);
-        }
+    private String probe(ScriptedVoters... members) {
+        String list = IntStream.range(0, members.length)
+                .mapToObj(i -> "{id: n%d, grpc: '127.0.0.1:1%1$d', peer: '%s', raft: '127.0.0.1:3%1$d'}"
+                        .formatted(i + 1, members[i].address()))
+                .collect(Collectors.joining(", "));
+        String yaml = """
+                cluster: {id: test, members: [%s]}
+                node: {id: n1, data-dir: unused/n1}
+                """.formatted(list);
+        return ClusterIdProbe.find(
+                NodeConfigLoader.parse(yaml, Map.of()), new ClusterLineage(), PlaintextFixtures.TLS, clock);
     }
 }

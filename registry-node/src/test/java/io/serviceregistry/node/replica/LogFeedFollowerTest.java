@@ -240,7 +240,7 @@ class LogFeedFollowerTest {
     void aClusterThatLacksAnAppliedEntryIsFatal() {
         feed(Status.DATA_LOSS, List.of());
 
-        assertFatal(FaultKind.REPLICA_REJECTED);
+        assertFatal(FaultKind.CLUSTER_REPLACED);
     }
 
     private void assertFatal(FaultKind kind) {

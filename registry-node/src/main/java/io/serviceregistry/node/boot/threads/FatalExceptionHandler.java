@@ -24,6 +24,11 @@ public final class FatalExceptionHandler implements Thread.UncaughtExceptionHand
         shuttingDown = true;
     }
 
+    /** Ends a shutdown after which the process starts another node. Uncaught exceptions are fatal again. */
+    public void restarting() {
+        shuttingDown = false;
+    }
+
     @Override
     public void uncaughtException(Thread thread, Throwable failure) {
         if (shuttingDown) {
