@@ -19,6 +19,7 @@ import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.node.replica.AbsentLog;
 import io.serviceregistry.node.replica.ClusterLineage;
 import io.serviceregistry.node.replica.FollowedCluster;
+import io.serviceregistry.node.replica.FollowerDelayProbe;
 import io.serviceregistry.node.replica.LogFeedFollower;
 import io.serviceregistry.node.replica.RelayedConsumerReports;
 import io.serviceregistry.node.replica.ReplicaConsensusView;
@@ -77,11 +78,15 @@ final class ReplicaComponents implements RoleComponents {
         this.exits = new VoterExitDetector(cluster.newClient(id, resources.tls, resources.clock), voters);
         this.consensus = new ReplicaConsensusView(id, cluster, voters, resources.state.views(), applier);
         this.follower = new LogFeedFollower(peers, voters, consensus, applier, resources.faults, new SecureRandom());
+        FollowerDelayProbe delays = new FollowerDelayProbe(peers, voters, resources.threads.timer());
         this.reporter = new ReplicaReporter(
                 cluster,
                 peers,
                 voters,
-                consensus::checkLeader,
+                () -> {
+                    consensus.checkLeader();
+                    delays.onReport();
+                },
                 range -> CompletableFuture.supplyAsync(
                         () -> resources.auth.consumers().report(id, range), resources.threads.rpc()));
         this.engine = resources.newEngine(new AbsentLog(), consensus, peers);

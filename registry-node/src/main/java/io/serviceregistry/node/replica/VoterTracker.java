@@ -35,6 +35,12 @@ public final class VoterTracker {
     /** The age at which a response no longer shows that its voter runs. The next report times out only later. */
     private static final Duration MAX_SILENCE = ReplicaReporter.INTERVAL.multipliedBy(3);
 
+    /** By how many the late measurements of a follower must outnumber the timely ones. There are up to two per second. */
+    static final int SLOW_SCORE = 6;
+
+    /** Also the number of timely measurements after which a follower that was slow for long is used again. */
+    static final int MAX_SCORE = 20;
+
     private static final class Voter {
         /** The last response, or null if the last report failed or reached another cluster. */
         private @Nullable ReplicaReportResponse response;
@@ -42,6 +48,8 @@ public final class VoterTracker {
         private String problem = "has not responded yet";
         private long respondedNanos;
         private boolean current;
+        private int delayScore;
+        private boolean slow;
         private boolean outsideQuorum;
         private boolean timedOut;
         private boolean closed;
@@ -109,6 +117,33 @@ public final class VoterTracker {
         voter(id).feedFailedNanos = OptionalLong.of(clock.monotonicNanos());
     }
 
+    /** Records a result of {@link FollowerDelayProbe}. The two thresholds keep a replica from changing its source at every result. */
+    synchronized void onDelayMeasured(String id, boolean late) {
+        Voter voter = voter(id);
+        voter.delayScore = Math.max(0, Math.min(MAX_SCORE, voter.delayScore + (late ? 1 : -1)));
+        voter.slow = voter.delayScore >= (voter.slow ? 1 : SLOW_SCORE);
+    }
+
+    /** Returns the last index that a leader has reported as applied, or 0 if none responds. */
+    synchronized long leaderIndex() {
+        return responses()
+                .filter(response -> response.getRole() == NodeRole.NODE_ROLE_LEADER)
+                .mapToLong(ReplicaReportResponse::getLogIndex)
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the last index that each responding follower has reported as applied. */
+    synchronized Map<String, Long> followerIndexes() {
+        Map<String, Long> indexes = new HashMap<>();
+        voters.forEach((id, voter) -> {
+            if (voter.response != null && voter.response.getRole() == NodeRole.NODE_ROLE_FOLLOWER) {
+                indexes.put(id, voter.response.getLogIndex());
+            }
+        });
+        return indexes;
+    }
+
     synchronized long highestIndex() {
         return highestIndex;
     }
@@ -126,7 +161,10 @@ public final class VoterTracker {
                         || (response.getTerm() == term && response.getRole() != NodeRole.NODE_ROLE_FOLLOWER));
     }
 
-    /** Returns the best voters to follow: the followers that are up to date, or else the leader, or else all that respond. */
+    /**
+     * Returns the best voters to follow: the followers that are up to date, or else the leader, or else all that respond. A slow follower
+     * gives way only to another follower: if all are slow, so is every commit, and the leader must not get the load of all replicas too.
+     */
     synchronized List<String> sources() {
         TreeMap<Integer, List<String>> byRank = cluster.contactIds().stream()
                 .filter(this::isInContact)
@@ -207,18 +245,21 @@ public final class VoterTracker {
 
     /** Lower is better. Outdated voters come after all others. */
     private int rank(Voter voter) {
-        return rankByResponse(voter) + (isOutdated(voter) ? 5 : 0);
+        return rankByResponse(voter) + (isOutdated(voter) ? 6 : 0);
     }
 
     private int rankByResponse(Voter voter) {
         ReplicaReportResponse response = Objects.requireNonNull(voter.response);
         if (!voter.current) {
-            return response.getHasLeader() ? 3 : 4;
+            return response.getHasLeader() ? 4 : 5;
         }
         if (voter.feedFailedNanos.stream().anyMatch(nanos -> clock.monotonicNanos() - nanos < AVOIDANCE.toNanos())) {
+            return 3;
+        }
+        if (response.getRole() == NodeRole.NODE_ROLE_LEADER) {
             return 2;
         }
-        return response.getRole() == NodeRole.NODE_ROLE_LEADER ? 1 : 0;
+        return voter.slow ? 1 : 0;
     }
 
     /** Returns true if the voter has stopped responding, or claims to lead a term that has ended. */

@@ -15,6 +15,7 @@ import io.serviceregistry.proto.v1.NodeRole;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +53,26 @@ class VoterTrackerTest {
         clock.advance(VoterTracker.AVOIDANCE);
         voters.onResponse("n3", response("n3").build(), 0);
         assertThat(voters.sources()).containsExactly("n3");
+    }
+
+    @Test
+    void aFollowerIsLeftIfItStaysSlowAndUsedAgainOnlyAfterALastingRecovery() {
+        measure("n2", true, VoterTracker.SLOW_SCORE - 1);
+        assertThat(voters.prefersOtherThan("n2")).isFalse();
+
+        measure("n2", true, 100);
+        measure("n2", false, VoterTracker.MAX_SCORE - 1);
+        assertThat(voters.sources()).containsExactly("n3");
+
+        measure("n2", false, 1);
+        assertThat(voters.sources()).containsExactly("n2", "n3");
+    }
+
+    @Test
+    void aReplicaKeepsItsSourceIfAllFollowersAreSlow() {
+        List.of("n2", "n3").forEach(id -> measure(id, true, 100));
+
+        assertThat(voters.sources()).containsExactly("n2", "n3");
     }
 
     @Test
@@ -132,6 +153,10 @@ class VoterTrackerTest {
             assertThat(cluster.findPeerAddress("n1").map(HostPort::host)).contains(host);
             tracker.onFailure("n1", TIMEOUT);
         }
+    }
+
+    private void measure(String id, boolean late, int times) {
+        IntStream.range(0, times).forEach(i -> voters.onDelayMeasured(id, late));
     }
 
     private static ReplicaReportResponse.Builder response(String id) {
