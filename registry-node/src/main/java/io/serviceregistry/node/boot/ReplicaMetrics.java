@@ -47,8 +47,8 @@ final class ReplicaMetrics {
         Set<String> gone = new HashSet<>(latest.keySet());
         for (ReplicaReport replica : directory.status().reports()) {
             String id = replica.nodeId();
-            latest.put(id, replica);
-            if (!gone.remove(id)) {
+            gone.remove(id);
+            if (latest.put(id, replica) == null) {
                 GAUGES.forEach((metric, value) ->
                         metrics.gauge(metric, () -> value.applyAsDouble(latest.getOrDefault(id, replica)), LABEL, id));
             }

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * What a node's status says about read replicas.
  *
- * @param reports the replicas that a voter knows, sorted by id
+ * @param reports the replicas that a voter knows, sorted by id; two replicas may have the same id by mistake
  * @param awaitsQuorum true on a replica that knows that the voters have no quorum, or had none seconds ago
  */
 public record ReplicaSetStatus(List<ReplicaReport> reports, int minReady, boolean awaitsQuorum) {
@@ -16,7 +16,7 @@ public record ReplicaSetStatus(List<ReplicaReport> reports, int minReady, boolea
     }
 
     public List<String> ids() {
-        return reports.stream().map(ReplicaReport::nodeId).toList();
+        return reports.stream().map(ReplicaReport::nodeId).distinct().toList();
     }
 
     public List<String> readyIds() {

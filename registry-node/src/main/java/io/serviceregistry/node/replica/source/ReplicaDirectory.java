@@ -11,9 +11,11 @@ import io.serviceregistry.node.replication.suspension.SuspensionPolicy;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.proto.v1.ReplicaStatus;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -35,12 +37,15 @@ public final class ReplicaDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDirectory.class);
 
+    /** Identifies a replica. The addresses include those of its machine, so they differ even if two replicas have one configuration file. */
+    private record Key(String nodeId, Set<HostPort> addresses) {}
+
     private record Known(ReplicaStatus status, List<HostPort> addresses, long atNanos) {}
 
     private final int minReady;
     private final Consumer<Suspension> onShortage;
     private final Clock clock;
-    private final SortedMap<String, Known> replicas = new TreeMap<>();
+    private final Map<Key, Known> replicas = new LinkedHashMap<>();
     private final CompletableFuture<Void> inUse = new CompletableFuture<>();
     private volatile ReplicaSetStatus status;
     private volatile List<HostPort> addresses = List.of();
@@ -95,15 +100,19 @@ public final class ReplicaDirectory {
 
     /** Records a report. Returns false if there are too many replicas to add this one. */
     public synchronized boolean onReport(ReplicaStatus report, List<HostPort> listening) {
-        if (!replicas.containsKey(report.getNodeId())) {
+        Key key = new Key(report.getNodeId(), Set.copyOf(listening));
+        if (!replicas.containsKey(key)) {
             if (replicas.size() >= ReplicasConfig.MAX_REPLICAS
                     && !replicas.values().removeIf(this::isSilent)) {
                 return false;
             }
             LOG.info("{} at {} has connected", report.getNodeId(), report.getGrpcAddress());
+            if (isReporting(key.nodeId())) {
+                LOG.warn("{} also reports from other addresses: give each replica its own node.id", key.nodeId());
+            }
         }
         long nowNanos = clock.monotonicNanos();
-        replicas.put(report.getNodeId(), new Known(report, listening, nowNanos));
+        replicas.put(key, new Known(report, listening, nowNanos));
         if (report.hasAgeMillis()) { // A replica that has never caught up has no clients.
             extendWait(RETENTION);
         }
@@ -111,22 +120,30 @@ public final class ReplicaDirectory {
         return true;
     }
 
-    /** Forgets a replica that has announced its shutdown. */
+    /** Forgets a replica that has announced its shutdown. Another one with the same id returns with its next report. */
     public synchronized void onStopping(String nodeId) {
-        replicas.remove(nodeId);
+        replicas.keySet().removeIf(key -> key.nodeId().equals(nodeId));
     }
 
     synchronized boolean isReporting(String nodeId) {
-        Known replica = replicas.get(nodeId);
-        return replica != null && !isSilent(replica);
+        return replicas.values().stream()
+                .anyMatch(replica -> replica.status().getNodeId().equals(nodeId) && !isSilent(replica));
     }
 
     /** Updates the status, and reports a shortage. */
     public synchronized void tick() {
         long nowNanos = clock.monotonicNanos();
         replicas.values().removeIf(replica -> nowNanos - replica.atNanos() > RETENTION.toNanos());
+        // A replica that has restarted at other addresses replaces its former entry.
+        replicas.values()
+                .removeIf(replica ->
+                        isSilent(replica) && isReporting(replica.status().getNodeId()));
         status = new ReplicaSetStatus(
-                replicas.values().stream().map(this::describe).toList(), minReady);
+                replicas.values().stream()
+                        .map(this::describe)
+                        .sorted(Comparator.comparing(ReplicaReport::nodeId))
+                        .toList(),
+                minReady);
         addresses = replicas.values().stream()
                 .filter(replica -> !isSilent(replica))
                 .flatMap(replica -> replica.addresses().stream())

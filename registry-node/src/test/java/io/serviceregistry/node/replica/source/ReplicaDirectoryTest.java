@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.api.cluster.PeerStatusSource;
 import io.serviceregistry.node.config.cluster.ReplicasConfig;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.mapper.NodeStatusMapper;
 import io.serviceregistry.node.replication.suspension.Suspension;
 import io.serviceregistry.node.replication.suspension.SuspensionCause;
@@ -61,6 +62,18 @@ class ReplicaDirectoryTest {
                 List.of());
 
         assertThat(tickAfter(Duration.ofMinutes(1), directory, 0)).isEmpty();
+    }
+
+    @Test
+    void twoReplicasWithOneIdAreBothListedUntilOneFallsSilent() {
+        ReplicaDirectory directory = new ReplicaDirectory(2, shortages::add, clock);
+        directory.onReport(report(0), List.of(HostPort.parse("address", "10.0.0.1:7400")));
+
+        assertThat(tickAfter(Duration.ZERO, directory, 1)).isEmpty();
+        assertThat(directory.status().readyIds()).containsExactly("replica:r0", "replica:r0");
+
+        tickAfter(Duration.ofSeconds(2), directory, 1);
+        assertThat(directory.status().reports()).hasSize(1);
     }
 
     @Test
