@@ -41,7 +41,8 @@ record VoterBackgroundTasks(VoterComponents voter, NodeComponents node, BooleanS
                 node.consensus,
                 voter.replicas,
                 node.peers,
-                id -> voter.control().transferLeadership(Optional.of(id)));
+                id -> voter.control().transferLeadership(Optional.of(id)),
+                node.clock);
         repeat(node.threads.timer(), voter.replicas::tick, Duration.ZERO, ReplicaDirectory.TICK);
         repeat(node.threads.timer(), reachability::tick, Duration.ZERO, ReplicaReachabilityMonitor.TICK);
     }

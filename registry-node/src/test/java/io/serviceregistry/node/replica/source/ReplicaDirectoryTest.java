@@ -98,7 +98,7 @@ class ReplicaDirectoryTest {
                         .addAllReplicas(id.equals("n3") ? List.of(report(0)) : List.of())
                         .build()));
         var monitor = new ReplicaReachabilityMonitor(
-                new ManualConsensus("n1", "n1", "n2", "n3").becomeLeader(1), directory, peers, transfers::add);
+                new ManualConsensus("n1", "n1", "n2", "n3").becomeLeader(1), directory, peers, transfers::add, clock);
         tickAfter(Duration.ofSeconds(1), directory, 0);
         monitor.tick();
         assertThat(transfers).isEmpty();
@@ -107,6 +107,12 @@ class ReplicaDirectoryTest {
         monitor.tick();
 
         assertThat(transfers).containsExactly("n3");
+        tickAfter(ReplicaReachabilityMonitor.TICK, directory, 0);
+        monitor.tick();
+        assertThat(transfers).as("right after an attempt").hasSize(1);
+        tickAfter(ReplicaReachabilityMonitor.MIN_TRANSFER_INTERVAL, directory, 0);
+        monitor.tick();
+        assertThat(transfers).hasSize(2);
     }
 
     private List<SuspensionCause> tickAfter(Duration time, ReplicaDirectory directory, int reporting) {

@@ -55,7 +55,7 @@ class ReplicaReachabilityMonitorTest {
         List<String> transfers = new ArrayList<>();
         PeerStatusSource peers =
                 (id, timeout) -> CompletableFuture.completedFuture(NodeStatusMapper.fromSchema(follower.build()));
-        new ReplicaReachabilityMonitor(consensus, directory, peers, transfers::add).tick();
+        new ReplicaReachabilityMonitor(consensus, directory, peers, transfers::add, clock).tick();
         return transfers;
     }
 }
