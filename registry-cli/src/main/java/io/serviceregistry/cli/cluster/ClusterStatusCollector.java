@@ -55,6 +55,7 @@ public final class ClusterStatusCollector {
         PollingDeadline patience = PollingDeadline.of(clock, timeout, COMPARE_INTERVAL);
         List<MemberDescriptor> queried = descriptors;
         Map<String, AccessRefusedException> denials = new LinkedHashMap<>();
+        int required = descriptors.size() == 1 ? 1 : 2; // The only voter has no other to differ from.
         Map<String, Response> statuses;
         Map<String, DigestAtIndex> common;
         do {
@@ -64,9 +65,10 @@ public final class ClusterStatusCollector {
             queried = descriptors.stream()
                     .filter(member -> responding.contains(member.id()))
                     .toList();
-            common =
-                    statuses.size() < 2 ? Map.of() : seen.findCommon(responding).orElse(Map.of());
-        } while (statuses.size() >= 2 && common.isEmpty() && patience.pause());
+            common = statuses.size() < required
+                    ? Map.of()
+                    : seen.findCommon(responding).orElse(Map.of());
+        } while (statuses.size() >= required && common.isEmpty() && patience.pause());
         return report(descriptors, statuses, denials, common);
     }
 

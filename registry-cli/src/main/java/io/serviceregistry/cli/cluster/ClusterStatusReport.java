@@ -34,7 +34,7 @@ public record ClusterStatusReport(
         AGREE,
         /** The state digests differ at the same log index, so at least one node has diverged. */
         DIFFER,
-        /** The nodes never reported the same log index, or fewer than two responded. */
+        /** The nodes never reported the same log index, or fewer than two of several responded. */
         NOT_COMPARED
     }
 

@@ -50,6 +50,13 @@ class ClusterStatusCollectorTest {
     }
 
     @Test
+    void aClusterOfOneVoterIsHealthy() {
+        scriptStatuses("n1", leader(41, "aa"));
+
+        assertThat(check.compare(List.of(descriptor("n1"))).isHealthy()).isTrue();
+    }
+
+    @Test
     void aReadyMemberThatAcknowledgesNoEntriesIsNotHealthy() {
         scriptStatuses("n1", leader(41, "aa"));
         scriptStatuses("n2", follower("n2", 41, "aa"));
