@@ -20,6 +20,7 @@ import io.serviceregistry.node.replication.write.LeaderTask;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 
 /** The parts of a node that exist before it has a log: its settings, threads, limits and empty state. */
 final class NodeResources {
@@ -67,8 +68,14 @@ final class NodeResources {
                 threads.completions());
     }
 
-    RegistryEngine newEngine(Replicator log, ConsensusView consensus, PeerGrpcClient peers, LeaderTask... tasks) {
-        return new RegistryEngine(settings, state, log, consensus, peers, clock, threads.forEngine(), tasks);
+    RegistryEngine newEngine(
+            Replicator log,
+            ConsensusView consensus,
+            PeerGrpcClient peers,
+            IntUnaryOperator replicaLevelLimit,
+            LeaderTask... tasks) {
+        return new RegistryEngine(
+                settings, state, log, consensus, peers, clock, threads.forEngine(), replicaLevelLimit, tasks);
     }
 
     private void onConsistencyResult(Optional<DigestMismatch> divergence) {

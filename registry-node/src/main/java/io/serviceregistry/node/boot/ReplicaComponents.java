@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,7 +90,7 @@ final class ReplicaComponents implements RoleComponents {
                 },
                 range -> CompletableFuture.supplyAsync(
                         () -> resources.auth.consumers().report(id, range), resources.threads.rpc()));
-        this.engine = resources.newEngine(new AbsentLog(), consensus, peers);
+        this.engine = resources.newEngine(new AbsentLog(), consensus, peers, IntUnaryOperator.identity());
         engine.barrier().limitRate(MIN_READ_INTERVAL);
         this.applyThread = NodeThreads.named(config.node().id() + "-apply").newThread(follower);
     }

@@ -48,6 +48,7 @@ import io.serviceregistry.node.replica.source.FeedSource;
 import io.serviceregistry.node.replica.source.ReplicaConsumerQueries;
 import io.serviceregistry.node.replica.source.ReplicaDirectory;
 import io.serviceregistry.node.replica.source.ReplicaGrpcService;
+import io.serviceregistry.node.replica.source.ReplicaLevelLimit;
 import io.serviceregistry.node.replica.source.ReplicaWaitRecorder;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ConsensusView.Role;
@@ -86,6 +87,7 @@ final class VoterComponents implements RoleComponents {
     final HealthCheckCoordinator checks;
     final ReplicaDirectory replicas;
     private final ReplicaConsumerQueries consumers;
+    private final ReplicaLevelLimit replicaLevels;
     private final UpgradeFinalizer finalizer;
     private final OriginSource origin;
     private final AddressBook addressBook;
@@ -152,10 +154,12 @@ final class VoterComponents implements RoleComponents {
                 new DataLimitProposer(resources.supportedDataBytes, raft.consensus(), peers::supportedDataBytes, clock);
         this.replicas = new ReplicaDirectory(
                 config.replicas().minReady(), shortage -> engine().writes().suspendExpiry(shortage), clock);
+        this.replicaLevels = new ReplicaLevelLimit(replicas, clock);
         this.engine = resources.newEngine(
                 resources.hooks.replicator(raft, views),
                 raft.consensus(),
                 peers,
+                replicaLevels::automaticLimit,
                 homes,
                 dataLimit,
                 new ReplicaWaitRecorder(replicas, clock));
@@ -174,8 +178,13 @@ final class VoterComponents implements RoleComponents {
         this.control =
                 new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
         this.conditions = new VoterConditions(raft, diskMonitor, homes, replicas);
-        this.finalizer =
-                new UpgradeFinalizer(resources.hooks.supportedLevel(), raft.consensus(), peers, engine.writes(), views);
+        this.finalizer = new UpgradeFinalizer(
+                resources.hooks.supportedLevel(),
+                raft.consensus(),
+                peers,
+                replicaLevels::findObstacle,
+                engine.writes(),
+                views);
     }
 
     @Override
@@ -278,6 +287,7 @@ final class VoterComponents implements RoleComponents {
 
     @Override
     public void onListening(NodeMetrics metrics) {
+        replicaLevels.onListening();
         if (resources.config.backup().dir().isPresent()) {
             new BackupSchedulerWiring(resources.config, roster, engine)
                     .start(membership, metrics, resources.threads.scheduledBackups());

@@ -13,12 +13,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Leader task that raises the cluster's feature level to the highest that every voter supports. All voters must respond in the same round,
- * because an unresponsive voter may run any version.
+ * because an unresponsive voter may run any version. The read replicas limit the level too.
  *
  * <p>Any voter can hold the level. The hold is not in the replicated state, because the release to roll back to could not read it.
  *
@@ -42,6 +43,7 @@ public final class FeatureLevelRaiser implements LeaderTask {
     private final FeatureLevelSupport own;
     private final ConsensusView consensus;
     private final PeerFeatureLevels others;
+    private final IntUnaryOperator replicaLimit;
     private final Clock clock;
     private long term;
     private long termStartNanos;
@@ -51,11 +53,18 @@ public final class FeatureLevelRaiser implements LeaderTask {
 
     /**
      * @param own the feature levels that this node accepts
+     * @param replicaLimit returns the level to which the read replicas allow the given one to rise
      */
-    public FeatureLevelRaiser(FeatureLevelSupport own, ConsensusView consensus, PeerFeatureLevels others, Clock clock) {
+    public FeatureLevelRaiser(
+            FeatureLevelSupport own,
+            ConsensusView consensus,
+            PeerFeatureLevels others,
+            IntUnaryOperator replicaLimit,
+            Clock clock) {
         this.own = own;
         this.consensus = consensus;
         this.others = others;
+        this.replicaLimit = replicaLimit;
         this.clock = clock;
     }
 
@@ -109,7 +118,8 @@ public final class FeatureLevelRaiser implements LeaderTask {
                 !pending.lowest().isCompletedExceptionally() && pending.voters().equals(voters);
         int level = allResponded ? pending.lowest().join() : currentLevel;
         hasOlderVoter |= allResponded && level < FeatureLevel.BOOTSTRAP_ID;
-        return level > currentLevel ? List.of(new RaiseFeatureLevel(term, level)) : List.of();
+        int allowed = Math.min(level, replicaLimit.applyAsInt(currentLevel));
+        return allowed > currentLevel ? List.of(new RaiseFeatureLevel(term, allowed)) : List.of();
     }
 
     private Round queryVoters(SortedSet<String> voters, int currentLevel) {

@@ -13,23 +13,26 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 
 /**
  * Raises the feature level at an operator's request, regardless of any hold. Runs on the leader. Thread-safe and non-blocking.
  *
  * @param supported the highest feature level that this node supports
+ * @param olderReplica describes a running read replica that lacks the given level
  */
 public record UpgradeFinalizer(
         int supported,
         ConsensusView consensus,
         PeerFeatureLevels others,
+        IntFunction<Optional<String>> olderReplica,
         CommandSubmitter writes,
         ViewPublisher views) {
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
     /**
      * Returns a future that completes once the level is applied here. It fails with {@link MembershipRejectedException} unless all
-     * voters respond and support the same level.
+     * voters respond and support the same level, and all running replicas support it too.
      */
     public CompletableFuture<Void> finalizeUpgrade() {
         long term = consensus.term();
@@ -46,6 +49,9 @@ public record UpgradeFinalizer(
             if (voters.isEmpty() || !voters.equals(consensus.committedVoters())) {
                 throw rejected("a membership change is in progress");
             }
+            olderReplica.apply(supported).ifPresent(reason -> {
+                throw rejected(reason);
+            });
             return raise(term);
         });
     }

@@ -18,6 +18,7 @@ import io.serviceregistry.node.replication.write.LeaderTask;
 import io.serviceregistry.node.replication.write.WritePath;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.traffic.ShareCorrector;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +38,7 @@ public final class RegistryEngine {
      * Creates the write path and the read barrier for {@code state}.
      *
      * @param log the log whose entries are applied to {@code state}
+     * @param replicaLevelLimit returns the feature level to which the read replicas allow the given one to rise
      * @param otherTasks the leader tasks that need more than the engine
      */
     public <P extends PeerTransport & PeerFeatureLevels> RegistryEngine(
@@ -47,6 +49,7 @@ public final class RegistryEngine {
             P peers,
             Clock clock,
             EngineThreads threads,
+            IntUnaryOperator replicaLevelLimit,
             LeaderTask... otherTasks) {
         this.state = state;
         LeaseExpirer expirer = new LeaseExpirer();
@@ -69,7 +72,8 @@ public final class RegistryEngine {
                                         new AccessControlEnabler(settings.enforceAccess()),
                                         new KeyValueLimitsProposer(settings.keyValueLimits()),
                                         new ConsistencyChecker(state.digests(), consensus, peers, clock),
-                                        new FeatureLevelRaiser(settings.levels(), consensus, peers, clock),
+                                        new FeatureLevelRaiser(
+                                                settings.levels(), consensus, peers, replicaLevelLimit, clock),
                                         new BootstrapIdProposer(clock)),
                                 Stream.of(otherTasks))
                         .toList(),

@@ -29,8 +29,13 @@ class FeatureLevelRaiserTest {
     private final ManualConsensus consensus = new ManualConsensus("n1", "n1", "n2", "n3");
     private final SortedMap<String, CompletableFuture<FeatureLevelSupport>> requests = new TreeMap<>();
     private final RegistryState state = new RegistryState(StateImage.empty());
+    private int replicaLevel = Integer.MAX_VALUE;
     private final FeatureLevelRaiser raiser = new FeatureLevelRaiser(
-            new FeatureLevelSupport(3, false), consensus, (node, timeout) -> requests(node), clock);
+            new FeatureLevelSupport(3, false),
+            consensus,
+            (node, timeout) -> requests(node),
+            level -> replicaLevel,
+            clock);
 
     @BeforeEach
     void lead() {
@@ -44,6 +49,15 @@ class FeatureLevelRaiserTest {
         respond("n2", 5);
         assertThat(due()).isEmpty();
         respond("n3", 2);
+        assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, 2));
+    }
+
+    @Test
+    void raisesNoFurtherThanTheReplicasAllow() {
+        replicaLevel = 2;
+        due();
+        respond("n2", 3);
+        respond("n3", 3);
         assertThat(due()).containsExactly(new RaiseFeatureLevel(TERM, 2));
     }
 
@@ -130,7 +144,11 @@ class FeatureLevelRaiserTest {
     void aLeaderThatHoldsTheLevelSendsNoQueries() {
         reachLevel(2);
         FeatureLevelRaiser holding = new FeatureLevelRaiser(
-                new FeatureLevelSupport(3, true), consensus, (node, timeout) -> requests(node), clock);
+                new FeatureLevelSupport(3, true),
+                consensus,
+                (node, timeout) -> requests(node),
+                level -> replicaLevel,
+                clock);
         holding.beginTerm(TERM, this::view);
         assertThat(holding.dueCommands(view(), 0)).isEmpty();
         assertThat(requests).isEmpty();
@@ -154,6 +172,7 @@ class FeatureLevelRaiserTest {
                 new FeatureLevelSupport(FeatureLevel.NEWEST, false),
                 consensus,
                 (node, timeout) -> requests(node),
+                level -> replicaLevel,
                 clock);
         newest.beginTerm(TERM, this::view);
         return newest;

@@ -137,6 +137,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
                 hooks.peers(cluster.network(), this),
                 this,
                 threads,
+                level -> FeatureLevel.NEWEST,
                 new ReplicaWaitRecorder(replicas, this));
         engine = whole;
         hooks.onEngineCreated(state);

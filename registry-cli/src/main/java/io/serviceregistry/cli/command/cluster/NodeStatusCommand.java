@@ -12,10 +12,12 @@ import io.serviceregistry.cli.output.text.NodeStatusFormatter;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.NodeDetails;
 import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.client.ReadReplica;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.federation.RemoteLinkStatus;
 import io.serviceregistry.client.federation.RemoteLinks;
+import io.serviceregistry.internal.ReplicaFeatureLevels;
 import io.serviceregistry.internal.SizeSyntax;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,6 +65,7 @@ public final class NodeStatusCommand extends CliCommand {
         Set<String> stalled = new TreeSet<>();
         List<NodeDetails<NodeStatus>> limited = new ArrayList<>();
         List<String> holders = new ArrayList<>();
+        Set<String> olderReplicas = new TreeSet<>();
         Map<String, List<RemoteLinkStatus>> links = new LinkedHashMap<>();
         CliCredentials credentials = nodes.isEmpty()
                 ? session.credentialsResolver().forDefaultNodes()
@@ -87,6 +90,7 @@ public final class NodeStatusCommand extends CliCommand {
                             && status.featureLevel() < status.supportedFeatureLevel()) {
                         holders.add(status.header().nodeId());
                     }
+                    olderReplicas.addAll(replicasThatHoldTheLevel(details));
                     if (details.maxDataSizeBytes() > 0) {
                         limited.add(details);
                     }
@@ -115,6 +119,8 @@ public final class NodeStatusCommand extends CliCommand {
         }
         stalled.forEach(node -> json.withArrayProperty("stalled_members").add(node));
         holders.forEach(node -> json.withArrayProperty("feature_level_held_by").add(node));
+        olderReplicas.forEach(
+                node -> json.withArrayProperty("feature_level_held_by").add(node));
         // Only the voters determine the limit.
         Optional<NodeDetails<NodeStatus>> smallest = limited.stream()
                 .min(Comparator.comparing(NodeDetails<NodeStatus>::isReplica)
@@ -135,12 +141,29 @@ public final class NodeStatusCommand extends CliCommand {
                         .print("The feature level is held by " + String.join(", ", holders)
                                 + ". You can roll back until you run: " + session.suggest("upgrade finalize"));
             }
+            if (!olderReplicas.isEmpty()) {
+                session.terminal()
+                        .print("The feature level is held by replicas of an older version: "
+                                + String.join(", ", olderReplicas) + ". Upgrade or stop them.");
+            }
             errors.forEach((address, error) -> session.terminal().notice(address + ": " + error));
         });
 
         boolean allReady = errors.isEmpty() && statuses.values().stream().allMatch(NodeStatus::ready);
         CliExitCode readiness = allReady ? CliExitCode.OK : CliExitCode.UNAVAILABLE;
         exitWith((denied.isEmpty() ? readiness : CliExitCode.REFUSED).number());
+    }
+
+    private static List<String> replicasThatHoldTheLevel(NodeDetails<NodeStatus> voter) {
+        int supported = voter.value().supportedFeatureLevel();
+        if (voter.value().featureLevel() >= supported) {
+            return List.of();
+        }
+        return voter.replicas().stream()
+                .filter(replica -> ReplicaFeatureLevels.of(replica.version()).orElse(supported)
+                        <= voter.value().featureLevel())
+                .map(ReadReplica::nodeId)
+                .toList();
     }
 
     private String describeNearlyFull(NodeDetails<NodeStatus> smallest) {
