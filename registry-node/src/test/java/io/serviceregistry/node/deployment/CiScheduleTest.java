@@ -122,6 +122,19 @@ class CiScheduleTest {
     }
 
     @Test
+    void aBackgroundLaneEndsBeforeAnOptionalLane() throws Exception {
+        Files.writeString(checkout.resolve(".ci/lanes"), LANES + """
+            background_lane side 100
+            lane_side() { work side; true; }
+            """);
+
+        Run run = run("bash .ci/run side soak");
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.output()).containsSubsequence("lane side: passed", "==> lane soak");
+    }
+
+    @Test
     void aPrefixSelectsItsLanesAndAnUnknownNameIsRejected() throws Exception {
         assertThat(run("bash .ci/run long first long-a").lanes()).containsExactly("long-a", "long-b", "first");
 
