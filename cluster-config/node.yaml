@@ -34,6 +34,9 @@ node:
   # The availability zone, such as eu-1a. If a health check fails on this node, the node asks a second node to confirm
   # the failure, and prefers a node in another zone.
   zone: ""
+  # The `host:port` of the HTTP API on a load balancer that uses only ready nodes, such as a Kubernetes Service. If set,
+  # a node without a leader keeps its clients (docs/guides/http.md#behind-a-proxy) unless it finds a ready node there.
+  balancer-address: ""
   # A replica (docs/operations/replicas.md) serves clients, but does not vote.
   role: voter  # voter or replica
   # The `host:port` of a replica's gRPC API.

@@ -153,6 +153,8 @@ spec:
           env:
             - name: REGISTRY_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            # Without a quorum, the Service has no endpoints. The pod checks that before it makes its clients reconnect.
+            - { name: REGISTRY_NODE_BALANCER_ADDRESS, value: "registry.service-registry.svc:7501" }
             # For registryctl: kubectl exec -n service-registry registry-0 -- registryctl cluster status
             - name: REGISTRY_ADDRESSES
               value: "registry-0.registry-nodes:7401,registry-1.registry-nodes:7401,registry-2.registry-nodes:7401"

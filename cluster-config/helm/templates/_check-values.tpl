@@ -69,6 +69,7 @@
   "cluster.id" "Set clusterId instead" "cluster.members" "Set nodes instead" "node.id" "It is the pod's name"
   "node.data-dir" "It is on the pod's volume" "node.bind-host" "A node listens on all addresses of its pod"
   "node.role" "Set readReplicas.count instead" "replicas.min-ready" "Set readReplicas.minReady instead"
+  "node.balancer-address" "It is the address of the pod's Service"
   "node.grpc-address" "It is the pod's address" "node.http-address" "It is the pod's address"
   "tls.mode" "Set tls.mode instead" "tls.cert" "Set tls.secretNames instead" "tls.key" "Set tls.secretNames instead"
   "tls.ca" "Set tls.caSecret instead" "auth.mode" "Set accessControl.enabled instead"

@@ -76,6 +76,8 @@
 {{- $ca := print (ternary $directory "/run/registry" (empty .Values.tls.caSecret.name)) "/ca.pem" -}}
 - name: REGISTRY_NODE_ID
   valueFrom: { fieldRef: { fieldPath: metadata.name } }
+# Without a quorum, the Service has no endpoints. The pod checks that before it makes its clients reconnect.
+- { name: REGISTRY_NODE_BALANCER_ADDRESS, value: "{{ include (ternary "registry.replicas.serviceHost" "registry.serviceHost" (not (empty .isReplica))) . }}:7501" }
 {{- if .isReplica }}
 - name: POD_IP
   valueFrom: { fieldRef: { fieldPath: status.podIP } }

@@ -39,6 +39,8 @@ spec:
             # The id is repeated because $(...) expands only earlier variables, and Kustomize puts a patch's variables first.
             - name: REGISTRY_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            # Without a quorum, the Service has no endpoints. The pod checks that before it makes its clients reconnect.
+            - { name: REGISTRY_NODE_BALANCER_ADDRESS, value: "registry.service-registry.svc:7501" }
             - { name: REGISTRY_TLS_MODE, value: required }
             - { name: REGISTRY_TLS_CERT, value: /run/registry/$(REGISTRY_NODE_ID)/node.pem }
             - { name: REGISTRY_TLS_KEY, value: /run/registry/$(REGISTRY_NODE_ID)/node.key }

@@ -39,6 +39,7 @@ import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.engine.RegistryEngine;
 import io.serviceregistry.node.fault.FaultHandler;
+import io.serviceregistry.node.health.BalancerProbe;
 import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
@@ -72,6 +73,7 @@ final class NodeComponents {
     final ReadinessPolicy readiness;
     final NodeStatusProvider self;
     final ClusterEventLog eventLog;
+    final BalancerProbe balancer;
     final OverloadTracker overloads;
     final AdmissionControl admission;
     final ResponseMemoryPool responses;
@@ -129,13 +131,15 @@ final class NodeComponents {
                 clock);
         quotas.clients().backlog().attach(threads.forClientCalls(), readiness::isStarting);
         this.eventLog = new ClusterEventLog(self::status, this::peerIds, log::isInContact, peers, clock);
+        this.balancer = new BalancerProbe(config, clock);
         quotas.clients()
                 .reconnects()
                 .attach(
                         config.self().clientAddresses(),
                         electionTimeout,
                         conditions::leaderlessSinceNanos,
-                        () -> log.othersMayHaveQuorum(eventLog));
+                        () -> log.othersMayHaveQuorum(eventLog),
+                        balancer::mayReachReadyNode);
         this.reads = new ConsistentViewProvider(role.clientBarrier(), views, self, threads.timer());
         this.admission = new AdmissionControl(readiness, auth, views, engine.barrier(), resources.hooks::onAdmission);
         this.responses = ComponentSettingsMapper.responseBudget(threads.rpc(), clock);

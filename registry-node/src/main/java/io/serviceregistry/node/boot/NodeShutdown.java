@@ -86,6 +86,7 @@ record NodeShutdown(
         node.engine.writes().stop();
         tasks.stopProposing();
         node.role.stopTasks();
+        node.balancer.close();
         for (ProtocolServer server : servers) {
             server.close(SERVER_CLOSE_TIMEOUT);
         }

@@ -46,7 +46,7 @@ final class LazyCheckEngine {
         }
     }
 
-    private synchronized HealthCheckEngine engine() {
+    synchronized HealthCheckEngine engine() {
         if (engine == null) {
             engine = new HealthCheckEngine(
                     config.node().id() + "-probes", rule, PortLimits.filesForProbes(config), counters, LOG::warn);

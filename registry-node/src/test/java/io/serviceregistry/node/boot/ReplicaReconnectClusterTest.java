@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
+import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
@@ -17,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,22 +47,22 @@ class ReplicaReconnectClusterTest {
     private TcpProxy balancer;
     private CompletableFuture<AggregatedHttpResponse> eventStream;
 
-    @BeforeEach
-    void connectClientsToTheReplica() {
+    private void connectClientsToTheReplica(Supplier<String> replicaSettings) {
         nodes = NodeProcesses.planned(1, directory, NodeEnvironment.LOOPBACK)
                 .withHttp(1)
-                .withSettings(id -> (id.equals("n1") ? "  bind-host: 127.0.0.2\n" : "") + """
+                .withSettings(id -> (id.equals("n1") ? "  bind-host: 127.0.0.2\n" : replicaSettings.get()) + """
                         consul: {enabled: true}
                         eureka: {enabled: true}
                         kv: {enabled: true}
                         """);
         nodes.start();
-        nodes.start(nodes.addReplica());
+        String replicaId = nodes.addReplica();
         int peerPort = nodes.member("n1").peerPort();
         link = new TcpProxy(new InetSocketAddress("127.0.0.1", peerPort), new InetSocketAddress("127.0.0.2", peerPort));
         balancer = TcpProxy.to(
                 new InetSocketAddress("127.0.0.1", nodes.member("r1").httpPort()));
         proxies.addAll(List.of(link, balancer));
+        nodes.start(replicaId);
         voter = new RestNode("http://127.0.0.2:" + nodes.member("n1").httpPort());
         RestNode replica = new RestNode("http://" + nodes.member("r1").http()).awaitReady();
         replica.register("before-the-fault");
@@ -96,6 +97,7 @@ class ReplicaReconnectClusterTest {
     @Test
     @LongForm
     void everyClientLeavesACutOffReplicaWithoutAFailedRequest() {
+        connectClientsToTheReplica(() -> "");
         link.cut();
         voter.register("after-the-fault");
         voter.ok("PUT", "/v1/kv/color", "after-the-fault");
@@ -111,6 +113,7 @@ class ReplicaReconnectClusterTest {
 
     @Test
     void withoutAnyQuorumClientsKeepTheirConnectionsWaitsAndStaleReads() {
+        connectClientsToTheReplica(() -> "");
         long connections = balancer.acceptedConnections();
 
         nodes.kill("n1");
@@ -122,7 +125,27 @@ class ReplicaReconnectClusterTest {
     }
 
     @Test
+    @LongForm
+    void ifTheVotersAreSilentClientsStayUntilTheLoadBalancerHasAReadyNode() {
+        connectClientsToTheReplica(() -> "  balancer-address: " + balancer.hostAndPort() + "\n");
+        balancer.route(new InetSocketAddress("127.0.0.1", FreePorts.find(1).get(0)));
+
+        link.cut();
+
+        await().during(RECONNECT_TIME.plusSeconds(3)).atMost(RestNode.TIMEOUT).until(() -> !eventStream.isDone());
+        assertThat(queries).noneMatch(CompletableFuture::isDone);
+        assertAllRead(pollers, "before-the-fault");
+
+        voter.register("after-the-fault");
+        balancer.route(new InetSocketAddress("127.0.0.2", nodes.member("n1").httpPort()));
+
+        await().atMost(RECONNECT_TIME).until(() -> queries.stream().allMatch(CompletableFuture::isDone));
+        RestNode.eventually(() -> assertAllRead(pollers, "after-the-fault"));
+    }
+
+    @Test
     void aGracefulStopFailsNoRequestIfALoadBalancerChecksTheReadiness() {
+        connectClientsToTheReplica(() -> "");
         InetSocketAddress replica =
                 new InetSocketAddress("127.0.0.1", nodes.member("r1").httpPort());
         WebClient checks = WebClient.of("h1c://" + nodes.member("r1").http());

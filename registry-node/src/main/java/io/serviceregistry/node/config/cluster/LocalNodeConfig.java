@@ -15,10 +15,18 @@ import java.util.TreeMap;
 /**
  * Settings that are specific to this node: the configuration section {@code node}.
  *
+ * @param balancer the HTTP address of the load balancer in front of this node
  * @param replica the id and addresses of this node if it is a read replica
  */
-public record LocalNodeConfig(String id, Path dataDir, String bindHost, String zone, Optional<ClusterMember> replica) {
+public record LocalNodeConfig(
+        String id,
+        Path dataDir,
+        String bindHost,
+        String zone,
+        Optional<HostPort> balancer,
+        Optional<ClusterMember> replica) {
     public static final String ZONE = "node.zone";
+    private static final String BALANCER = "node.balancer-address";
 
     private enum Kind {
         VOTER,
@@ -54,12 +62,20 @@ public record LocalNodeConfig(String id, Path dataDir, String bindHost, String z
                 section.text(ZONE, "", """
                         The availability zone, such as eu-1a. If a health check fails on this node, the node asks a second node to confirm
                         the failure, and prefers a node in another zone."""),
+                readBalancer(section),
                 readReplica(section, values.text("node.id")));
     }
 
     /** Returns the key of one of a replica's addresses. */
     public static String addressKey(String portName) {
         return "node." + portName + "-address";
+    }
+
+    private static Optional<HostPort> readBalancer(SettingsSection section) {
+        String text = section.text(BALANCER, "", """
+                The `host:port` of the HTTP API on a load balancer that uses only ready nodes, such as a Kubernetes Service. If set, a node
+                without a leader [keeps its clients](../guides/http.md#behind-a-proxy) unless it finds a ready node there.""");
+        return text.isEmpty() ? Optional.empty() : Optional.of(HostPort.parse(BALANCER, text));
     }
 
     private static Optional<ClusterMember> readReplica(SettingsSection section, String id) {

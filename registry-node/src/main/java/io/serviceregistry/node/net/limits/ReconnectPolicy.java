@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * watches, once load balancers have had time to notice that it is not ready. Earlier, those clients might come back at once.
  *
  * <p>A node that knows that there is no quorum keeps its clients, for their stale reads. If the other members are silent, it cannot tell a
- * partition from their loss. So it spreads the reconnects, and leaves a client that has come back alone for a while. It also keeps the
- * clients that use its own address, which would only reach it again.
+ * partition from their loss, even if it reaches a leaderless voter, which may be on its side of a partition. So it spreads the reconnects,
+ * and leaves a client that has come back alone for a while. If it knows its load balancer, it keeps its clients unless it finds a ready node
+ * there. It also keeps the clients that use its own address, which would only reach it again.
  *
  * <p>A node that stops behind a load balancer also sends its clients away, {@link #sendAwayBeforeStop before} it rejects requests.
  *
@@ -82,7 +83,8 @@ public final class ReconnectPolicy {
             Set<String> addresses,
             long electionNanos,
             Supplier<OptionalLong> leaderlessSince,
-            BooleanSupplier othersMayHaveQuorum) {}
+            BooleanSupplier othersMayHaveQuorum,
+            BooleanSupplier balancerMayServe) {}
 
     private final Clock clock;
     private final ClientShedding shedding;
@@ -90,7 +92,10 @@ public final class ReconnectPolicy {
     private final Map<ReconnectSignal, TrackedConnection> connections = new ConcurrentHashMap<>();
     private final AtomicInteger turns = new AtomicInteger();
     private final AtomicInteger ticks = new AtomicInteger();
-    private volatile Node node = new Node(Set.of(), 0, OptionalLong::empty, () -> false);
+    private volatile Node node = new Node(Set.of(), 0, OptionalLong::empty, () -> false, () -> true);
+
+    /** True if the node is isolated, but its load balancer leads to no ready node. */
+    private volatile boolean lastResort;
 
     public ReconnectPolicy(Clock clock) {
         this.clock = clock;
@@ -111,17 +116,20 @@ public final class ReconnectPolicy {
      *
      * @param addresses the {@code host:port} that this node advertises for each of its client ports
      * @param leaderlessSince supplies the monotonic time of the last contact with a quorum, or empty while a leader is known
+     * @param balancerMayServe returns false if the load balancer leads to no ready node; called once a second during an isolation
      */
     public void attach(
             Set<String> addresses,
             Duration electionTimeout,
             Supplier<OptionalLong> leaderlessSince,
-            BooleanSupplier othersMayHaveQuorum) {
+            BooleanSupplier othersMayHaveQuorum,
+            BooleanSupplier balancerMayServe) {
         node = new Node(
                 Set.copyOf(addresses),
                 ELECTION_TIMEOUTS * electionTimeout.toNanos(),
                 leaderlessSince,
-                othersMayHaveQuorum);
+                othersMayHaveQuorum,
+                balancerMayServe);
     }
 
     /**
@@ -138,7 +146,10 @@ public final class ReconnectPolicy {
         boolean closes = switch (event) {
             case REQUEST, RENEWAL -> shed;
             case FAILED_REQUEST ->
-                shed || findIsolationStart().stream().anyMatch(start -> openedNanos - start < noticedNanos());
+                shed
+                        || (!lastResort
+                                && findIsolationStart().stream()
+                                        .anyMatch(start -> openedNanos - start < noticedNanos()));
             case FAILED_STREAM_RENEWAL -> findIsolationStart().isPresent();
         };
         return closes && !isDirect(authority) ? Action.CLOSE : Action.KEEP;
@@ -173,10 +184,15 @@ public final class ReconnectPolicy {
 
     /** Sends the clients of an isolated node away. Must be called once a second. */
     public void tick() {
-        findIsolationStart().ifPresent(start -> {
-            long outageNanos = nowNanos() - start;
+        OptionalLong isolation = findIsolationStart();
+        long start = isolation.orElseGet(this::nowNanos);
+        long outageNanos = nowNanos() - start;
+        // Earlier, the load balancer might lead to a node that has no quorum either, but is still ready.
+        boolean noticed = isolation.isPresent() && outageNanos >= noticedNanos();
+        lastResort = noticed && !node.balancerMayServe().getAsBoolean();
+        if (noticed && !lastResort) {
             sendAway(Cause.ISOLATED, connection -> outageNanos >= dueNanos(connection.openedNanos() - start));
-        });
+        }
     }
 
     /** Sends the next group of clients away from a stopping node. Must be repeated until it returns false, because all have left. */

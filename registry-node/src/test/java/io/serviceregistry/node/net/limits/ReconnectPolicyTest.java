@@ -26,9 +26,15 @@ class ReconnectPolicyTest {
     private final AtomicInteger closed = new AtomicInteger();
     private OptionalLong leaderlessSince = OptionalLong.of(startNanos);
     private boolean othersMayHaveQuorum = true;
+    private boolean balancerMayServe = true;
 
     ReconnectPolicyTest() {
-        policy.attach(Set.of("n1:7401"), Duration.ofSeconds(1), () -> leaderlessSince, () -> othersMayHaveQuorum);
+        policy.attach(
+                Set.of("n1:7401"),
+                Duration.ofSeconds(1),
+                () -> leaderlessSince,
+                () -> othersMayHaveQuorum,
+                () -> balancerMayServe);
     }
 
     @Test
@@ -131,6 +137,20 @@ class ReconnectPolicyTest {
         tick(60);
 
         assertThat(signal.isRaised()).isFalse();
+    }
+
+    @Test
+    void clientsStayUntilTheLoadBalancerLeadsToAReadyNode() {
+        ReconnectSignal signal = connect(BALANCER);
+
+        balancerMayServe = false;
+        tick(60);
+        assertThat(signal.isRaised()).isFalse();
+        assertThat(policy.decide(Event.FAILED_REQUEST, BALANCER, startNanos)).isEqualTo(Action.KEEP);
+
+        balancerMayServe = true;
+        tick(3);
+        assertThat(signal.isRaised()).isTrue();
     }
 
     @Test
