@@ -5,6 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.codec.http.HttpMethod;
+import io.serviceregistry.cli.agent.consul.upstream.AgentIdentity;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
+import io.serviceregistry.cli.agent.consul.upstream.UpstreamNodeFinder;
+import io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest;
+import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
@@ -14,17 +24,21 @@ import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
+import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -176,6 +190,44 @@ class ConsulAgentClusterTest {
     }
 
     @Test
+    void anAgentStaysOnALoadBalancerWithOtherPortsWhileItResponds() throws Exception {
+        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        var upstream =
+                new ConsulUpstream(loops.next(), new SystemCliClock(), new AgentIdentity(null, null, ""), "balanced");
+        var request = UpstreamRequest.of(
+                HttpMethod.GET, "catalog/services", "", ConsulCredential.AGENT, Duration.ofSeconds(5));
+        try (TcpProxy grpc = balancer(ports.get(4), 4);
+                TcpProxy http = balancer(ports.get(5), 4);
+                TcpProxy bypass = balancer(ports.get(5), 0);
+                RegistryClient client =
+                        RegistryClient.builder().addresses(grpc.hostAndPort()).build()) {
+            var finder = new UpstreamNodeFinder(client, List.of(grpc.hostAndPort()), List.of(), upstream);
+            Callable<Boolean> usesBalancer = () -> {
+                long before = http.receivedBytes();
+                assertThat(upstream.call(request).join().status()).isEqualTo(200);
+                return http.receivedBytes() > before;
+            };
+            eventually().until(finder::refresh);
+            assertThat(usesBalancer.call()).isTrue();
+
+            http.cut();
+            var unused = upstream.call(UpstreamRequest.of(
+                            HttpMethod.PUT, "agent/heartbeat", "", ConsulCredential.AGENT, Duration.ofMillis(100)))
+                    .join();
+            assertThat(finder.needsRefresh()).isTrue();
+            assertThat(finder.refresh()).isFalse();
+            assertThat(upstream.call(request).join().status()).isEqualTo(200);
+
+            http.heal();
+            eventually().until(finder::refresh);
+            assertThat(usesBalancer.call()).isTrue();
+            assertThat(bypass.acceptedConnections()).isZero();
+        } finally {
+            var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
     @LongForm
     @Order(FAULTS)
     void aBlockingQueryOutlivesEitherNode() throws Exception {
@@ -302,6 +354,11 @@ class ConsulAgentClusterTest {
     }
 
     /** Starts an agent that knows only the gRPC address of n3. */
+    /** Forwards a port of a node from another host, where it is higher by {@code shift}. */
+    private static TcpProxy balancer(int port, int shift) {
+        return new TcpProxy(new InetSocketAddress("127.0.0.5", port + shift), new InetSocketAddress("127.0.0.1", port));
+    }
+
     private static void startAgent() throws IOException {
         agent = new AgentProcess(
                 folder.resolve("agent"),

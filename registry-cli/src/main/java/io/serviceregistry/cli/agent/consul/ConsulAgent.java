@@ -87,7 +87,7 @@ public final class ConsulAgent {
                 new ConsulAntiEntropy(state, catalog, clock, options.ttl().multipliedBy(TTLS_PER_COMPARISON), log);
         writes = new ConsulAgentWrites(
                 state, catalog, antiEntropy, identity, options.remoteScripts() || config.remoteScripts());
-        heartbeat = new ConsulNodeHeartbeat(upstream, options.ttl());
+        heartbeat = new ConsulNodeHeartbeat(upstream, clock, options.ttl());
     }
 
     /**
@@ -110,8 +110,7 @@ public final class ConsulAgent {
         }
         every(finderThread, FIND_RETRY_MILLIS, () -> findNodes(finder));
         // Queued behind the first search, which determines the default address.
-        finderThread.execute(
-                () -> every(heartbeatThread, heartbeat.interval().toMillis(), () -> sendHeartbeat(finder)));
+        finderThread.execute(() -> scheduleHeartbeat(finder, Duration.ZERO));
         every(syncThread, TICK_MILLIS, this::tick);
         every(syncThread, SAVE_MILLIS, this::saveIfChanged);
     }
@@ -267,6 +266,14 @@ public final class ConsulAgent {
         }
     }
 
+    private void scheduleHeartbeat(UpstreamNodeFinder finder, Duration delay) {
+        Runnable beat = () -> {
+            guarded(() -> sendHeartbeat(finder)).run();
+            guarded(() -> scheduleHeartbeat(finder, heartbeat.pause())).run();
+        };
+        var unused = heartbeatThread.schedule(beat, delay.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
     /** Sends a heartbeat, unless the sync thread is stuck, as on a hung disk: the heartbeat would keep outdated results valid. */
     private void sendHeartbeat(UpstreamNodeFinder finder) {
         if (clock.monotonicNanos() - syncedNanos >= HealthCheckEngine.MAX_RESULT_AGE.toNanos()) {
@@ -296,14 +303,22 @@ public final class ConsulAgent {
     }
 
     private void findNodes(UpstreamNodeFinder finder) {
-        if (!catalog.isAvailable() || clock.monotonicNanos() - nextFindNanos >= 0) {
+        if (!catalog.isAvailable() || finder.needsRefresh() || clock.monotonicNanos() - nextFindNanos >= 0) {
+            String earlierAdvice = finder.advice();
             boolean complete = finder.refresh();
+            if (earlierAdvice.isEmpty() && !finder.advice().isEmpty()) {
+                log.accept("warning: " + finder.advice());
+            }
             nextFindNanos = clock.monotonicNanos() + FIND_INTERVAL_NANOS / (complete ? 1 : 10);
         }
     }
 
     private void every(ScheduledExecutorService thread, long millis, Runnable task) {
-        Runnable guarded = () -> {
+        var unused = thread.scheduleWithFixedDelay(guarded(task), 0, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private Runnable guarded(Runnable task) {
+        return () -> {
             try {
                 if (!stopping) {
                     task.run();
@@ -315,7 +330,6 @@ public final class ConsulAgent {
                 }
             }
         };
-        var unused = thread.scheduleWithFixedDelay(guarded, 0, millis, TimeUnit.MILLISECONDS);
     }
 
     private static ScheduledExecutorService thread(String name) {

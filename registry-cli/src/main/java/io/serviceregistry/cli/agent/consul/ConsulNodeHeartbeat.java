@@ -11,10 +11,12 @@ import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulReply;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest;
+import io.serviceregistry.cli.time.CliClock;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Keeps the agent's Consul node alive in the registry, in place of Consul's gossip. Thread-safe; its methods block. */
 final class ConsulNodeHeartbeat {
@@ -22,22 +24,45 @@ final class ConsulNodeHeartbeat {
     /** The interval and the timeout of an attempt as a fraction of the TTL, so that a heartbeat gets past two unresponsive nodes in time. */
     private static final int ATTEMPTS_PER_TTL = 5;
 
-    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
-    /** The timeout of the first heartbeat and of one after a failure, when all nodes may be slow rather than one of them gone. */
+    private static final Duration MIN_PAUSE = Duration.ofMillis(250);
+    /** The timeout of an attempt while the node has no lease to save, when all nodes may be slow rather than one of them gone. */
     private static final Duration PATIENT_TIMEOUT = Duration.ofSeconds(5);
 
     private final ConsulUpstream upstream;
+    private final CliClock clock;
     private final Duration ttl;
     private boolean stopped;
     private boolean lastSucceeded;
+    private OptionalLong renewedNanos = OptionalLong.empty();
 
-    ConsulNodeHeartbeat(ConsulUpstream upstream, Duration ttl) {
+    ConsulNodeHeartbeat(ConsulUpstream upstream, CliClock clock, Duration ttl) {
+        this.clock = clock;
         this.upstream = upstream;
         this.ttl = ttl;
     }
 
-    Duration interval() {
+    /** Returns the time until the next heartbeat. After a failure, it is shorter while the lease may still be saved. */
+    synchronized Duration pause() {
+        Duration left = leaseLeft();
+        if (lastSucceeded || stopped || left.plus(interval()).isNegative()) {
+            return interval();
+        }
+        return Collections.min(List.of(interval(), longer(MIN_PAUSE, left.dividedBy(4))));
+    }
+
+    private Duration interval() {
         return ttl.dividedBy(ATTEMPTS_PER_TTL);
+    }
+
+    /** Returns the time until the lease expires, which is negative if it has expired or was never granted. */
+    private Duration leaseLeft() {
+        return renewedNanos.isEmpty()
+                ? ttl.negated()
+                : ttl.minusNanos(clock.monotonicNanos() - renewedNanos.getAsLong());
+    }
+
+    private static Duration longer(Duration first, Duration second) {
+        return Collections.max(List.of(first, second));
     }
 
     /** Sends a heartbeat, and returns the reply. Returns empty once the heartbeats have stopped. */
@@ -45,7 +70,10 @@ final class ConsulNodeHeartbeat {
         if (stopped) {
             return Optional.empty();
         }
-        Duration attemptTimeout = Collections.max(List.of(interval(), lastSucceeded ? MIN_TIMEOUT : PATIENT_TIMEOUT));
+        Duration left = leaseLeft();
+        Duration attemptTimeout =
+                longer(interval(), left.isNegative() ? PATIENT_TIMEOUT : UpstreamRequest.MIN_HEARTBEAT_ATTEMPT);
+        Duration timeout = left.isNegative() ? attemptTimeout.multipliedBy(3) : longer(left, attemptTimeout);
         ConsulReply reply = upstream.call(new UpstreamRequest(
                         HttpMethod.PUT,
                         UpstreamRequest.HEARTBEAT,
@@ -53,9 +81,12 @@ final class ConsulNodeHeartbeat {
                         body(config, address).getBytes(UTF_8),
                         ConsulCredential.AGENT,
                         attemptTimeout,
-                        attemptTimeout.multipliedBy(3)))
+                        timeout))
                 .join();
         lastSucceeded = reply.isOk();
+        if (lastSucceeded) {
+            renewedNanos = OptionalLong.of(clock.monotonicNanos());
+        }
         return Optional.of(reply);
     }
 

@@ -55,7 +55,8 @@ final class ConsulAgentArguments {
             names = "--consul-servers",
             paramLabel = "HOST:PORT",
             split = ",",
-            description = "Addresses of the nodes' Consul API. Default: the addresses that the nodes report.")
+            description =
+                    "Addresses of the Consul API of the nodes or their load balancer. Default: derived from --address.")
     List<String> servers = new ArrayList<>();
 
     @Option(

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends Consul API requests to the registry, on behalf of one Consul node. All requests go to the same registry node, so that the agent's
@@ -38,12 +40,16 @@ public final class ConsulUpstream {
     private final String consulNode;
     final Set<UpstreamExchange> exchanges = new HashSet<>();
 
+    /** Set when a node fails, and cleared by the {@link UpstreamNodeFinder}. */
+    final AtomicBoolean nodeFailed = new AtomicBoolean();
+
     /** The registry's nodes in the order in which they are tried. */
     private final Deque<UpstreamNode> nodes = new ArrayDeque<>();
 
-    /** The blocking queries that were open when the only address last failed. */
+    /** The blocking queries that were open when an address that may be a load balancer last failed. */
     private List<UpstreamExchange> stranded = List.of();
 
+    private boolean mayBeBalancers;
     private String noNodesReason = "the agent has not reached the registry yet";
 
     public ConsulUpstream(EventLoop loop, CliClock clock, AgentIdentity identity, String consulNode) {
@@ -64,7 +70,12 @@ public final class ConsulUpstream {
 
     /** Starts a request. The listener may be called before this method returns. */
     public UpstreamExchange send(UpstreamRequest request, UpstreamResponseListener listener) {
-        UpstreamExchange exchange = new UpstreamExchange(this, request, listener);
+        return send(null, request, listener);
+    }
+
+    private UpstreamExchange send(
+            @Nullable UpstreamNode only, UpstreamRequest request, UpstreamResponseListener listener) {
+        UpstreamExchange exchange = new UpstreamExchange(this, only, request, listener);
         exchanges.add(exchange);
         exchange.attempt();
         return exchange;
@@ -72,9 +83,14 @@ public final class ConsulUpstream {
 
     /** Sends a request from any thread. The future does not fail: if no node serves the request, the reply has a status of 500 or more. */
     public CompletableFuture<ConsulReply> call(UpstreamRequest request) {
+        return callAt(null, request);
+    }
+
+    /** Like {@link #call}, but if a node is given, makes one attempt there that does not affect other requests. */
+    CompletableFuture<ConsulReply> callAt(@Nullable UpstreamNode only, UpstreamRequest request) {
         BufferingListener listener = new BufferingListener();
         try {
-            loop.execute(() -> send(request, listener));
+            loop.execute(() -> send(only, request, listener));
         } catch (RejectedExecutionException e) {
             listener.onFailure(new ConsulReply(500, "The agent is stopping"));
         }
@@ -82,10 +98,11 @@ public final class ConsulUpstream {
     }
 
     /** Replaces the known nodes from any thread. New ones are added in the given order, after those that are already known. */
-    void setNodes(List<UpstreamNode> known, String reasonIfEmpty) {
+    void setNodes(List<UpstreamNode> known, boolean balancers, String reasonIfEmpty) {
         loop.execute(() -> {
             nodes.retainAll(known);
             known.stream().filter(node -> !nodes.contains(node)).forEach(nodes::add);
+            mayBeBalancers = balancers;
             noNodesReason = reasonIfEmpty;
         });
     }
@@ -101,23 +118,26 @@ public final class ConsulUpstream {
     /** Makes a node the last choice, and moves the requests that wait for it and may be repeated. */
     void onNodeFailure(UpstreamNode node) {
         connections.closeIdle(node);
-        if (nodes.size() > 1 && nodes.remove(node)) {
+        nodeFailed.set(true);
+        boolean hasOthers = nodes.size() > 1 && nodes.remove(node);
+        if (hasOthers) {
             nodes.addLast(node);
             List.copyOf(exchanges).forEach(exchange -> exchange.moveFrom(node));
-        } else {
+        }
+        if (mayBeBalancers || !hasOthers) {
             stranded =
                     exchanges.stream().filter(UpstreamExchange::isBlockingQuery).toList();
         }
     }
 
     /**
-     * Repeats the blocking queries from before a failure of the only address. It may be a load balancer, whose older connections still lead
-     * to the failed node. The queries stay until a heartbeat succeeds, because no other node is better without a quorum.
+     * Repeats the blocking queries from before a failure behind a load balancer, whose older connections may still lead to the failed
+     * node. The queries stay until a heartbeat succeeds, because no other node is better without a quorum.
      */
-    void onHeartbeatServed(UpstreamNode node) {
+    void onHeartbeatServed() {
         List<UpstreamExchange> waiting = stranded;
         stranded = List.of();
-        waiting.forEach(exchange -> exchange.moveFrom(node));
+        waiting.forEach(UpstreamExchange::reconnect);
     }
 
     private static final class BufferingListener implements UpstreamResponseListener {

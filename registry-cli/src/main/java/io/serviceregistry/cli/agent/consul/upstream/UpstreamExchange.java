@@ -43,6 +43,9 @@ public final class UpstreamExchange {
             Pattern.compile("(?i)leader|majority|cluster|stopping|shutting down");
 
     private final ConsulUpstream upstream;
+    /** The node of a probe, which makes only one attempt. */
+    private final @Nullable UpstreamNode only;
+
     private final UpstreamRequest request;
     private final UpstreamResponseListener listener;
     private final long startNanos;
@@ -58,8 +61,13 @@ public final class UpstreamExchange {
     private long holdFromMillis;
     private boolean repeated;
 
-    UpstreamExchange(ConsulUpstream upstream, UpstreamRequest request, UpstreamResponseListener listener) {
+    UpstreamExchange(
+            ConsulUpstream upstream,
+            @Nullable UpstreamNode only,
+            UpstreamRequest request,
+            UpstreamResponseListener listener) {
         this.upstream = upstream;
+        this.only = only;
         this.request = request;
         this.listener = listener;
         this.startNanos = upstream.clock.monotonicNanos();
@@ -81,13 +89,16 @@ public final class UpstreamExchange {
 
     void attempt() {
         long leftMillis = withJitter(waitMillis) + request.timeout().toMillis() - elapsedMillis();
-        UpstreamNode node = upstream.findNodeExcept(tried).orElse(null);
+        UpstreamNode node = only == null ? upstream.findNodeExcept(tried).orElse(null) : tried.isEmpty() ? only : null;
         if (node != null && leftMillis > 0) {
             tried.add(node);
             Attempt attempt = new Attempt(node);
             current = attempt;
             attempt.start(leftMillis);
-        } else if (leftMillis > 0 && elapsedMillis() - holdFromMillis < HOLD_MILLIS && maySucceedLater()) {
+        } else if (only == null
+                && leftMillis > 0
+                && elapsedMillis() - holdFromMillis < HOLD_MILLIS
+                && maySucceedLater()) {
             tried.clear();
             schedule(PAUSE_MILLIS, this::attempt);
         } else if (nodeError != null) {
@@ -104,9 +115,22 @@ public final class UpstreamExchange {
         return waitMillis > 0;
     }
 
+    /** Repeats a waiting query on a new connection, at the node that is now the first choice. */
+    void reconnect() {
+        if (current != null && !current.relaying) {
+            repeated |= current.sent;
+            endAttempt();
+            tried.clear();
+            nodeError = null;
+            holdFromMillis = elapsedMillis();
+            attempt();
+        }
+    }
+
     void moveFrom(UpstreamNode node) {
         Attempt attempt = current;
         if (attempt != null
+                && only == null
                 && attempt.node.equals(node)
                 && !attempt.relaying
                 && (!attempt.sent || request.isRepeatable())) {
@@ -117,10 +141,6 @@ public final class UpstreamExchange {
     /** Returns false if the nodes failed the request itself. Consul's API also uses 500 for errors such as an unknown datacenter. */
     private boolean maySucceedLater() {
         return nodeError == null || TRANSIENT_ERROR.matcher(nodeError.body()).find();
-    }
-
-    private boolean isHeartbeat() {
-        return request.target().equals(UpstreamRequest.HEARTBEAT);
     }
 
     private void fail(ConsulReply error) {
@@ -184,7 +204,7 @@ public final class UpstreamExchange {
                 fail(new ConsulReply(500, "The agent's token requires TLS, except to localhost: nothing was sent"));
                 return;
             }
-            long attemptMillis = request.attemptTimeout().toMillis();
+            long attemptMillis = request.attemptMillis(leftMillis);
             schedule(Math.min(leftMillis, attemptMillis), () -> abort("no connection in time", true));
             Future<Channel> connecting = upstream.connections.acquire(node, ofAgent);
             connecting.addListener(done -> {
@@ -236,8 +256,8 @@ public final class UpstreamExchange {
                 relaying = !request.isFailure(status);
                 if (relaying) {
                     listener.onHead(head);
-                    if (isHeartbeat()) {
-                        upstream.onHeartbeatServed(node);
+                    if (request.isHeartbeat()) {
+                        upstream.onHeartbeatServed();
                     }
                 }
             } else if (relaying) {
@@ -313,7 +333,7 @@ public final class UpstreamExchange {
                 nodeError = null;
                 holdFromMillis = elapsedMillis();
             }
-            if (unreachable || isHeartbeat()) {
+            if (only == null && (unreachable || request.isHeartbeat())) {
                 upstream.onNodeFailure(node);
             }
             if (upstream.exchanges.contains(UpstreamExchange.this)) {

@@ -3,16 +3,16 @@ package io.serviceregistry.cli.agent.consul.upstream;
 import io.netty.util.NetUtil;
 import io.serviceregistry.client.Member;
 import io.serviceregistry.client.NodeDetails;
+import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.internal.LastKnownHostResolver;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,28 +21,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds the Consul API of the registry's nodes, each of which reports its address in its status. A node is tried at its advertised address,
- * and at the host through which the user reaches its gRPC port. Blocks, and is confined to one thread.
+ * Finds the Consul API of the registry. If the agent was given the address of a member, it uses all members, each of which reports its Consul
+ * address in its status. If it was given only other addresses, such as a load balancer's, it stays on {@linkplain BalancerRoute their hosts},
+ * and uses the members only while none of those hosts responds. Blocks, and is confined to one thread.
  */
 public final class UpstreamNodeFinder {
-    private static final Pattern ADDRESS = Pattern.compile("(?:\\[([^\\]]+)]|([^:/\\s]+)):([0-9]{1,5})");
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
 
     private final RegistryClient client;
     private final List<String> grpcAddresses;
     private final List<String> fixed;
     private final ConsulUpstream upstream;
-    private final LastKnownHostResolver resolver = new LastKnownHostResolver(InetAddress::getAllByName);
+    private final UpstreamAddresses addresses =
+            new UpstreamAddresses(new LastKnownHostResolver(InetAddress::getAllByName));
     // The last known addresses, retained while a node does not respond.
-    private final Map<String, String> byNodeId = new HashMap<>();
-    private final Map<String, String> byGrpcAddress = new HashMap<>();
+    private final Map<String, String> consulByMemberId = new HashMap<>();
+    private final Map<String, String> grpcByNodeId = new HashMap<>();
+    private final Map<String, BalancerRoute> routes = new HashMap<>();
 
+    private List<Member> members = List.of();
+    private boolean givenMember;
+    private boolean routesFailing;
     private volatile String localAddress = "";
+    private String advice = "";
 
     /** Creates a finder. If {@code fixed} is not empty, only those addresses are used. */
     public UpstreamNodeFinder(
@@ -54,8 +58,17 @@ public final class UpstreamNodeFinder {
     }
 
     public static boolean isAddress(String text) {
-        Matcher address = ADDRESS.matcher(text);
-        return address.matches() && Integer.parseInt(address.group(3)) <= 65_535;
+        return UpstreamAddresses.isValid(text);
+    }
+
+    /** Returns what the user can do if no Consul API was found at the configured hosts, or an empty string. */
+    public String advice() {
+        return advice;
+    }
+
+    /** Returns true if a load balancer has failed since the last refresh, which may find other nodes. */
+    public boolean needsRefresh() {
+        return !givenMember && !consulByMemberId.isEmpty() && !routes.isEmpty() && upstream.nodeFailed.get();
     }
 
     /** Returns this host's address on the route to the nodes, or an empty string if it is not known yet. Thread-safe. */
@@ -63,69 +76,131 @@ public final class UpstreamNodeFinder {
         return localAddress;
     }
 
-    /** Updates the nodes and the TLS settings. Returns false if the address of a member is still unknown. */
+    /** Updates the nodes and the TLS settings. Returns false if an address is still unknown, or if the members replace a load balancer. */
     public boolean refresh() {
         upstream.identity().reloadTls();
         if (!fixed.isEmpty()) {
-            publish(fixed.stream(), "no host of --consul-servers can be resolved");
+            publish(fixed.stream(), true, "no host of --consul-servers can be resolved");
             return true;
+        }
+        if (upstream.nodeFailed.getAndSet(false) || routesFailing) {
+            // First, because the requests below may wait for the same load balancer.
+            routesFailing = !givenMember
+                    && !consulByMemberId.isEmpty()
+                    && isRouteConfirmed()
+                    && responding(routeAddresses()).isEmpty();
+            if (routesFailing) {
+                publishLearned("");
+            }
         }
         boolean complete = false;
         String reason = "no node of the registry serves the Consul API; set consul.enabled on the nodes";
         try {
-            // A read replica lists the members without gRPC addresses. Its clients must not move to them.
-            List<NodeDetails<Member>> details = client.listMemberDetails().stream()
-                    .filter(member -> !member.value().grpcAddress().isEmpty())
-                    .toList();
-            List<Member> members = details.stream().map(NodeDetails::value).toList();
-            byNodeId.keySet().retainAll(members.stream().map(Member::nodeId).toList());
-            for (NodeDetails<Member> member : details) {
-                if (member.value().status() != null) {
-                    byNodeId.put(member.value().nodeId(), member.consulAddress());
-                }
-            }
-            publish(learned(), reason);
-            learnConfiguredHosts(members);
-            complete = members.isEmpty() ? !byGrpcAddress.isEmpty() : byNodeId.size() == members.size();
+            boolean membersKnown = learnMembers();
+            learnRoutes();
+            complete = givenMember ? membersKnown : isRouteConfirmed() && !routesFailing;
         } catch (RegistryException e) {
             reason = "cannot list the members of the registry: " + e.getMessage();
         }
-        publish(learned(), reason);
+        publishLearned(reason);
         return complete;
     }
 
-    /** Queries the configured addresses that no member advertises, such as the published ports of containers. */
-    private void learnConfiguredHosts(List<Member> members) {
-        Map<String, CompletableFuture<String>> responses = new HashMap<>();
-        for (String address : grpcAddresses) {
-            if (members.stream().noneMatch(member -> member.grpcAddress().equals(address))) {
+    /** Returns true if every member has reported its Consul address. */
+    private boolean learnMembers() {
+        List<NodeDetails<Member>> details = client.listMemberDetails();
+        members = details.stream().map(NodeDetails::value).toList();
+        // A read replica lists the members without gRPC addresses. Its clients must not move to them.
+        List<String> usable = members.stream()
+                .filter(member -> !member.grpcAddress().isEmpty())
+                .map(Member::nodeId)
+                .toList();
+        consulByMemberId.keySet().retainAll(usable);
+        grpcByNodeId.clear();
+        for (NodeDetails<Member> member : details) {
+            String id = member.value().nodeId();
+            grpcByNodeId.put(id, member.value().grpcAddress());
+            member.replicas().forEach(replica -> grpcByNodeId.put(replica.nodeId(), replica.grpcAddress()));
+            if (member.value().status() != null && usable.contains(id)) {
+                consulByMemberId.put(id, member.consulAddress());
+            }
+        }
+        return consulByMemberId.size() == usable.size();
+    }
+
+    /** Queries the configured addresses that are not a member's own. */
+    private void learnRoutes() {
+        List<String> others = grpcAddresses.stream()
+                .filter(address ->
+                        members.stream().noneMatch(member -> addresses.isSame(address, member.grpcAddress())))
+                .toList();
+        givenMember = others.size() < grpcAddresses.size();
+        Map<String, CompletableFuture<Optional<NodeDetails<NodeStatus>>>> responses = new HashMap<>();
+        for (String address : others) {
+            if (isAddress(address)) {
                 responses.put(
                         address,
                         client.async()
                                 .statusDetails(address)
-                                .handle((status, failure) -> status == null ? "" : status.consulAddress())
-                                .completeOnTimeout("", STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+                                .handle((status, failure) -> Optional.ofNullable(status))
+                                .completeOnTimeout(Optional.empty(), STATUS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
             }
         }
-        responses.forEach((address, response) -> {
-            String advertised = response.join();
-            if (isAddress(advertised) && isAddress(address)) {
-                byGrpcAddress.put(
-                        address,
-                        address.substring(0, address.lastIndexOf(':'))
-                                + advertised.substring(advertised.lastIndexOf(':')));
-            }
-        });
+        responses.forEach((address, response) -> response.join()
+                .ifPresent(status -> routes.computeIfAbsent(address, BalancerRoute::new)
+                        .update(
+                                grpcByNodeId.getOrDefault(
+                                        status.value().header().nodeId(), ""),
+                                status.consulAddress(),
+                                probe())));
     }
 
-    private Stream<String> learned() {
-        return Stream.concat(byGrpcAddress.values().stream(), byNodeId.values().stream());
+    private boolean isRouteConfirmed() {
+        return routes.values().stream().anyMatch(BalancerRoute::isConfirmed);
     }
 
-    private void publish(Stream<String> addresses, String reasonIfEmpty) {
-        List<UpstreamNode> nodes = new ArrayList<>(addresses
-                .filter(UpstreamNodeFinder::isAddress)
-                .flatMap(this::resolve)
+    /** Returns the confirmed addresses. A guess is the last resort, because each attempt at a wrong port delays the heartbeat. */
+    private List<String> routeAddresses() {
+        boolean mayGuess = !isRouteConfirmed() && consulByMemberId.isEmpty();
+        return routes.values().stream()
+                .filter(route -> route.isConfirmed() || mayGuess)
+                .flatMap(route -> route.findAddress().stream())
+                .toList();
+    }
+
+    private List<String> responding(Collection<String> candidates) {
+        Map<String, CompletableFuture<Boolean>> results = new HashMap<>();
+        candidates.forEach(address -> results.put(address, probe().responds(address, STATUS_TIMEOUT)));
+        return results.entrySet().stream()
+                .filter(result -> result.getValue().join())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private ConsulApiProbe probe() {
+        return new ConsulApiProbe(upstream, addresses, members);
+    }
+
+    private void publishLearned(String reasonIfEmpty) {
+        List<String> learned = new ArrayList<>(routeAddresses());
+        if (givenMember || !isRouteConfirmed()) {
+            learned.addAll(consulByMemberId.values());
+        } else if (routesFailing) {
+            learned.addAll(responding(consulByMemberId.values())); // a firewall may allow only the load balancer
+        }
+        boolean unconfirmed = !givenMember
+                && !isRouteConfirmed()
+                && routes.values().stream()
+                        .anyMatch(route -> route.findAddress().isPresent());
+        advice = unconfirmed
+                ? "found no Consul API at the hosts of " + String.join(",", grpcAddresses)
+                        + "; if that is a load balancer, pass its address for that API in --consul-servers"
+                : "";
+        publish(learned.stream(), !givenMember, reasonIfEmpty);
+    }
+
+    private void publish(Stream<String> known, boolean mayBeBalancers, String reasonIfEmpty) {
+        List<UpstreamNode> nodes = new ArrayList<>(known.flatMap(address -> addresses.resolve(address).stream())
                 .distinct()
                 .toList());
         localAddress = nodes.stream()
@@ -136,7 +211,7 @@ public final class UpstreamNodeFinder {
                 .map(NetUtil::toAddressString)
                 .orElse(localAddress);
         Collections.shuffle(nodes); // spreads the agents over the nodes
-        upstream.setNodes(nodes, reasonIfEmpty);
+        upstream.setNodes(nodes, mayBeBalancers, reasonIfEmpty);
     }
 
     /** Asks the kernel for a route. Connecting a UDP socket sends nothing. */
@@ -146,18 +221,6 @@ public final class UpstreamNodeFinder {
             return Optional.of(socket.getLocalAddress()).filter(address -> !address.isAnyLocalAddress());
         } catch (SocketException e) {
             return Optional.empty();
-        }
-    }
-
-    private Stream<UpstreamNode> resolve(String address) {
-        int colon = address.lastIndexOf(':');
-        String host = address.substring(0, colon).replaceAll("[\\[\\]]", "");
-        int port = Integer.parseInt(address.substring(colon + 1));
-        try {
-            return Stream.of(resolver.addresses(host))
-                    .map(each -> new UpstreamNode(host, new InetSocketAddress(each, port)));
-        } catch (UnknownHostException e) {
-            return Stream.empty();
         }
     }
 }

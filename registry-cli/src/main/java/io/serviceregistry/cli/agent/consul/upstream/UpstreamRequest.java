@@ -29,6 +29,7 @@ public record UpstreamRequest(
         Duration attemptTimeout,
         Duration timeout) {
     public static final String HEARTBEAT = "/v1/agent/heartbeat";
+    public static final Duration MIN_HEARTBEAT_ATTEMPT = Duration.ofSeconds(1);
 
     // Consul's default and maximum wait of a blocking query.
     private static final long DEFAULT_WAIT_MILLIS = 300_000;
@@ -59,6 +60,19 @@ public record UpstreamRequest(
     /** Encodes a name for use in a path or a query. */
     public static String encode(String name) {
         return URLEncoder.encode(name, UTF_8).replace("+", "%20");
+    }
+
+    boolean isHeartbeat() {
+        return target.equals(HEARTBEAT);
+    }
+
+    /**
+     * Returns the timeout of the next attempt. Those of a heartbeat get shorter as its time runs out, because a load balancer may choose the
+     * failed node until shortly before the lease expires.
+     */
+    long attemptMillis(long leftMillis) {
+        long full = attemptTimeout.toMillis();
+        return isHeartbeat() ? Math.min(full, Math.max(MIN_HEARTBEAT_ATTEMPT.toMillis(), leftMillis / 3)) : full;
     }
 
     /** Returns true if the request may be sent again although an earlier attempt may have been applied. */

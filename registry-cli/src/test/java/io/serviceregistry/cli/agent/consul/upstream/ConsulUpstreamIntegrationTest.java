@@ -48,6 +48,7 @@ class ConsulUpstreamIntegrationTest {
                 Stream.of(first, second)
                         .map(node -> new UpstreamNode("localhost", (InetSocketAddress) node.getLocalSocketAddress()))
                         .toList(),
+                false,
                 "");
     }
 
@@ -128,7 +129,7 @@ class ConsulUpstreamIntegrationTest {
     @Test
     void aBlockingQueryBehindOneLoadBalancerFollowsTheHeartbeatToAWorkingNode() throws IOException {
         upstream.setNodes(
-                List.of(new UpstreamNode("localhost", (InetSocketAddress) first.getLocalSocketAddress())), "");
+                List.of(new UpstreamNode("localhost", (InetSocketAddress) first.getLocalSocketAddress())), true, "");
         first.setSoTimeout(30_000);
         CompletableFuture<ConsulReply> query = call(HttpMethod.GET, "kv/a?index=7&wait=10m");
         try (Socket failed = first.accept()) {
@@ -142,6 +143,43 @@ class ConsulUpstreamIntegrationTest {
             assertThat(serve(first, "200 OK", "[]")).startsWith("GET /v1/kv/a?index=7");
             assertThat(query.join()).isEqualTo(new ConsulReply(200, "[]"));
         }
+    }
+
+    @Test
+    void aBlockingQueryBehindTwoLoadBalancersIsRepeatedOnceAHeartbeatSucceeds() throws IOException {
+        upstream.setNodes(
+                Stream.of(first, second)
+                        .map(node -> new UpstreamNode("localhost", (InetSocketAddress) node.getLocalSocketAddress()))
+                        .toList(),
+                true,
+                "");
+        second.setSoTimeout(30_000);
+        CompletableFuture<ConsulReply> query = call(HttpMethod.GET, "kv/a?index=7&wait=10m");
+        try (Socket failed = first.accept()) {
+            readHead(failed);
+            var unused = call(HttpMethod.PUT, "agent/heartbeat");
+            serve(first, "500 X", "No cluster leader");
+
+            // The second load balancer sends the query to the failed node too, and the heartbeat to a working one.
+            try (Socket one = second.accept();
+                    Socket other = second.accept()) {
+                Socket heartbeat = readHead(one).startsWith("PUT") ? one : other;
+                respond(heartbeat, "200 OK", "");
+
+                assertThat(serve(second, "200 OK", "[]")).startsWith("GET /v1/kv/a?index=7");
+                assertThat(query.join()).isEqualTo(new ConsulReply(200, "[]"));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"agent/heartbeat,8000,2000", "agent/heartbeat,4500,1500", "agent/heartbeat,2000,1000", "kv/a,2000,2000"
+    })
+    void theAttemptsOfAHeartbeatGetShorterAsItsTimeRunsOut(String path, long leftMillis, long attemptMillis) {
+        UpstreamRequest request =
+                UpstreamRequest.of(HttpMethod.PUT, path, "", ConsulCredential.AGENT, Duration.ofSeconds(2));
+
+        assertThat(request.attemptMillis(leftMillis)).isEqualTo(attemptMillis);
     }
 
     @Test
@@ -173,13 +211,15 @@ class ConsulUpstreamIntegrationTest {
     private static String serve(ServerSocket node, String status, String body) throws IOException {
         try (Socket connection = node.accept()) {
             String head = readHead(connection);
-            connection
-                    .getOutputStream()
-                    .write(("HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Length: " + body.length()
-                                    + "\r\n\r\n" + body)
-                            .getBytes(UTF_8));
+            respond(connection, status, body);
             return head;
         }
+    }
+
+    private static void respond(Socket connection, String status, String body) throws IOException {
+        String response =
+                "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+        connection.getOutputStream().write(response.getBytes(UTF_8));
     }
 
     private static String readHead(Socket connection) throws IOException {
