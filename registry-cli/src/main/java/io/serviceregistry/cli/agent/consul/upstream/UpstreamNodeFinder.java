@@ -30,6 +30,8 @@ import java.util.stream.Stream;
  */
 public final class UpstreamNodeFinder {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+    /** How long probes may delay the first heartbeat. Covers a connect timeout at a route's first port, and a response at its second. */
+    private static final Duration MAX_PROBE_WAIT = Duration.ofMillis(2_500);
 
     private final RegistryClient client;
     private final List<String> grpcAddresses;
@@ -66,9 +68,10 @@ public final class UpstreamNodeFinder {
         return advice;
     }
 
-    /** Returns true if a load balancer has failed since the last refresh, which may find other nodes. */
+    /** Returns true if a load balancer has failed or has been confirmed since the last refresh. */
     public boolean needsRefresh() {
-        return !givenMember && !consulByMemberId.isEmpty() && !routes.isEmpty() && upstream.nodeFailed.get();
+        return routes.values().stream().anyMatch(BalancerRoute::hasNewAddress)
+                || (!givenMember && !consulByMemberId.isEmpty() && !routes.isEmpty() && upstream.nodeFailed.get());
     }
 
     /** Returns this host's address on the route to the nodes, or an empty string if it is not known yet. Thread-safe. */
@@ -83,6 +86,7 @@ public final class UpstreamNodeFinder {
             publish(fixed.stream(), true, "no host of --consul-servers can be resolved");
             return true;
         }
+        routes.values().forEach(BalancerRoute::applySearch);
         if (upstream.nodeFailed.getAndSet(false) || routesFailing) {
             // First, because the requests below may wait for the same load balancer.
             routesFailing = !givenMember
@@ -98,6 +102,7 @@ public final class UpstreamNodeFinder {
         try {
             boolean membersKnown = learnMembers();
             learnRoutes();
+            awaitRoute();
             complete = givenMember ? membersKnown : isRouteConfirmed() && !routesFailing;
         } catch (RegistryException e) {
             reason = "cannot list the members of the registry: " + e.getMessage();
@@ -153,6 +158,19 @@ public final class UpstreamNodeFinder {
                                         status.value().header().nodeId(), ""),
                                 status.consulAddress(),
                                 probe())));
+    }
+
+    /** Waits until one route is confirmed or all probes have failed. If the members can be used meanwhile, waits only briefly. */
+    private void awaitRoute() {
+        if (!isRouteConfirmed()) {
+            CompletableFuture<Boolean> confirmed =
+                    ConsulApiProbe.anyTrue(routes.values().stream().map(BalancerRoute::searchResult));
+            if (!consulByMemberId.isEmpty()) {
+                var unused = confirmed.completeOnTimeout(false, MAX_PROBE_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+            }
+            confirmed.join();
+        }
+        routes.values().forEach(BalancerRoute::applySearch);
     }
 
     private boolean isRouteConfirmed() {
