@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * Finds the Consul API of the registry. If the agent was given the address of a member, it uses all members, each of which reports its Consul
  * address in its status. If it was given only other addresses, such as a load balancer's, it stays on {@linkplain BalancerRoute their hosts},
- * and uses the members only while none of those hosts responds. Blocks, and is confined to one thread.
+ * and uses the members only while none of those hosts responds with a leader. Blocks, and is confined to one thread.
  */
 public final class UpstreamNodeFinder {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
@@ -186,9 +186,10 @@ public final class UpstreamNodeFinder {
                 .toList();
     }
 
+    /** Returns the addresses that respond with a leader. A node without one cannot accept heartbeats. */
     private List<String> responding(Collection<String> candidates) {
         Map<String, CompletableFuture<Boolean>> results = new HashMap<>();
-        candidates.forEach(address -> results.put(address, probe().responds(address, STATUS_TIMEOUT)));
+        candidates.forEach(address -> results.put(address, probe().hasLeader(address, STATUS_TIMEOUT)));
         return results.entrySet().stream()
                 .filter(result -> result.getValue().join())
                 .map(Map.Entry::getKey)

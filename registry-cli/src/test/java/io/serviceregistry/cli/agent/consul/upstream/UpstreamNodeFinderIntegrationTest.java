@@ -35,6 +35,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests where heartbeats go if the agent is given a load balancer. Scripted servers play the load balancer and the node behind it. */
 @Timeout(120)
@@ -127,6 +129,25 @@ class UpstreamNodeFinderIntegrationTest {
         secondChoice.leader.complete("another-cluster:1");
 
         await().until(() -> !finder.refresh() && finder.advice().contains("--consul-servers"));
+    }
+
+    /** With access control, a node that knows a leader returns its own address to a caller without permissions. */
+    @ParameterizedTest
+    @CsvSource({"ACCESS_MODE_OPEN," + LEADER, "ACCESS_MODE_CLOSED," + NODE_HOST + ":2"})
+    void heartbeatsLeaveALoadBalancerWhileItLeadsToANodeWithoutALeader(AccessMode mode, String leader) {
+        admin.accessMode = mode;
+        node.leader.complete(leader);
+        firstChoice.leader.complete("");
+        await().until(finder::refresh);
+        assertThat(heartbeat().status()).isEqualTo(500);
+
+        assertThat(finder.needsRefresh()).isTrue();
+        finder.refresh();
+        assertThat(heartbeat()).isEqualTo(node.success());
+
+        firstChoice.leader.obtrudeValue(leader);
+        assertThat(finder.refresh()).isTrue();
+        assertThat(heartbeat()).isEqualTo(firstChoice.success());
     }
 
     private ConsulReply heartbeat() {
