@@ -35,7 +35,7 @@ node:
   # the failure, and prefers a node in another zone.
   zone: ""
   # The `host:port` of the HTTP API on a load balancer that uses only ready nodes, such as a Kubernetes Service. If set,
-  # a node without a leader keeps its clients (docs/guides/http.md#behind-a-proxy) unless it finds a ready node there.
+  # a node without a leader keeps its clients (docs/guides/http.md#behind-a-proxy) while that address rejects new ones.
   balancer-address: ""
   # A replica (docs/operations/replicas.md) serves clients, but does not vote.
   role: voter  # voter or replica

@@ -23,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Calls {@code grpc.health.v1.Health/Check} once, as an HTTP/2 stream on the probe's connection. A gRPC channel is not used because it
@@ -39,10 +38,10 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
 
     private final String service;
     private final Map<String, String> metadata;
-    private final CompletableFuture<ProbeResult> result;
+    private final ProbeFuture result;
     private final ByteBuffer response = ByteBuffer.allocate(MAX_RESPONSE_BYTES);
 
-    GrpcProbe(String service, Map<String, String> metadata, CompletableFuture<ProbeResult> result) {
+    GrpcProbe(String service, Map<String, String> metadata, ProbeFuture result) {
         this.service = service;
         this.metadata = metadata;
         this.result = result;

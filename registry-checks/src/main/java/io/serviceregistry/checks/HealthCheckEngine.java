@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
@@ -123,6 +124,21 @@ public final class HealthCheckEngine implements AutoCloseable {
             HealthProber prober, ProbeGroup group, Duration timeout, ProbeStatus status) {
         int backoff = status == ProbeStatus.CRITICAL ? ProbeQueue.MAX_BACKOFF : 0;
         return scheduler.probe(prober, group, timeout, backoff, scheduler.nowNanos());
+    }
+
+    /** Runs a single HTTP probe like {@link #once}, but returns its status code or error. */
+    public CompletableFuture<HttpOutcome> request(
+            ProbeTarget target, HttpProbeSpec request, ProbeGroup group, Duration timeout) {
+        HealthProber prober = http(target, request);
+        AtomicReference<CompletableFuture<ProbeResult>> started = new AtomicReference<>();
+        HealthProber recording = () -> {
+            CompletableFuture<ProbeResult> probe = prober.probe();
+            started.set(probe);
+            return probe;
+        };
+        return once(recording, group, timeout, ProbeStatus.PASSING)
+                .thenApply(result ->
+                        started.get() instanceof ProbeFuture probe ? probe.outcome() : HttpOutcome.NO_RESPONSE);
     }
 
     /** Stops all health checks and cancels their probes, without waiting for termination. */

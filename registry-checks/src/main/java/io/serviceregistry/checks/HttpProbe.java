@@ -88,6 +88,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         if (!response.hasHead()) {
             return;
         }
+        result.setStatus(response.status());
         if (spec.follows(response.status())) {
             followRedirect(context);
         } else if (response.isComplete() || bodyBytes >= MAX_BODY_BYTES) {

@@ -3,18 +3,19 @@ package io.serviceregistry.checks;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import java.util.concurrent.CompletableFuture;
+import java.nio.channels.ClosedChannelException;
 
 /** The last Netty handler of a probe's connection or stream. Fails the probe if the channel closes or breaks before a result. */
 final class ProbeConnectionErrorHandler extends ChannelInboundHandlerAdapter {
-    private final CompletableFuture<ProbeResult> result;
+    private final ProbeFuture result;
 
-    ProbeConnectionErrorHandler(CompletableFuture<ProbeResult> result) {
+    ProbeConnectionErrorHandler(ProbeFuture result) {
         this.result = result;
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        result.setError(new ClosedChannelException());
         result.complete(ProbeResult.critical("closed without an answer"));
     }
 
@@ -29,6 +30,7 @@ final class ProbeConnectionErrorHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        result.setError(failure);
         result.complete(ProbeResult.critical(ProbeErrorFormatter.of(failure)));
     }
 }

@@ -153,6 +153,9 @@ final class ProbeConnector {
                     addresses.add(address);
                 }
                 if (!done.isSuccess()) {
+                    if (addresses.isEmpty()) {
+                        result.setError(done.cause());
+                    }
                     String name = redirected ? "the target of a redirect" : target.authority();
                     step(() -> connect(
                             addresses, "cannot connect to " + name + ": " + ProbeErrorFormatter.of(done.cause())));

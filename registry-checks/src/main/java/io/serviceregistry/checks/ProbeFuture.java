@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProbeFuture extends CompletableFuture<ProbeResult> {
     private volatile String progressText = "";
     private volatile @Nullable ProbeResult atTimeout;
+    private volatile HttpOutcome outcome = HttpOutcome.NO_RESPONSE;
 
     public void setProgress(String progress) {
         progressText = progress;
@@ -16,6 +17,22 @@ public final class ProbeFuture extends CompletableFuture<ProbeResult> {
     /** Returns the progress message, or an empty string if none is set. */
     public String progressText() {
         return progressText;
+    }
+
+    /** Records the status of an HTTP response. */
+    void setStatus(int status) {
+        outcome = new HttpOutcome(status, null);
+    }
+
+    /** Records a failure of the connection. Does nothing once the probe has completed, because it then closes the connection itself. */
+    void setError(Throwable error) {
+        if (!isDone()) {
+            outcome = new HttpOutcome(0, error);
+        }
+    }
+
+    HttpOutcome outcome() {
+        return outcome;
     }
 
     /** Sets the result for the case that the probe times out, because the work that remains cannot change it. */

@@ -139,7 +139,7 @@ final class NodeComponents {
                         electionTimeout,
                         conditions::leaderlessSinceNanos,
                         () -> log.othersMayHaveQuorum(eventLog),
-                        balancer::mayReachReadyNode);
+                        balancer::poll);
         this.reads = new ConsistentViewProvider(role.clientBarrier(), views, self, threads.timer());
         this.admission = new AdmissionControl(readiness, auth, views, engine.barrier(), resources.hooks::onAdmission);
         this.responses = ComponentSettingsMapper.responseBudget(threads.rpc(), clock);

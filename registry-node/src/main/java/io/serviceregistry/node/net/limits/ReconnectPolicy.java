@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node that knows that there is no quorum keeps its clients, for their stale reads. If the other members are silent, it cannot tell a
  * partition from their loss, even if it reaches a leaderless voter, which may be on its side of a partition. So it spreads the reconnects,
- * and leaves a client that has come back alone for a while. If it knows its load balancer, it keeps its clients unless it finds a ready node
- * there. It also keeps the clients that use its own address, which would only reach it again.
+ * and leaves a client that has come back alone for a while. If it knows its load balancer, it keeps its clients while that rejects new
+ * ones. It also keeps the clients that use its own address, which would only reach it again.
  *
  * <p>A node that stops behind a load balancer also sends its clients away, {@link #sendAwayBeforeStop before} it rejects requests.
  *
@@ -59,6 +59,14 @@ public final class ReconnectPolicy {
         FAIL_AND_CLOSE
     }
 
+    /** What a new client of the load balancer would experience. */
+    public enum BalancerState {
+        /** No probe has completed recently. */
+        UNKNOWN,
+        MAY_SERVE,
+        REJECTS
+    }
+
     /** Covers the detection of a failed leader, and an election with one split vote. */
     private static final int ELECTION_TIMEOUTS = 3;
 
@@ -84,7 +92,7 @@ public final class ReconnectPolicy {
             long electionNanos,
             Supplier<OptionalLong> leaderlessSince,
             BooleanSupplier othersMayHaveQuorum,
-            BooleanSupplier balancerMayServe) {}
+            Supplier<BalancerState> balancer) {}
 
     private final Clock clock;
     private final ClientShedding shedding;
@@ -92,9 +100,9 @@ public final class ReconnectPolicy {
     private final Map<ReconnectSignal, TrackedConnection> connections = new ConcurrentHashMap<>();
     private final AtomicInteger turns = new AtomicInteger();
     private final AtomicInteger ticks = new AtomicInteger();
-    private volatile Node node = new Node(Set.of(), 0, OptionalLong::empty, () -> false, () -> true);
+    private volatile Node node = new Node(Set.of(), 0, OptionalLong::empty, () -> false, () -> BalancerState.MAY_SERVE);
 
-    /** True if the node is isolated, but its load balancer leads to no ready node. */
+    /** True if the node is isolated, but its load balancer rejects new clients. */
     private volatile boolean lastResort;
 
     public ReconnectPolicy(Clock clock) {
@@ -116,20 +124,20 @@ public final class ReconnectPolicy {
      *
      * @param addresses the {@code host:port} that this node advertises for each of its client ports
      * @param leaderlessSince supplies the monotonic time of the last contact with a quorum, or empty while a leader is known
-     * @param balancerMayServe returns false if the load balancer leads to no ready node; called once a second during an isolation
+     * @param balancer supplies the state of the load balancer; called once a second during an isolation
      */
     public void attach(
             Set<String> addresses,
             Duration electionTimeout,
             Supplier<OptionalLong> leaderlessSince,
             BooleanSupplier othersMayHaveQuorum,
-            BooleanSupplier balancerMayServe) {
+            Supplier<BalancerState> balancer) {
         node = new Node(
                 Set.copyOf(addresses),
                 ELECTION_TIMEOUTS * electionTimeout.toNanos(),
                 leaderlessSince,
                 othersMayHaveQuorum,
-                balancerMayServe);
+                balancer);
     }
 
     /**
@@ -189,8 +197,9 @@ public final class ReconnectPolicy {
         long outageNanos = nowNanos() - start;
         // Earlier, the load balancer might lead to a node that has no quorum either, but is still ready.
         boolean noticed = isolation.isPresent() && outageNanos >= noticedNanos();
-        lastResort = noticed && !node.balancerMayServe().getAsBoolean();
-        if (noticed && !lastResort) {
+        BalancerState balancer = noticed ? node.balancer().get() : BalancerState.UNKNOWN;
+        lastResort = balancer == BalancerState.REJECTS;
+        if (balancer == BalancerState.MAY_SERVE) {
             sendAway(Cause.ISOLATED, connection -> outageNanos >= dueNanos(connection.openedNanos() - start));
         }
     }

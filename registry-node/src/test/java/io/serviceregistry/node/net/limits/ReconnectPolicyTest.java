@@ -3,6 +3,7 @@ package io.serviceregistry.node.net.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.net.limits.ReconnectPolicy.Action;
+import io.serviceregistry.node.net.limits.ReconnectPolicy.BalancerState;
 import io.serviceregistry.node.net.limits.ReconnectPolicy.Event;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.time.Duration;
@@ -26,7 +27,7 @@ class ReconnectPolicyTest {
     private final AtomicInteger closed = new AtomicInteger();
     private OptionalLong leaderlessSince = OptionalLong.of(startNanos);
     private boolean othersMayHaveQuorum = true;
-    private boolean balancerMayServe = true;
+    private BalancerState balancer = BalancerState.MAY_SERVE;
 
     ReconnectPolicyTest() {
         policy.attach(
@@ -34,7 +35,7 @@ class ReconnectPolicyTest {
                 Duration.ofSeconds(1),
                 () -> leaderlessSince,
                 () -> othersMayHaveQuorum,
-                () -> balancerMayServe);
+                () -> balancer);
     }
 
     @Test
@@ -143,14 +144,25 @@ class ReconnectPolicyTest {
     void clientsStayUntilTheLoadBalancerLeadsToAReadyNode() {
         ReconnectSignal signal = connect(BALANCER);
 
-        balancerMayServe = false;
+        balancer = BalancerState.REJECTS;
         tick(60);
         assertThat(signal.isRaised()).isFalse();
         assertThat(policy.decide(Event.FAILED_REQUEST, BALANCER, startNanos)).isEqualTo(Action.KEEP);
 
-        balancerMayServe = true;
+        balancer = BalancerState.MAY_SERVE;
         tick(3);
         assertThat(signal.isRaised()).isTrue();
+    }
+
+    @Test
+    void untilTheLoadBalancerIsProbedOnlyFailuresCloseConnections() {
+        ReconnectSignal signal = connect(BALANCER);
+
+        balancer = BalancerState.UNKNOWN;
+        tick(11);
+
+        assertThat(signal.isRaised()).isFalse();
+        assertCloses(BALANCER, true);
     }
 
     @Test
