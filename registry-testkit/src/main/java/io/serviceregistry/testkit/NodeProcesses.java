@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  */
 public class NodeProcesses implements AutoCloseable {
 
-    private final String clusterId;
     private final Path directory;
     private final NodeJvmCommand java;
     private final NodeEnvironment environment;
@@ -32,6 +31,7 @@ public class NodeProcesses implements AutoCloseable {
     private final Map<String, MemberAddresses> replicas = new LinkedHashMap<>();
     private final List<UnaryOperator<String>> settings = new ArrayList<>();
     private final Map<String, ServerProcess> processes = new ConcurrentSkipListMap<>();
+    private String clusterId;
     private Function<String, List<MemberAddresses>> memberList = id -> members;
 
     /** Allocates the ids and ports of a cluster without starting it. */
@@ -150,6 +150,24 @@ public class NodeProcesses implements AutoCloseable {
                 .toList();
     }
 
+    /** Changes the cluster id in the configuration files that are written from now on. */
+    public final void setClusterId(String newId) {
+        clusterId = newId;
+    }
+
+    /** Writes the configuration file of a node, as every start does, and returns its path. */
+    public final Path writeConfig(String id) {
+        List<MemberAddresses> listed = memberList.apply(id);
+        MemberAddresses self = Stream.concat(listed.stream(), replicas.values().stream())
+                .filter(entry -> entry.grpc().equals(address(id)))
+                .findFirst()
+                .orElseThrow();
+        StringBuilder yaml = new StringBuilder(self.yaml(clusterId, listed, dataDirectory(id)));
+        settings.forEach(sections -> yaml.append(sections.apply(id)).append('\n'));
+        return Unchecked.get(
+                () -> Files.writeString(Files.createDirectories(directory).resolve(id + ".yaml"), yaml));
+    }
+
     /** Starts all nodes and returns immediately. */
     public final void start() {
         ids().forEach(this::start);
@@ -258,15 +276,7 @@ public class NodeProcesses implements AutoCloseable {
     }
 
     private ServerProcess run(String id, NodeJvmCommand program, String... arguments) {
-        List<MemberAddresses> listed = memberList.apply(id);
-        MemberAddresses self = Stream.concat(listed.stream(), replicas.values().stream())
-                .filter(entry -> entry.grpc().equals(address(id)))
-                .findFirst()
-                .orElseThrow();
-        StringBuilder yaml = new StringBuilder(self.yaml(clusterId, listed, dataDirectory(id)));
-        settings.forEach(sections -> yaml.append(sections.apply(id)).append('\n'));
-        Path config = Unchecked.get(
-                () -> Files.writeString(Files.createDirectories(directory).resolve(id + ".yaml"), yaml));
+        Path config = writeConfig(id);
         List<String> command = new ArrayList<>(program.command("--config", config.toString()));
         command.addAll(List.of(arguments));
         processes.put(id, ServerProcess.start(id, environment.command(id, command), directory, logFile(id)));

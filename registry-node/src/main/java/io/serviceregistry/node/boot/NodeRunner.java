@@ -10,9 +10,11 @@ import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.replica.ClusterLineage;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,12 +32,18 @@ final class NodeRunner {
     /** See {@link ClusterJoiner#await}. An embedded node does not listen, because its cluster never grows. */
     private static final Duration LISTEN_TIME = Duration.ofSeconds(1);
 
+    /** How often a replica that is not ready reads its configuration file. */
+    private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(2);
+
+    private record Restart(String reason, NodeConfig config) {}
+
     private final Supplier<NodeConfig> configuration;
     private final FaultHandler faults;
     private final FatalExceptionHandler uncaught;
     private final ClusterLineage lineage = new ClusterLineage();
     private final BlockingQueue<String> replacement = new ArrayBlockingQueue<>(1);
     private volatile @Nullable Node running;
+    private @Nullable NodeConfig started;
 
     /** @param configuration reads the configuration file again */
     NodeRunner(Supplier<NodeConfig> configuration, FaultHandler faults, FatalExceptionHandler uncaught) {
@@ -45,6 +53,7 @@ final class NodeRunner {
     }
 
     void start(NodeConfig config) throws StartException {
+        started = config;
         try {
             running = new NodeStartup(config, this::onFault, NodeTestHooks.STANDARD, lineage).run(LISTEN_TIME);
         } catch (StartException e) {
@@ -58,7 +67,8 @@ final class NodeRunner {
 
     /** Blocks until the cluster of a replica is replaced, and then restarts the replica. Never returns on a voter. */
     void restartOnceReplaced() throws StartException, InterruptedException {
-        String reason = replacement.take();
+        Restart restart = awaitRestart(Objects.requireNonNull(started));
+        String reason = restart.reason();
         LOG.warn("Discarding the state of this replica and restarting it, because {}", reason);
         Optional<String> timedOut = stop();
         if (timedOut.isPresent()) {
@@ -66,13 +76,9 @@ final class NodeRunner {
         }
         running = null; // The heap may be too small for two states.
         replacement.clear(); // The former node has repeated its report until it stopped.
-        NodeConfig config = configuration.get(); // A restore changes cluster.id.
-        if (config.node().replica().isEmpty()) {
-            throw new StartException(ExitCode.REPLICA_REJECTED, reason + ", and node.role has changed");
-        }
-        ReplicaDataDirectory.discardCache(config);
+        ReplicaDataDirectory.discardCache(restart.config());
         uncaught.restarting();
-        start(config);
+        start(restart.config());
     }
 
     /** See {@link Node#stop}. Does nothing while the node is starting or waiting to join the cluster. */
@@ -80,6 +86,30 @@ final class NodeRunner {
         uncaught.shuttingDown();
         Node node = running;
         return node == null ? Optional.empty() : node.stop();
+    }
+
+    /**
+     * Waits until the replica reports a replacement, or is not ready and has a new {@code cluster.id} in its file. The report alone is not
+     * enough: it may precede the change of the file, and with TLS, a replica cannot connect to a cluster with another id.
+     */
+    private Restart awaitRestart(NodeConfig current) throws InterruptedException {
+        if (current.node().replica().isEmpty()) {
+            return new Restart(replacement.take(), current);
+        }
+        ReplicaConfigReloader reloader = new ReplicaConfigReloader(configuration);
+        while (true) {
+            String reason = replacement.poll(RELOAD_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+            if (reason != null) {
+                return new Restart(reason, reloader.findUsable().orElse(current));
+            }
+            Optional<NodeConfig> changed = Objects.requireNonNull(running).isReady()
+                    ? Optional.empty()
+                    : reloader.findWithOtherCluster(current.cluster().configuredId());
+            if (changed.isPresent()) {
+                return new Restart(
+                        "its cluster.id is now " + changed.get().cluster().configuredId(), changed.get());
+            }
+        }
     }
 
     private void onFault(FaultKind kind, String message, @Nullable Throwable cause) {

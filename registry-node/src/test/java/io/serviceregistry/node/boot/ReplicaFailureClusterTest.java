@@ -85,7 +85,7 @@ class ReplicaFailureClusterTest {
     }
 
     @Test
-    void aReplicaServesARebuiltClusterWithoutASupervisor() throws IOException {
+    void aReplicaServesARebuiltClusterAndOneWithANewIdWithoutASupervisor() throws IOException {
         start(1, 1, "");
         node("r1").register("former");
 
@@ -96,6 +96,18 @@ class ReplicaFailureClusterTest {
 
         eventually(() -> assertThat(nodes.log("r1")).contains("Discarding the state of this replica"));
         assertThat(node("r1").awaitReady().instances()).containsExactly("rebuilt");
+
+        nodes.kill("n1");
+        DurableFiles.deleteTree(nodes.dataDirectory("n1"));
+        Files.writeString(nodes.writeConfig("r1"), "cluster: {");
+        nodes.setClusterId("restored");
+        nodes.start("n1");
+        node("n1").awaitReady().register("restored");
+        eventually(() -> assertThat(nodes.log("r1")).contains("the cluster was replaced: n1 has the cluster.id"));
+        nodes.writeConfig("r1");
+
+        eventually(() -> assertThat(nodes.log("r1")).contains("its cluster.id is now restored"));
+        assertThat(node("r1").awaitReady().instances()).containsExactly("restored");
     }
 
     @Test
