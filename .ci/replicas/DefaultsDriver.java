@@ -1,8 +1,10 @@
 import com.google.gson.Gson;
+import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +17,8 @@ import java.util.Scanner;
 public final class DefaultsDriver {
     record Command(int number, String session, String name, Arguments args) {}
 
-    record Arguments(List<String> addresses, String service, String id, String uri) {}
+    record Arguments(
+            List<String> addresses, String service, String id, String uri, String ca_file, String token_file) {}
 
     private RegistryClient client;
     private ServiceView view;
@@ -34,7 +37,12 @@ public final class DefaultsDriver {
 
     private Object execute(String name, Arguments a) {
         switch (name) {
-            case "connect" -> client = RegistryClient.builder().addresses(a.addresses()).build();
+            case "connect" ->
+                client = RegistryClient.builder()
+                        .addresses(a.addresses())
+                        .tls(ClientTls.trusting(Path.of(a.ca_file())))
+                        .tokenFile(Path.of(a.token_file()))
+                        .build();
             case "register" -> client.keepRegistered(InstanceSpec.of(a.service(), a.id(), a.uri()));
             case "watch" -> view = client.view(ViewQuery.of(a.service()));
             case "instances" -> {

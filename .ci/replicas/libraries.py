@@ -5,31 +5,50 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
+from clients import JAVA, Library
 from harness import CHECKOUT, LIBRARIES, WORK, execute
+from network import BALANCER_NAMES
 
 JARS = "registry-cli/target/dist/lib"
 JAVAC = ["javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-encoding", "UTF-8"]
 
 
-def driver_commands(released: Path, oldest_commit: str) -> dict[str, list[object]]:
-    """`released` is a built checkout of 1.1.0, and `oldest_commit` is that of 1.0.0."""
+def libraries_of(checkout: Path) -> list[Library]:
+    compile_driver(checkout / JARS / "*")
+    return [Library(language, command) for language, command in driver_commands(checkout, "driver").items()]
+
+
+def released_libraries(released: Path, oldest_commit: str) -> list[Library]:
+    """`released` is a built checkout of 1.1.0, and `oldest_commit` is that of 1.0.0.
+
+    These libraries do not try every address of a name, so they use only the second load balancer.
+    """
     oldest = compile_client(oldest_commit, released)
-    execute(*JAVAC, "-cp", oldest, "-d", WORK / "classes", Path(__file__).resolve().with_name("DefaultsDriver.java"))
-    drivers = released / "registry-client/conformance/drivers"
-    execute("go", "build", "-o", WORK / "driver", ".", cwd=drivers)
+    compile_driver(oldest)  # replaces the current one, so that it uses only the oldest API
+    commands = {f"{language}-1.1.0": each for language, each in driver_commands(released, "driver-1.1.0").items()}
+    commands["java-1.0.0"] = java_driver(oldest)
+    return [Library(name, command, BALANCER_NAMES[1]) for name, command in commands.items()]
 
-    def java(class_path: object) -> list[object]:
-        flags = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", f"-Dlogback.configurationFile={drivers}/logback.xml"]
-        return ["java", *flags, "-cp", f"{WORK}/classes:{class_path}", "DefaultsDriver"]
 
+def driver_commands(checkout: Path, go_program: str) -> dict[str, list[object]]:
+    drivers = checkout / "registry-client/conformance/drivers"
+    execute("go", "build", "-o", WORK / go_program, ".", cwd=drivers)
     return {
-        "java-1.0.0": java(oldest),
-        "java-1.1.0": java(released / JARS / "*"),
-        "java-current": java(CHECKOUT / JARS / "*"),
-        "python-1.1.0": ["env", f"PYTHONPATH={released}/registry-client/python", sys.executable, drivers / "driver.py"],
-        "node-1.1.0": ["node", drivers / "driver.mjs"],
-        "go-1.1.0": [WORK / "driver"],
+        "java": java_driver(checkout / JARS / "*"),
+        "python": ["env", f"PYTHONPATH={checkout}/registry-client/python", sys.executable, drivers / "driver.py"],
+        "node": ["node", drivers / "driver.mjs"],
+        "go": [WORK / go_program],
     }
+
+
+def java_driver(class_path: object) -> list[object]:
+    logging = f"-Dlogback.configurationFile={LIBRARIES}/conformance/drivers/logback.xml"
+    return [*JAVA, logging, "-cp", f"{WORK}/classes:{class_path}", "DefaultsDriver"]
+
+
+def compile_driver(class_path: object) -> None:
+    source = Path(__file__).resolve().with_name("DefaultsDriver.java")
+    execute(*JAVAC, "-cp", class_path, "-d", WORK / "classes", source)
 
 
 def compile_client(commit: str, released: Path) -> str:

@@ -35,6 +35,8 @@ def new_token(name: str) -> tuple[Path, str]:
 class Cluster:
     """If it has replicas, the clients get only their addresses. The requests of the operator always go to voters."""
 
+    host_name = BALANCERS  # every node's certificate has it
+
     def __init__(self, size: int = len(NODES), replicas: int = 0, secure: bool = True) -> None:
         self.token_file, digest = new_token("root")
         (WORK / "operators").write_text(f"root {digest}\n")
@@ -42,12 +44,19 @@ class Cluster:
         self.replicas = [f"r{number + 1}" for number in range(replicas)]
         self.ports = {node: {name: free_port() for name in ("grpc", "http", "raft", "peer")} for node in self.voters}
         self.ports |= {node: {name: free_port() for name in ("grpc", "http")} for node in self.replicas}
-        self.client_ports = [self.ports[node] for node in self.replicas or self.voters]
-        self.urls = [f"{'https' if secure else 'http'}://127.0.0.1:{ports['http']}" for ports in self.client_ports]
-        self.addresses = [f"127.0.0.1:{ports['grpc']}" for ports in self.client_ports]
+        self.serving = self.replicas or self.voters
+        self.client_ports = [self.ports[node] for node in self.serving]
+        self.urls = [f"{'https' if secure else 'http'}://{self.address(node, 'http')}" for node in self.serving]
+        self.addresses = [self.address(node, "grpc") for node in self.serving]
         self.running: dict[str, Process] = {}
-        self._tls = self._create_certificates() if secure else None
+        self.tls = self._create_certificates() if secure else None
         self._idle: dict[str, list[HTTPConnection]] = {node: [] for node in self.ports}
+
+    def ip(self, node: str) -> str:
+        return "127.0.0.1"
+
+    def address(self, node: str, port: str) -> str:
+        return f"{self.ip(node)}:{self.ports[node][port]}"
 
     def start(self, *nodes: str) -> None:
         """Starts these nodes, or all, unless they are running. Waits until each running node serves a lookup."""
@@ -56,10 +65,13 @@ class Cluster:
         lookup = "/v1/namespaces/default/services/none/instances"
         eventually(lambda: all(self.send(node, "GET", lookup, {})[0] == 200 for node in self.running), seconds=300)
 
-    def launch(self, node: str, checkout: Path = CHECKOUT, **options: Any) -> None:
+    def launch(self, node: str, checkout: Path = CHECKOUT) -> None:
+        command = self.command(node, checkout)
+        self.running[node] = Process(node, command, {"JDK_JAVA_OPTIONS": "-Xmx256m -XX:TieredStopAtLevel=1"})
+
+    def command(self, node: str, checkout: Path = CHECKOUT) -> list[object]:
         (file := WORK / f"{node}.yaml").write_text(json.dumps(self._configuration(node), default=str))
-        command = [checkout / "registry-node/bin/registry-node", "--config", file]
-        self.running[node] = Process(node, command, {"JDK_JAVA_OPTIONS": "-Xmx256m -XX:TieredStopAtLevel=1"}, **options)
+        return [checkout / "registry-node/bin/registry-node", "--config", file]
 
     def running_voters(self) -> list[str]:
         return [node for node in self.voters if node in self.running]
@@ -107,9 +119,9 @@ class Cluster:
         try:
             connection = self._idle[node].pop()
         except IndexError:
-            connection = self._connect(self.ports[node]["http"])
+            connection = self._connect(node)
         try:
-            headers = {"Authorization": f"Bearer {self.token_file.read_text()}"} if self._tls else {}
+            headers = {"Authorization": f"Bearer {self.token_file.read_text()}"} if self.tls else {}
             connection.request(method, path, json.dumps(body) if body else None, headers)
             text = (response := connection.getresponse()).read().decode()
         except (OSError, HTTPException) as error:
@@ -117,17 +129,17 @@ class Cluster:
         self._idle[node].append(connection)
         return response.status, text
 
-    def _connect(self, port: int) -> HTTPConnection:
-        if self._tls:
-            return HTTPSConnection("127.0.0.1", port, timeout=20, context=self._tls)
-        return HTTPConnection("127.0.0.1", port, timeout=20)
+    def _connect(self, node: str) -> HTTPConnection:
+        if self.tls:
+            return HTTPSConnection(self.address(node, "http"), timeout=20, context=self.tls)
+        return HTTPConnection(self.address(node, "http"), timeout=20)
 
     def _create_certificates(self) -> ssl.SSLContext:
         ctl = CHECKOUT / "registry-cli/bin/registryctl"
-        members = [f"{node}=127.0.0.1" for node in NODES]
-        execute(ctl, "certs", "init", CERTS, "--cluster", "test", "--host", BALANCERS, *members)
+        members = [f"{node}={self.ip(node)}" for node in NODES]
+        execute(ctl, "certs", "init", CERTS, "--cluster", "test", "--host", self.host_name, *members)
         if self.replicas:
-            execute(ctl, "certs", "replica", CERTS, "127.0.0.1", BALANCERS)
+            execute(ctl, "certs", "replica", CERTS, *{self.ip(node) for node in self.replicas}, self.host_name)
         for workload in "app", "stranger":
             execute(ctl, "certs", "client", CERTS, workload)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -136,7 +148,7 @@ class Cluster:
 
     def _configuration(self, node: str) -> Json:
         def addresses(of: str, suffix: str = "") -> Json:
-            return {name + suffix: f"127.0.0.1:{port}" for name, port in self.ports[of].items()}
+            return {name + suffix: self.address(of, name) for name in self.ports[of]}
 
         config: Json = {
             "cluster": {"id": "test", "members": [{"id": voter, **addresses(voter)} for voter in self.voters]},
@@ -144,7 +156,7 @@ class Cluster:
         }
         if node in self.replicas:
             config["node"] |= {"role": "replica", **addresses(node, "-address")}
-        if self._tls:
+        if self.tls:
             files = CERTS / ("replica" if node in self.replicas else node)
             config["tls"] = {"mode": "required", "cert": files / "node.pem", "key": files / "node.key", "ca": CA}
             config["auth"] = {"mode": "closed", "operators": WORK / "operators"}

@@ -23,7 +23,7 @@ final class NetflixClient implements Client {
                 "serviceUrl.default", start.registry(),
                 "lease.duration", start.ttlSeconds(),
                 "lease.renewalInterval", 1,
-                "client.refresh.interval", 1,
+                "client.refresh.interval", Integer.getInteger("interop.fetch.seconds", 1),
                 "appinfo.replicate.interval", 1);
         settings.forEach((key, value) -> System.setProperty("eureka." + key, value.toString()));
         MyDataCenterInstanceConfig instance = new MyDataCenterInstanceConfig() {
