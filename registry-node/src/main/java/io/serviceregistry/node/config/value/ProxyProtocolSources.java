@@ -14,10 +14,6 @@ public record ProxyProtocolSources(List<CidrBlock> networks) {
         return new ProxyProtocolSources(TrustedProxies.parseNetworks(KEY, entries));
     }
 
-    public boolean isEnabled() {
-        return !networks.isEmpty();
-    }
-
     public boolean contains(InetAddress address) {
         return networks.stream().anyMatch(network -> network.contains(address));
     }

@@ -50,9 +50,7 @@ public final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
             return;
         }
         connection.attr(SLOT).set(slot.get());
-        if (proxies.isEnabled()) {
-            ProxyHeaderDetector.install(connection, proxies.contains(slot.get().address()));
-        }
+        ProxyHeaderDetector.install(connection, proxies.contains(slot.get().address()));
         connection.pipeline().addFirst(new SlotInitializer());
         ctx.fireChannelRead(connection);
     }

@@ -13,7 +13,8 @@ import java.util.List;
 /**
  * Detects whether a connection starts with a PROXY protocol header, and then removes itself. A header from a listed source goes to
  * {@link ProxyHeaderHandler}, and one from any other address closes the connection. The handshake timeout of the connection's slot bounds
- * the wait for the header.
+ * the wait for the header. Only a listed source waits: the header of another address is detected merely to name the cause, also if the list
+ * is empty, and would otherwise fail as a malformed request.
  *
  * <p>Armeria's own support is not used: it believes every sender, and would read the header after the node's TLS handler.
  */
@@ -41,7 +42,7 @@ final class ProxyHeaderDetector extends ByteToMessageDecoder {
         // Needs 12 bytes. The first message of every protocol that a node serves is longer.
         ProtocolDetectionState header =
                 HAProxyMessageDecoder.detectProtocol(received).state();
-        if (header == ProtocolDetectionState.NEEDS_MORE_DATA) {
+        if (listed && header == ProtocolDetectionState.NEEDS_MORE_DATA) {
             return;
         }
         if (header == ProtocolDetectionState.DETECTED) {

@@ -97,6 +97,22 @@ class ProxyHeaderTest {
         assertRejected(connection, "10.0.0.6", PortLimitKind.PROXY_HEADER);
     }
 
+    @Test
+    void aHeaderIsRejectedAsSuchIfNoAddressIsListed() throws Exception {
+        EmbeddedChannel connection = accept(BALANCER, ProxyProtocolSources.NONE);
+        send(connection, version2("2111", IPV4) + REQUEST);
+
+        assertRejected(connection, BALANCER, PortLimitKind.PROXY_HEADER);
+    }
+
+    @Test
+    void theBytesOfAnotherAddressAreNeverHeldBack() throws Exception {
+        EmbeddedChannel connection = accept("10.0.0.6");
+        send(connection, "PRO");
+
+        assertThat(received(connection)).isEqualTo("PRO");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "PRO", "PROXY TCP4 192.0.2.1"})
     void anIncompleteHeaderEndsAtTheHandshakeTimeout(String start) throws Exception {
@@ -118,14 +134,17 @@ class ProxyHeaderTest {
     }
 
     private EmbeddedChannel accept(String from) throws Exception {
+        return accept(from, ProxyProtocolSources.parse(List.of(BALANCER)));
+    }
+
+    private EmbeddedChannel accept(String from, ProxyProtocolSources sources) throws Exception {
         EmbeddedChannel connection = new EmbeddedChannel(false, false) {
             @Override
             public SocketAddress remoteAddress() {
                 return new InetSocketAddress(from, 1);
             }
         };
-        new EmbeddedChannel(new ConnectionAcceptor(quota, ProxyProtocolSources.parse(List.of(BALANCER))))
-                .writeInbound(connection);
+        new EmbeddedChannel(new ConnectionAcceptor(quota, sources)).writeInbound(connection);
         connection.register();
         return connection;
     }
