@@ -1,6 +1,7 @@
 package io.serviceregistry.node.net.listener;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -50,9 +51,23 @@ public final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
             return;
         }
         connection.attr(SLOT).set(slot.get());
-        ProxyHeaderDetector.install(connection, proxies.contains(slot.get().address()));
+        addFirstOnceRegistered(
+                connection,
+                proxies.contains(slot.get().address()) ? new ProxyHeaderDetector() : new ProxyHeaderGuard());
         connection.pipeline().addFirst(new SlotInitializer());
         ctx.fireChannelRead(connection);
+    }
+
+    /** Makes a handler the first one of an accepted socket, after the initializers of its server have added theirs. */
+    private static void addFirstOnceRegistered(Channel connection, ChannelHandler handler) {
+        connection.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRegistered(ChannelHandlerContext ctx) {
+                ctx.pipeline().addFirst(handler);
+                ctx.fireChannelRegistered();
+                ctx.pipeline().remove(this);
+            }
+        });
     }
 
     private static final class SlotInitializer extends ChannelInitializer<Channel> {
