@@ -139,8 +139,10 @@ class Eureka(JavaDriver):
         self.lease = Lease("billing", self.host.ip, 20)
 
     def start(self, token_file: Path) -> None:
-        # The client discards a fetch that outlasts the interval. As by default, that must cover its timeout of 8 s.
-        self._launch("libraries", "Libraries", "-Dinterop.fetch.seconds=10")
+        # The client may try a failed URL twice, and discards a fetch that outlasts the interval. So the timeouts shrink
+        # with the interval, from 5 and 8 s in 30 s.
+        timeouts = [f"-Deureka.eurekaServer.{name}Timeout=3" for name in ("connect", "read")]
+        self._launch("libraries", "Libraries", "-Dinterop.fetch.seconds=10", *timeouts)
         urls = ",".join(f"https://app:{token_file.read_text()}@{name}:{HTTP_PORT}/eureka/" for name in self._balancers)
         # The TTL is twice the duration that the client asks for.
         self._ask(self.PORT, "start", "eureka-client", "billing", self.host.ip, urls, 10)
