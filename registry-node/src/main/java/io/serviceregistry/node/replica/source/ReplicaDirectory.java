@@ -32,6 +32,12 @@ public final class ReplicaDirectory {
     /** Three report intervals. Registry time runs for this long after all replicas are lost. */
     static final Duration MAX_SILENCE = Duration.ofMillis(1_500);
 
+    /**
+     * The silence up to which a replica counts as just lost. With the grace period that follows, this covers the 6 s for which a replica
+     * that is cut off stays ready, and the checks of its load balancer.
+     */
+    private static final Duration LOSS_PERIOD = Duration.ofMillis(4_500);
+
     /** How long a silent replica stays listed, and how long clients are assumed to wait for the last one. */
     static final Duration RETENTION = Duration.ofMinutes(5);
 
@@ -53,7 +59,7 @@ public final class ReplicaDirectory {
     private long neededUntilNanos;
     private long sufficientAtNanos;
 
-    /** @param onShortage called at each tick at which too few replicas are ready */
+    /** @param onShortage called at each tick at which too few replicas are ready, or one has just been lost */
     public ReplicaDirectory(int minReady, Consumer<Suspension> onShortage, Clock clock) {
         this.minReady = minReady;
         this.onShortage = onShortage;
@@ -130,7 +136,7 @@ public final class ReplicaDirectory {
                 .anyMatch(replica -> replica.status().getNodeId().equals(nodeId) && !isSilent(replica));
     }
 
-    /** Updates the status, and reports a shortage. */
+    /** Updates the status, and reports a shortage or a loss. */
     public synchronized void tick() {
         long nowNanos = clock.monotonicNanos();
         replicas.values().removeIf(replica -> nowNanos - replica.atNanos() > RETENTION.toNanos());
@@ -157,8 +163,17 @@ public final class ReplicaDirectory {
         Suspension suspension = SuspensionPolicy.decide(count);
         if (suspension.isActive()) {
             onShortage.accept(suspension);
-        } else {
-            sufficientAtNanos = nowNanos;
+            return;
+        }
+        sufficientAtNanos = nowNanos;
+        List<String> lost = replicas.values().stream()
+                .filter(replica -> replica.status().hasAgeMillis() && isSilent(replica))
+                .filter(replica -> nowNanos - replica.atNanos() <= LOSS_PERIOD.toNanos())
+                .map(replica -> replica.status().getNodeId())
+                .sorted()
+                .toList();
+        if (!lost.isEmpty()) {
+            onShortage.accept(SuspensionPolicy.decide(new SuspensionEvidence.ReplicaLoss(lost)));
         }
     }
 

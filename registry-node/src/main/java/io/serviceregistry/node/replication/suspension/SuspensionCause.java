@@ -15,7 +15,7 @@ public enum SuspensionCause {
     CLUSTER_OVERLOAD,
     /** The leader committed nothing for a second. */
     LEADER_STALL,
-    /** Some nodes are behind with their clients, while the leader and a majority keep up. */
+    /** Some nodes are behind with their clients, or some replicas have just been lost, while the others can take those clients. */
     MINORITY_OVERLOAD,
     /** Expiry is not suspended, or the status comes from a release that reports no cause that this one knows. */
     UNSPECIFIED;

@@ -41,6 +41,14 @@ public sealed interface SuspensionEvidence {
     }
 
     /**
+     * Replicas have just gone silent, while enough others are ready. A replica that is cut off still passes its readiness check for
+     * seconds, which would use up most of the time that its clients have for a renewal.
+     *
+     * @param replicas sorted, and not empty
+     */
+    record ReplicaLoss(List<String> replicas) implements SuspensionEvidence {}
+
+    /**
      * The periodic count of the ready replicas.
      *
      * @param minReady the setting {@code replicas.min-ready}

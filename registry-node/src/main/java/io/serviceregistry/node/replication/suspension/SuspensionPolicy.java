@@ -2,6 +2,7 @@ package io.serviceregistry.node.replication.suspension;
 
 import io.serviceregistry.node.replication.suspension.SuspensionEvidence.Overload;
 import io.serviceregistry.node.replication.suspension.SuspensionEvidence.ReplicaCount;
+import io.serviceregistry.node.replication.suspension.SuspensionEvidence.ReplicaLoss;
 import java.util.List;
 
 /**
@@ -22,6 +23,12 @@ public final class SuspensionPolicy {
         }
         if (evidence instanceof ReplicaCount replicas) {
             return forReplicas(replicas);
+        }
+        if (evidence instanceof ReplicaLoss loss) {
+            return new Suspension(
+                    SuspensionCause.MINORITY_OVERLOAD,
+                    loss.replicas(),
+                    "the clients of " + String.join(", ", loss.replicas()) + " are moving to other replicas");
         }
         return new Suspension(SuspensionCause.LEADER_STALL, List.of(), "the leader has stalled");
     }

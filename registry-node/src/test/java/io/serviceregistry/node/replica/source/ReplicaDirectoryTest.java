@@ -40,6 +40,28 @@ class ReplicaDirectoryTest {
     }
 
     @Test
+    void theClientsOfALostReplicaGetTimeToMoveToTheOthers() {
+        ReplicaDirectory directory = new ReplicaDirectory(1, shortages::add, clock);
+        tickAfter(Duration.ZERO, directory, 2);
+        assertThat(tickAfter(ReplicaDirectory.MAX_SILENCE, directory, 1)).isEmpty();
+
+        assertThat(tickAfter(ReplicaDirectory.TICK, directory, 1)).containsExactly(SuspensionCause.MINORITY_OVERLOAD);
+        assertThat(shortages.get(0).overloadedNodes()).containsExactly("replica:r1");
+        assertThat(tickAfter(Duration.ofSeconds(2), directory, 1)).containsExactly(SuspensionCause.MINORITY_OVERLOAD);
+        assertThat(directory.hasLastingShortage()).isFalse();
+        assertThat(tickAfter(Duration.ofSeconds(1), directory, 1)).isEmpty();
+    }
+
+    @Test
+    void aReplicaThatHasStoppedGracefullySuspendsNothingIfOthersAreLeft() {
+        ReplicaDirectory directory = new ReplicaDirectory(1, shortages::add, clock);
+        tickAfter(Duration.ZERO, directory, 2);
+        directory.onStopping("replica:r1");
+
+        assertThat(tickAfter(Duration.ofSeconds(2), directory, 1)).isEmpty();
+    }
+
+    @Test
     void lostReplicasAreForgottenUnlessSomeAreRequired() {
         ReplicaDirectory directory = new ReplicaDirectory(0, shortages::add, clock);
         tickAfter(Duration.ZERO, directory, 1);
