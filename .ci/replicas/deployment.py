@@ -77,7 +77,7 @@ class Deployment(Cluster):
 
     def _start_balancer(self, name: str) -> None:
         variables = {"NODE_CA": str(CA), "CERTIFICATE": str(CERTIFICATE)}
-        variables |= {"SEND_PROXY": "1"} if self._proxy_protocol else {}
+        variables |= {"PROXY_PROTOCOL": "1"} if self._proxy_protocol else {}
         for node in self.serving:
             variables |= {f"{node}_{port}".upper(): self.address(node, port) for port in ("http", "grpc")}
         shipped = CHECKOUT / "cluster-config/proxies" / ("haproxy-replicas.cfg" if self.replicas else "haproxy.cfg")
