@@ -70,6 +70,7 @@ def restart_voters(fleet: Fleet) -> Iterator[None]:
         found = [deployment.hosts[name].connections([GRPC_PORT]) for name in deployment.balancers]
         return {address for addresses in found for address in addresses if address.split(":")[0] in java}
 
+    fleet.await_renewals()  # so that the clients have finished reconnecting after the previous fault
     before = java_connections()
     deployment.kill_voters()
     throughout(OUTAGE_SECONDS, stale_read_works, bool(deployment.replicas))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import fcntl
 import json
 import shutil
 import signal
@@ -47,6 +48,13 @@ def fail_one(fault: str, role: str, fleet: Fleet) -> str:
         fleet.gather(victim)
     observe(f"{fault}-{role}", fleet, FAULTS[fault](fleet, victim))
     return victim
+
+
+def fail_all(name: str, fault: Callable[[Fleet], AbstractContextManager[None]], fleet: Fleet) -> None:
+    """The deployments take turns, because six voters that start at once on two cores stall the replicas too."""
+    with (WORK.parent / "balanced.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        observe(name, fleet, fault(fleet), outage=True)
 
 
 def observe(name: str, fleet: Fleet, fault: AbstractContextManager[None], outage: bool = False) -> None:
@@ -126,8 +134,8 @@ def scenarios(with_replicas: bool) -> dict[str, Callable[[Fleet], object]]:
     return {
         "addresses": keep_addresses,
         **{f"{fault}-{role}": partial(fail_one, fault, role) for role in roles for fault in FAULTS},
-        "restart-voters": lambda fleet: observe("restart-voters", fleet, injections.restart_voters(fleet), outage=True),
-        "restore": lambda fleet: observe("restore", fleet, injections.restore(fleet), outage=True),
+        "restart-voters": partial(fail_all, "restart-voters", injections.restart_voters),
+        "restore": partial(fail_all, "restore", injections.restore),
         "no-bypass": stay_on_balancers,
         "dead-client": kill_client,
     }
