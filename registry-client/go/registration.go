@@ -307,13 +307,18 @@ func (r *Registration) renew(ctx context.Context) *Error {
 }
 
 func (r *Registration) scheduleRenewal(sent time.Time) {
-	delay := jitter(r.ttl/3, 0.8, 1) - time.Since(sent)
-	// Renewals that fall on the same half second of the wall clock share a log entry.
+	now := time.Now()
+	r.due = now.Add(renewalDelay(jitter(r.ttl/3, 0.8, 1)-now.Sub(sent), now))
+}
+
+// renewalDelay shortens a delay so that it ends on a half second of the wall clock, where the renewals of all clients
+// share a log entry. It uses one reading of that clock, so a jump of the clock cannot postpone a renewal.
+func renewalDelay(delay time.Duration, now time.Time) time.Duration {
 	if delay > 2*time.Second {
-		delay = time.Until(time.Now().Add(delay).Truncate(500 * time.Millisecond))
+		delay = now.Add(delay).Truncate(500 * time.Millisecond).Sub(now)
 	}
 	// The minimum leaves a turn for an update, even if renewals take longer than their interval.
-	r.due = time.Now().Add(max(delay, 50*time.Millisecond))
+	return max(delay, 50*time.Millisecond)
 }
 
 func (r *Registration) sendUpdate(ctx context.Context) *Error {

@@ -197,11 +197,8 @@ class Registration extends EventEmitter {
   }
 
   #scheduleRenewal(sent) {
-    let delay = sent + (this.#encoded.lease.ttl_millis / 3) * between(0.8, 1) - performance.now();
-    // Renewals that fall on the same half second of the wall clock share a log entry.
-    if (delay > 2000) delay -= (Date.now() + delay) % 500;
-    // The minimum leaves a turn for an update, even if renewals take longer than their interval.
-    this.#due = performance.now() + Math.max(delay, 50);
+    const delay = sent + (this.#encoded.lease.ttl_millis / 3) * between(0.8, 1) - performance.now();
+    this.#due = performance.now() + renewalDelay(delay, Date.now());
   }
 
   async #sendUpdate() {
@@ -231,4 +228,16 @@ class Registration extends EventEmitter {
   }
 }
 
-module.exports = {Registration};
+/**
+ * Shortens a delay so that it ends on a half second of the wall clock, where the renewals of all clients share a log entry.
+ * @param {number} delayMs
+ * @param {number} wallMs
+ * @returns {number}
+ */
+function renewalDelay(delayMs, wallMs) {
+  if (delayMs > 2000) return delayMs - ((wallMs + delayMs) % 500);
+  // The minimum leaves a turn for an update, even if renewals take longer than their interval.
+  return Math.max(delayMs, 50);
+}
+
+module.exports = {Registration, renewalDelay};

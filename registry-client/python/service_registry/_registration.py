@@ -24,6 +24,14 @@ MAX_CLOSE_TIME = 5
 RECLAIM_INTERVAL = 5
 
 
+def renewal_delay(delay: float, wall_time: float) -> float:
+    """Shortens a delay so that it ends on a half second of the wall clock, where renewals share a log entry."""
+    if delay > 2:
+        delay -= (wall_time + delay) % 0.5
+    # The minimum leaves a turn for an update, even if renewals take longer than their interval.
+    return max(delay, 0.05)
+
+
 class Registration(Resource):
     """An instance whose lease a daemon thread renews. Thread-safe. Created by `Client.register`.
 
@@ -212,10 +220,7 @@ class Registration(Resource):
 
     def _schedule_renewal(self, sent: float) -> None:
         delay = sent + self.spec.ttl / 3 * jitter.uniform(0.8, 1) - time.monotonic()
-        # Renewals that fall on the same half second of the wall clock share a log entry.
-        delay -= (time.time() + delay) % 0.5 if delay > 2 else 0
-        # The minimum leaves a turn for an update, even if renewals take longer than their interval.
-        self._due = time.monotonic() + max(delay, 0.05)
+        self._due = time.monotonic() + renewal_delay(delay, time.time())
 
     def _send_update(self) -> None:
         changes = self._unconfirmed
