@@ -8,7 +8,7 @@ public interface CliClock {
     /** Returns a monotonic time in nanoseconds, comparable only within this process. */
     long monotonicNanos();
 
-    /** Returns the wall-clock time, for certificate validity and timestamps. */
+    /** Returns the wall-clock time, for certificate validity, timestamps and the alignment of heartbeats. */
     Instant now();
 
     void sleep(Duration duration) throws InterruptedException;

@@ -28,6 +28,11 @@ final class ConsulNodeHeartbeat {
     /** The timeout of an attempt while the node has no lease to save, when all nodes may be slow rather than one of them gone. */
     private static final Duration PATIENT_TIMEOUT = Duration.ofSeconds(5);
 
+    /** Heartbeats are due at multiples of this period on the wall clock, so that they share log entries with the renewals of all clients. */
+    private static final long SLOT_MILLIS = 500;
+    /** A shorter interval is not aligned, because that could take more than a quarter off it. */
+    private static final long MIN_ALIGNED_INTERVAL_MILLIS = 4 * SLOT_MILLIS;
+
     private final ConsulUpstream upstream;
     private final CliClock clock;
     private final Duration ttl;
@@ -43,11 +48,22 @@ final class ConsulNodeHeartbeat {
 
     /** Returns the time until the next heartbeat. After a failure, it is shorter while the lease may still be saved. */
     synchronized Duration pause() {
+        if (lastSucceeded) {
+            return alignedInterval();
+        }
         Duration left = leaseLeft();
-        if (lastSucceeded || stopped || left.plus(interval()).isNegative()) {
+        if (stopped || left.plus(interval()).isNegative()) {
             return interval();
         }
         return Collections.min(List.of(interval(), longer(MIN_PAUSE, left.dividedBy(4))));
+    }
+
+    /** Shortens the interval so that it ends at the start of a slot. No value of the wall clock makes it longer. */
+    private Duration alignedInterval() {
+        long millis = interval().toMillis();
+        return millis < MIN_ALIGNED_INTERVAL_MILLIS
+                ? interval()
+                : Duration.ofMillis(millis - Math.floorMod(clock.now().toEpochMilli() + millis, SLOT_MILLIS));
     }
 
     private Duration interval() {
