@@ -80,6 +80,18 @@ class ProxiesClusterTest {
         assertForwards(new ProcessBuilder("haproxy", "-db", "-f", whole.toString()));
     }
 
+    @Test
+    void haproxyRejectsAnUnknownValueOfTheProxyProtocolSwitch() throws Exception {
+        requireInstalled("haproxy", "-v");
+        ProcessBuilder check = new ProcessBuilder("haproxy", "-c", "-f", EXAMPLES + "/haproxy-replicas.cfg");
+        check.environment().put("PROXY_PROTOCOL", "true");
+
+        Process haproxy = check.start();
+
+        assertThat(haproxy.errorReader().lines()).anyMatch(line -> line.contains("PROXY_PROTOCOL must be 1 or 0"));
+        assertThat(haproxy.waitFor()).isNotZero();
+    }
+
     private void assertForwards(ProcessBuilder program) throws Exception {
         Process proxy = program.inheritIO().start();
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", ports.get(1))
