@@ -185,6 +185,10 @@ public record NodeConfig(
             warnings.add("auth.mode is closed, but tls.mode is not required: the peer and raft ports accept"
                     + " unauthenticated requests");
         }
+        if (auth.proxyProtocolSources().networks().stream().anyMatch(network -> network.prefixBits() == 0)) {
+            warnings.add("auth.proxy-protocol-sources includes all addresses: a caller that reaches this node directly"
+                    + " can choose its address (list only the load balancers)");
+        }
         if (!eureka.protocol().enabled() && !eureka.peers().isEmpty()) {
             warnings.add(
                     "eureka.peers is set, but eureka.enabled is false: nothing is replicated (set eureka.enabled: true)");
