@@ -38,6 +38,6 @@ public record LimitsConfig(
                         open files also applies."""),
                 section.number("limits.max-connections-per-address", 100_000, "1..10_000_000", """
                         The maximum number of connections from one IP address, capped at 90% of the total limit. Behind a proxy, all clients
-                        share one address."""));
+                        share one address, unless the proxy uses the PROXY protocol."""));
     }
 }
