@@ -2,6 +2,7 @@ import com.google.gson.Gson;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import java.util.Map;
 import java.util.Scanner;
 
 /**
- * Executes four commands of the conformance suite with the API of release 1.0.0. Unlike the suite's driver, it keeps all
+ * Executes five commands of the conformance suite with the API of release 1.0.0. Unlike the suite's driver, it keeps all
  * default settings, so its clients connect to any member whose address they learn. Each object is one session.
  */
 public final class DefaultsDriver {
@@ -44,6 +45,7 @@ public final class DefaultsDriver {
                         .tokenFile(Path.of(a.token_file()))
                         .build();
             case "register" -> client.keepRegistered(InstanceSpec.of(a.service(), a.id(), a.uri()));
+            case "lookup" -> client.discover(ServiceQuery.of(a.service()));
             case "watch" -> view = client.view(ViewQuery.of(a.service()));
             case "instances" -> {
                 return view.current().all().stream()

@@ -68,6 +68,9 @@ class Library(Client):
     def sees(self, port: int) -> bool:
         return bool(self._session("instances") == [f"stock-{port}"])
 
+    def look_up(self) -> None:
+        self._session("lookup", service="stock", selector="")
+
 
 class ConsulWatch(Client):
     """The real `consul watch`, without an agent."""

@@ -76,6 +76,9 @@ class OwnServers:
         if fault == "cut-off":
             with self._first_host.dropping(["0.0.0.0/0"]):
                 yield
+        elif fault == "kill":
+            self._first.kill()
+            yield
         else:
             self._first.send_signal(signal.SIGSTOP)
             try:

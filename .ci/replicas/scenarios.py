@@ -158,6 +158,7 @@ def run_controls() -> None:
     for name, stale in STALE.items():
         # Here, the Eureka client has only the name with two addresses.
         report(name, partial(servers.expect_stale, name.removesuffix("-balancer"), stale | {"eureka"}, CHANGE_SECONDS))
+    report("kill-balancer", partial(servers.expect_stale, "kill", {"eureka"}, CHANGE_SECONDS))
 
 
 def print_table(fleet: Fleet) -> None:

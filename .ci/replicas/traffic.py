@@ -1,4 +1,4 @@
-"""Requests without retries, as a script or a simple HTTP client sends them."""
+"""Requests without retries, as a script or a simple HTTP client sends them, and lookups of the libraries."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
-from clients import Client
+from clients import Client, Library
 from deployment import Deployment
 from fleet import STOCK
 from harness import Json, equal
@@ -21,6 +21,7 @@ REQUESTS: list[tuple[str, str, Json | None, bool]] = [
     ("PUT", "/v1/agent/service/register", REGISTRATION, True),
 ]
 PAUSE_SECONDS = 0.1
+LIBRARY_PAUSE_SECONDS = 0.3
 
 
 @contextlib.contextmanager
@@ -40,9 +41,15 @@ def without_failed_requests(deployment: Deployment, clients: list[Client]) -> It
                 if not keep_alive:
                     connection.close()
 
+    def look_up(library: Library) -> None:
+        while not done.wait(LIBRARY_PAUSE_SECONDS):
+            library.look_up()
+
+    libraries = [each for each in clients if isinstance(each, Library) and not each.released]
     before = {each: each.failures() for each in clients}
-    with ThreadPoolExecutor(len(REQUESTS)) as pool:
+    with ThreadPoolExecutor(len(REQUESTS) + len(libraries)) as pool:
         senders = [pool.submit(repeat, *request) for request in REQUESTS]
+        senders += [pool.submit(look_up, each) for each in libraries]
         started.wait()
         try:
             yield
