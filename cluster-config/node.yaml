@@ -86,9 +86,10 @@ raft:
   # A snapshot is written after this many commands. A command is one write, or the batch of renewals from one
   # `lease.tick`. Under load, one log entry contains hundreds of commands. So that a node with a large state does not
   # write snapshots continuously, this threshold is ignored for a while after each snapshot: for 5 s, or for 20 times as
-  # long as that snapshot took, whichever is longer.
+  # long as that snapshot took, whichever is longer. A node with a small state writes snapshots earlier, but not before
+  # it has logged 500 entries, or a twentieth of this value if that is more.
   snapshot-commands: 10000  # 100 to 1000000000
-  # The size of each log segment file. The entries of the newest three segments are cached on the heap.
+  # The maximum size of a log segment file. The entries of the newest three segments are cached on the heap.
   log-segment-size: 4MB  # 2MB to 1GB
   # The number of log entries that are kept although the newest snapshot already covers them. A node that was briefly
   # unreachable can then catch up from the log, without downloading a full snapshot.

@@ -10,6 +10,7 @@ import io.serviceregistry.node.replication.StateVerifier;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes snapshots without blocking the apply thread, which only captures an immutable image in constant time. Another thread writes the
- * file.
+ * file. A snapshot is due at a configured threshold, or sooner if the {@link EarlySnapshotPolicy} allows it.
  *
  * <p>Snapshots are taken of a state that has passed the consistency check ({@link SnapshotAwaitingVerification}). Ratis is notified only once a
  * snapshot is durable, and then purges the log up to it. At most one snapshot is written at a time.
@@ -55,6 +56,7 @@ final class BackgroundSnapshots {
     private final FaultHandler faults;
     private final Runnable onDurable;
     private final SnapshotAwaitingVerification candidate;
+    private final EarlySnapshotPolicy early;
     private @Nullable SnapshotDirectory directory;
     private @Nullable SnapshotInstaller install;
     private final AtomicLong entriesSince = new AtomicLong(); // written only by the apply thread
@@ -72,6 +74,7 @@ final class BackgroundSnapshots {
     private final AtomicLong durableTimeMillis = new AtomicLong();
 
     private volatile long lastWriteNanos;
+    private volatile long lastWrittenIndex = -1;
 
     /** Log index of the newest durable snapshot. Never decreases, because Ratis closes a member whose snapshot index does. */
     private final AtomicLong durableIndex = new AtomicLong(-1);
@@ -89,6 +92,7 @@ final class BackgroundSnapshots {
             Runnable onDurable) {
         this.settings = settings;
         this.candidate = new SnapshotAwaitingVerification(judge);
+        this.early = new EarlySnapshotPolicy(settings.snapshotCommands(), clock.monotonicNanos());
         this.clock = clock;
         this.writer = writer;
         this.faults = faults;
@@ -112,7 +116,7 @@ final class BackgroundSnapshots {
     }
 
     /** Resets the counters and resumes snapshots after the state was restored from a snapshot. */
-    void onRestored(TermIndex position, StateImage image) {
+    void onRestored(TermIndex position, StateImage image, long fileBytes) {
         durableIndex.accumulateAndGet(position.getIndex(), Math::max);
         durableTimeMillis.accumulateAndGet(image.timeMillis(), Math::max);
         candidate.drop();
@@ -120,7 +124,13 @@ final class BackgroundSnapshots {
         commandsSince = 0;
         bytesSince = 0;
         takenAtNanos = clock.monotonicNanos();
+        early.onSnapshot(fileBytes, 0, takenAtNanos);
         suspended = false;
+    }
+
+    /** Postpones early snapshots, because many committed entries are not applied yet. */
+    void onBacklog() {
+        early.onBacklog(clock.monotonicNanos());
     }
 
     /** Counts an applied entry, and starts a snapshot if one is due. Called on the apply thread. */
@@ -140,13 +150,15 @@ final class BackgroundSnapshots {
     }
 
     private boolean isDue() {
-        long elapsedNanos = clock.monotonicNanos() - takenAtNanos;
+        long nowNanos = clock.monotonicNanos();
+        long elapsedNanos = nowNanos - takenAtNanos;
         return (shutdownSnapshot != null && entriesSince.getPlain() >= MIN_ENTRIES_AT_STOP)
                 || entriesSince.getPlain() >= settings.snapshotEntries()
                 || bytesSince >= settings.snapshotLogBytes()
                 || (commandsSince >= settings.snapshotCommands()
                         && elapsedNanos >= Math.max(MIN_PAUSE.toNanos(), PAUSE_PER_WRITE_TIME * lastWriteNanos))
-                || elapsedNanos >= settings.snapshotInterval().toNanos();
+                || elapsedNanos >= settings.snapshotInterval().toNanos()
+                || early.isDue(entriesSince.getPlain(), commandsSince, bytesSince, nowNanos);
     }
 
     private void writeAsync(StateImage image, int suspensionsBefore) {
@@ -183,15 +195,22 @@ final class BackgroundSnapshots {
         if (snapshotDir == null || installer == null) {
             throw new IllegalStateException("not started");
         }
+        long startCpuNanos = clock.threadCpuNanos();
         long startNanos = clock.monotonicNanos();
         TermIndex position = TermIndex.valueOf(image.scalars().term(), image.logIndex());
         SnapshotFile.write(snapshotDir.file(position), image, settings.clusterId());
+        long fileBytes = Files.size(snapshotDir.file(position));
         snapshotDir.onWritten(position);
+        // A loaded snapshot is never redundant: after a repair, the log may not reach back to the one before it.
+        snapshotDir.deleteIfRedundant(lastWrittenIndex, settings.preservedEntries());
+        lastWrittenIndex = position.getIndex();
         snapshotDir.retainNewest(SnapshotDirectory.RETAINED);
         installer.deleteObsolete(position.getIndex());
         durableTimeMillis.accumulateAndGet(image.timeMillis(), Math::max);
         durableIndex.accumulateAndGet(position.getIndex(), Math::max);
         lastWriteNanos = clock.monotonicNanos() - startNanos;
+        early.onSnapshot(fileBytes, clock.threadCpuNanos() - startCpuNanos, startNanos);
+        LOG.debug("Wrote snapshot {} ({} bytes)", position.getIndex(), fileBytes);
         onDurable.run();
         CompletableFuture<Void> awaited = shutdownSnapshot;
         // otherwise this snapshot was started too early
@@ -221,6 +240,7 @@ final class BackgroundSnapshots {
      */
     void onSend(Path file) {
         long nowNanos = clock.monotonicNanos();
+        early.onTransfer(nowNanos);
         synchronized (this) {
             if (file.equals(lastVerified) && nowNanos - verifiedAtNanos < VERIFY_INTERVAL.toNanos()) {
                 return;

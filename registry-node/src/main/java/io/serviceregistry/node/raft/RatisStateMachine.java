@@ -26,6 +26,7 @@ import io.serviceregistry.node.replication.LogApplier;
 import io.serviceregistry.node.replication.UnsupportedFeatureLevelException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -57,6 +58,9 @@ import org.slf4j.LoggerFactory;
  */
 final class RatisStateMachine extends BaseStateMachine implements LogReadFailureListener {
     private static final Logger LOG = LoggerFactory.getLogger(RatisStateMachine.class);
+
+    /** With this many committed entries left to apply, the node is replaying its log or catching up. */
+    private static final int BACKLOG_ENTRIES = 100;
 
     private final SnapshotDirectory storage;
     private final String clusterId;
@@ -195,7 +199,7 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
         RegistryState restored = preload.readState(file, clusterId, applier.prepareRestore());
         restored.skipTo(latest.getTerm(), latest.getIndex());
         setLastAppliedTermIndex(latest.getTermIndex());
-        snapshots.onRestored(latest.getTermIndex(), applier.restore(restored));
+        snapshots.onRestored(latest.getTermIndex(), applier.restore(restored), Files.size(file));
     }
 
     @Override
@@ -251,11 +255,14 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
         var results = own == null ? null : own.results();
         long index = logged.getIndex();
         StateImage image = applier.apply(logged.getTerm(), index, entry, results, isCommitted(index + 1));
+        if (isCommitted(index + BACKLOG_ENTRIES)) {
+            snapshots.onBacklog();
+        }
         snapshots.onApplied(image, entry.commands().size(), data.size());
     }
 
     /**
-     * Returns whether the entry at {@code index} is committed. If so, this thread processes it next, in {@link #applyTransaction} or
+     * Returns whether the entry at {@code index} is committed. If so, this thread reaches it without waiting, in {@link #applyTransaction} or
      * {@link #notifyTermIndexUpdated} ({@code StateMachineUpdater.applyLog}).
      */
     private boolean isCommitted(long index) {

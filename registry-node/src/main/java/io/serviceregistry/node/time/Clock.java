@@ -7,4 +7,9 @@ public interface Clock {
 
     /** Returns the wall-clock time in milliseconds since the Unix epoch. It may jump forward or backward. */
     long wallMillis();
+
+    /** Returns the CPU time of the calling thread, or the monotonic time if that is not measured. Only differences are meaningful. */
+    default long threadCpuNanos() {
+        return monotonicNanos();
+    }
 }

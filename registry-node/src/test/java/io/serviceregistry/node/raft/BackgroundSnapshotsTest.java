@@ -42,6 +42,7 @@ class BackgroundSnapshotsTest {
     private SnapshotDirectory directory;
     private Path files;
     private long index;
+    private long preservedEntries = 100;
     private Duration perClockReading = Duration.ZERO;
 
     @BeforeEach
@@ -129,7 +130,7 @@ class BackgroundSnapshotsTest {
     void reportsTheTimeAndWriteDurationOfTheNewestSnapshot() {
         StateImage image = StateMachineDriver.started().image();
         assertThat(snapshots.durableTimeMillis()).as("none yet").isZero();
-        snapshots.onRestored(TermIndex.valueOf(1, image.logIndex()), image);
+        snapshots.onRestored(TermIndex.valueOf(1, image.logIndex()), image, 0);
         assertThat(snapshots.durableTimeMillis()).isEqualTo(image.timeMillis()).isPositive();
         assertThat(snapshots.lastWriteNanos()).as("not by this process").isZero();
     }
@@ -179,7 +180,7 @@ class BackgroundSnapshotsTest {
     @Test
     void theIndexNeverDecreasesIfAnInstallOverlapsAWrite() {
         apply(THRESHOLD);
-        snapshots.onRestored(TermIndex.valueOf(1, 5_000), StateImage.empty());
+        snapshots.onRestored(TermIndex.valueOf(1, 5_000), StateImage.empty(), 0);
         write();
         assertThat(snapshots.durableIndex()).isEqualTo(5_000);
     }
@@ -272,6 +273,48 @@ class BackgroundSnapshotsTest {
         assertThat(writer).isEmpty();
     }
 
+    @Test
+    void aLargerLoadedStateNeedsMoreEntriesForAnEarlySnapshot() {
+        snapshots = every(COMMANDS);
+        snapshots.onRestored(TermIndex.valueOf(1, 0), StateImage.empty(), 512_000);
+        clock.advance(BackgroundSnapshots.MIN_PAUSE);
+        apply(1_000);
+        write();
+        assertThat(durable).containsExactly(1_000L);
+    }
+
+    @Test
+    void anEarlySnapshotWaitsForABacklogAndForATransfer() {
+        snapshots = every(COMMANDS);
+        clock.advance(BackgroundSnapshots.MIN_PAUSE);
+        snapshots.onBacklog();
+        apply(600);
+        clock.advance(BackgroundSnapshots.MIN_PAUSE);
+        apply(1);
+        write();
+
+        send();
+        snapshots.onBacklog();
+        clock.advance(EarlySnapshotPolicy.PAUSE_AFTER_TRANSFER.minusMillis(1));
+        apply(600);
+        clock.advance(Duration.ofMillis(1));
+        apply(1);
+        write();
+        assertThat(durable).containsExactly(601L, 1_202L);
+    }
+
+    @Test
+    void frequentSnapshotsAreRetainedAcrossThePreservedLog() {
+        preservedEntries = 1_000;
+        snapshots = every(THRESHOLD);
+        for (int i = 0; i < 15; i++) {
+            apply(THRESHOLD);
+            write();
+        }
+        assertThat(files.toFile().list())
+                .containsExactlyInAnyOrder("snapshot.1_700", "snapshot.1_1200", "snapshot.1_1500");
+    }
+
     private void apply(int entries) {
         for (int i = 0; i < entries; i++) {
             snapshots.onApplied(TestSnapshots.image(1, ++index), 1, 10);
@@ -300,7 +343,7 @@ class BackgroundSnapshotsTest {
         Files.move(files, root.resolve("sm.tmp"));
         TestSnapshots.receive(files, 1, at);
         directory.reload();
-        snapshots.onRestored(TermIndex.valueOf(1, at), StateImage.empty());
+        snapshots.onRestored(TermIndex.valueOf(1, at), StateImage.empty(), 0);
     }
 
     private long latest() {
@@ -323,7 +366,7 @@ class BackgroundSnapshotsTest {
                 COMMANDS,
                 1 << 30,
                 Duration.ofHours(1),
-                100,
+                preservedEntries,
                 2 << 20);
     }
 }

@@ -11,6 +11,7 @@ import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.LinkConditions;
 import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,6 +46,25 @@ class SlowLinkClusterTest {
         TestRaftMember follower = addOver(LinkConditions.throttled(1_000_000, 400_000), 10);
 
         assertThat(follower.node().snapshotIndex()).isEqualTo(leader.node().snapshotIndex());
+    }
+
+    /** Newer snapshots can replace the file of a slow transfer. */
+    @Test
+    void aTransferSurvivesTheDeletionOfItsFile() throws IOException {
+        startLeaderWithSnapshotOf(15);
+        long sent = leader.node().snapshotIndex();
+        Path file = group.groupDirectory("n1")
+                .resolve("sm/snapshot." + leader.consensus().term() + '_' + sent);
+        Path received = group.groupDirectory("n2").resolve("tmp");
+        var deleted = leader.background().submit(() -> {
+            await().atMost(MAX_WAIT).untilAsserted(() -> assertThat(received).exists());
+            return Files.deleteIfExists(file);
+        });
+
+        TestRaftMember follower = addOver(LinkConditions.throttled(1_000_000, Long.MAX_VALUE), 15);
+
+        assertThat(deleted).succeedsWithin(MAX_WAIT).isEqualTo(true);
+        assertThat(follower.node().snapshotIndex()).isEqualTo(sent);
     }
 
     /** The transfer takes about 15 s. */

@@ -88,6 +88,17 @@ public final class TestRaftGroupConfig {
     /** Returns the settings of a member that takes a snapshot every {@code snapshotEntries} entries. */
     RaftSettings settings(
             String nodeId, Duration electionTimeoutMin, Duration electionTimeoutMax, long snapshotEntries) {
+        return settings(nodeId, electionTimeoutMin, electionTimeoutMax, snapshotEntries, Long.MAX_VALUE, 20_000);
+    }
+
+    /** Returns the settings of a member with the given snapshot thresholds and log retention. */
+    RaftSettings settings(
+            String nodeId,
+            Duration electionTimeoutMin,
+            Duration electionTimeoutMax,
+            long snapshotEntries,
+            long snapshotCommands,
+            long preservedEntries) {
         return new RaftSettings(
                 CLUSTER,
                 nodeId,
@@ -99,10 +110,10 @@ public final class TestRaftGroupConfig {
                 electionTimeoutMax,
                 Duration.ofSeconds(2),
                 snapshotEntries,
-                Long.MAX_VALUE,
+                snapshotCommands,
                 64L << 20,
                 Duration.ofMinutes(10),
-                20_000,
+                preservedEntries,
                 16L << 20);
     }
 }

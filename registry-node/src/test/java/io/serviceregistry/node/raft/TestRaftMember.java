@@ -70,12 +70,19 @@ final class TestRaftMember implements AutoCloseable {
             List<ClusterMember> initialVoters,
             List<? extends ServerInterceptor> interceptors,
             RaftProperties properties) {
-        this(settings, initialVoters, interceptors, properties, new SystemClock(), true);
+        this(settings, initialVoters, interceptors, properties, new SystemClock(), LogEntryTransformer.IDENTITY, true);
     }
 
     /** Starts an initial voter whose election timer uses the given clock. */
     TestRaftMember(RaftSettings settings, RaftProperties properties, Clock clock) {
-        this(settings, settings.members(), RatisNode.guards(settings.nodeId()), properties, clock, true);
+        this(
+                settings,
+                settings.members(),
+                RatisNode.guards(settings.nodeId()),
+                properties,
+                clock,
+                LogEntryTransformer.IDENTITY,
+                true);
     }
 
     private TestRaftMember(
@@ -84,6 +91,7 @@ final class TestRaftMember implements AutoCloseable {
             List<? extends ServerInterceptor> interceptors,
             RaftProperties properties,
             Clock clock,
+            LogEntryTransformer transformer,
             boolean start) {
         this.views = new ViewPublisher(new CatalogView(new RegistryState(StateImage.empty()).image()), background);
         try {
@@ -108,7 +116,7 @@ final class TestRaftMember implements AutoCloseable {
                     initialVoters,
                     interceptors,
                     properties,
-                    LogEntryTransformer.IDENTITY);
+                    transformer);
             if (start) {
                 node.start();
             }
@@ -120,7 +128,13 @@ final class TestRaftMember implements AutoCloseable {
     /** Creates a member without starting it. */
     static TestRaftMember notStarted(RaftSettings settings) {
         return new TestRaftMember(
-                settings, settings.members(), List.of(), RatisProperties.of(settings), new SystemClock(), false);
+                settings,
+                settings.members(),
+                List.of(),
+                RatisProperties.of(settings),
+                new SystemClock(),
+                LogEntryTransformer.IDENTITY,
+                false);
     }
 
     /** Starts an initial voter whose role changes only through {@link #becomeLeader} or a leadership transfer. */
@@ -136,6 +150,21 @@ final class TestRaftMember implements AutoCloseable {
                 initialVoters,
                 interceptors,
                 ManualElections.withoutRatisTimer(settings));
+    }
+
+    /** Starts an initial voter without election timers, whose apply thread passes {@code beforeApply} for each entry. */
+    static TestRaftMember withPausableApply(RaftSettings settings, Clock clock, ThreadPausePoint beforeApply) {
+        return new TestRaftMember(
+                ManualElections.withoutPromptElection(settings),
+                settings.members(),
+                RatisNode.guards(settings.nodeId()),
+                ManualElections.withoutRatisTimer(settings),
+                clock,
+                (term, entry) -> {
+                    beforeApply.pauseIfArmed();
+                    return entry;
+                },
+                true);
     }
 
     /** Triggers elections until this member is a ready leader. No other member may be the leader. */

@@ -53,10 +53,11 @@ public record RaftConfig(
                         A snapshot is written after this many commands. A command is one write, or the batch of renewals from one
                         `lease.tick`. Under load, one log entry contains hundreds of commands. So that a node with a large state does not
                         write snapshots continuously, this threshold is ignored for a while after each snapshot: for 5 s, or for 20 times as
-                        long as that snapshot took, whichever is longer."""),
+                        long as that snapshot took, whichever is longer. A node with a small state writes snapshots earlier, but not
+                        before it has logged 500 entries, or a twentieth of this value if that is more."""),
                 // A log segment must fit an entry of 1 MB. It is also the unit in which the log is purged.
                 section.size("raft.log-segment-size", "4MB", "2MB..1GB", """
-                        The size of each log segment file. The entries of the newest three segments are cached on the heap."""),
+                        The maximum size of a log segment file. The entries of the newest three segments are cached on the heap."""),
                 section.number("raft.preserved-log-entries", 20_000, "100..10_000_000", """
                         The number of log entries that are kept although the newest snapshot already covers them. A node that was briefly
                         unreachable can then catch up from the log, without downloading a full snapshot."""));

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe, but only one thread at a time may add snapshots.
  */
 public final class SnapshotDirectory implements StateMachineStorage {
-    /** Number of snapshots to retain. An older one may be in transfer to another node while the next is written. */
+    /** Number of snapshots to retain. The older ones replace a damaged one. A transfer keeps its file open, so it survives a deletion. */
     public static final int RETAINED = 3;
 
     private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
@@ -95,6 +95,19 @@ public final class SnapshotDirectory implements StateMachineStorage {
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
         retainNewest(policy.getNumSnapshotsRetained());
+    }
+
+    /**
+     * Deletes the second newest snapshot instead of the oldest, if it has the given index and its neighbors are close together. However
+     * frequent snapshots are, the retained ones thus spread over the preserved log, and a repair can go back that far.
+     */
+    public void deleteIfRedundant(long index, long preservedEntries) throws IOException {
+        List<Path> found = files(opened());
+        if (found.size() > RETAINED
+                && index(found.get(1)) == index
+                && index(found.get(0)) - index(found.get(2)) <= preservedEntries / (RETAINED - 1)) {
+            Files.deleteIfExists(found.get(1));
+        }
     }
 
     public void retainNewest(int count) throws IOException {
