@@ -23,7 +23,7 @@ interface RoleConditions extends NodeStatusProvider.StorageStatus {
     /** Returns false if the node always starts empty. */
     boolean storesState();
 
-    /** Returns why the node gets no entries, if it knows more than that it lacks a leader. */
+    /** Returns why the node applies no new entries, if it knows more than that it lacks a leader. */
     default Optional<String> logProblem() {
         return Optional.empty();
     }

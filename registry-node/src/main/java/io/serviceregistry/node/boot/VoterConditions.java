@@ -9,6 +9,7 @@ import io.serviceregistry.node.replication.LocalLogReader;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The facts about a voter's Raft member and disk. */
@@ -32,6 +33,11 @@ record VoterConditions(RatisNode raft, DiskMonitor diskMonitor, HomeConfirmation
     @Override
     public LocalLogReader storedEntries() {
         return raft.storedEntries();
+    }
+
+    @Override
+    public Optional<String> logProblem() {
+        return raft.startupProgress();
     }
 
     @Override

@@ -37,6 +37,7 @@ import io.serviceregistry.node.replication.LocalLogReader;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.storage.disk.MonitoredDisk;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder;
+import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -57,6 +58,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.ExitUtils;
+import org.jspecify.annotations.Nullable;
 
 /** This node's member of the Raft group: runs the Ratis server, and exposes it through the replication interfaces. Thread-safe. */
 public final class RatisNode implements ConsensusControl {
@@ -92,6 +94,8 @@ public final class RatisNode implements ConsensusControl {
     private final ScheduledExecutorService timer;
     private final RatisAdminRequests requests;
     private final RatisMemberInspector inspector;
+    private final Clock clock;
+    private volatile @Nullable StartupReplay replay; // null until the log is open
     private volatile boolean started;
     private volatile boolean stalled;
 
@@ -120,6 +124,7 @@ public final class RatisNode implements ConsensusControl {
             RaftProperties properties,
             LogEntryTransformer transformer)
             throws IOException {
+        this.clock = deps.clock();
         this.timer = deps.timer();
         this.snapshotWriter = deps.snapshotWriter();
         this.snapshots = new BackgroundSnapshots(
@@ -211,7 +216,12 @@ public final class RatisNode implements ConsensusControl {
     public void start() throws IOException {
         server.start();
         started = true;
+        long loadedIndex = snapshots.durableIndex();
         retained.commitToMark();
+        long lastIndex = Math.min(retained.committedAtStart(), consensus.commitIndex());
+        StartupReplay startedReplay = new StartupReplay(loadedIndex, lastIndex, consensus::appliedIndex, clock);
+        replay = startedReplay;
+        startedReplay.startLogging(timer);
         commitReporter.run();
         repeat(REPORT_INTERVAL_MILLIS, commitReporter);
         repeat(MARK_INTERVAL_MILLIS, () -> snapshotWriter.execute(markUpdater));
@@ -244,6 +254,12 @@ public final class RatisNode implements ConsensusControl {
     /** Returns the log entries on this node's disk, which are readable after {@link #start}. */
     public LocalLogReader storedEntries() {
         return retained;
+    }
+
+    /** Describes how far this node has restored its state from its own disk, or returns empty if it has finished. */
+    public Optional<String> startupProgress() {
+        StartupReplay current = replay;
+        return current == null ? Optional.of("it is reading its snapshot and its log") : current.progress();
     }
 
     public CommittedLog committedLog() {

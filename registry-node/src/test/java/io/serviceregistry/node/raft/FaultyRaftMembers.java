@@ -153,6 +153,15 @@ public final class FaultyRaftMembers {
                         entry.wallMillis()));
     }
 
+    /** Returns a member whose apply thread runs {@code beforeApply}, which may block, for each entry. */
+    public static RatisNode withSlowApply(RaftSettings settings, RaftDependencies deps, Runnable beforeApply)
+            throws IOException {
+        return member(settings, deps, RatisProperties.of(settings), (term, entry) -> {
+            beforeApply.run();
+            return entry;
+        });
+    }
+
     private static RatisNode member(
             RaftSettings settings, RaftDependencies deps, RaftProperties properties, LogEntryTransformer reading)
             throws IOException {

@@ -51,7 +51,7 @@ public final class ReadinessPolicy implements NodeReadiness {
             return true;
         }
 
-        /** Returns why this node gets no log entries, if it knows more than that it lacks a leader. */
+        /** Returns why this node applies no new log entries, if it knows more than that it lacks a leader. */
         default Optional<String> logProblem() {
             return Optional.empty();
         }
