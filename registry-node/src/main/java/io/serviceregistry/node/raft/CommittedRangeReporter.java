@@ -36,7 +36,9 @@ record CommittedRangeReporter(RaftServer.Division division, IdentityCheck identi
     }
 
     /** Finds the first entry of the term by binary search. An earlier entry with the term of a committed one is committed too. */
-    private static CommittedRange rangeUpTo(TermIndex last, RaftLog log) {
+    static CommittedRange rangeUpTo(TermIndex last, RaftLog log) {
+        // The log has no gaps, so if it contains a committed entry, all entries before that one are committed.
+        boolean logIsCommitted = last.equals(log.getTermIndex(last.getIndex()));
         long before = -1;
         long first = last.getIndex();
         TermIndex previous = null;
@@ -50,7 +52,6 @@ record CommittedRangeReporter(RaftServer.Division division, IdentityCheck identi
                 previous = entry;
             }
         }
-        boolean startsTerm = previous != null && before > log.getSnapshotIndex(); // see lastCommitted
-        return new CommittedRange(last.getTerm(), first, last.getIndex(), startsTerm);
+        return new CommittedRange(last.getTerm(), first, last.getIndex(), logIsCommitted && previous != null);
     }
 }
