@@ -14,6 +14,7 @@ import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.net.limits.ReconnectSignal;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.ReadBarrier;
 import java.time.Duration;
@@ -230,6 +231,13 @@ public final class AdmissionControl {
     /** Returns the error with which a stopping node rejects requests and closes streams. */
     public static NotServingException stopping() {
         return new NotServingException(Reason.STOPPING, "the node is stopping");
+    }
+
+    /** Returns the error that ends a stream whose signal was raised. */
+    public static NotServingException sentAway(ReconnectSignal signal) {
+        return signal.isRaisedBy(ReconnectSignal.Cause.STOPPING)
+                ? stopping()
+                : new NotServingException(NotServingException.Reason.NOT_READY, ReconnectSignal.REASON);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.xds;
 import com.google.protobuf.ByteString;
 import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.AuthorizedStream;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.consumer.ConsumerProtocol;
@@ -28,6 +29,7 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
     private final ApiCaller caller;
     private final MemoryReservation reservation;
     private final BidiStreamMethod.Call transport;
+    private final CompletableFuture<Void> sentAway = new CompletableFuture<>(); // cancelled when the call ends
 
     /** Confined to the transport's callbacks. */
     private boolean hadRequest;
@@ -193,6 +195,8 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
         }
         stream = new XdsStream(server, this, access, client);
         server.counters().addStreams(1);
+        var unused = sentAway.thenRun(() -> post(() -> close(AdmissionControl.sentAway(caller.reconnect()))));
+        caller.reconnect().completeWhenRaised(sentAway);
         run(() -> {
             try {
                 apply(first);
@@ -232,6 +236,7 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
 
     private void release() {
         closed = true;
+        sentAway.cancel(false);
         server.remove(this);
         if (stream != null) {
             stream.close();

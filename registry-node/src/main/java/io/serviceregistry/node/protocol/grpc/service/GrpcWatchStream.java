@@ -1,7 +1,6 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import io.grpc.stub.ServerCallStreamObserver;
-import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.federation.FederatedWatchSink;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.WatchParameters;
@@ -89,10 +88,7 @@ final class GrpcWatchStream implements FederatedWatchSink {
     }
 
     private void endWhenRaised(ReconnectSignal reconnect, WatchHandle watch) {
-        var unused = sentAway.thenRun(() -> watch.end(
-                reconnect.isRaisedBy(ReconnectSignal.Cause.STOPPING)
-                        ? AdmissionControl.stopping()
-                        : new NotServingException(NotServingException.Reason.NOT_READY, ReconnectSignal.REASON)));
+        var unused = sentAway.thenRun(() -> watch.end(AdmissionControl.sentAway(reconnect)));
         reconnect.completeWhenRaised(sentAway);
     }
 
