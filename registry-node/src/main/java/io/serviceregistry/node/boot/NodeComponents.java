@@ -139,6 +139,7 @@ final class NodeComponents {
                         electionTimeout,
                         conditions::leaderlessSinceNanos,
                         () -> log.othersMayHaveQuorum(eventLog),
+                        () -> log.onQuorumElsewhere(eventLog),
                         balancer::poll);
         this.reads = new ConsistentViewProvider(role.clientBarrier(), views, self, threads.timer());
         this.admission = new AdmissionControl(readiness, auth, views, engine.barrier(), resources.hooks::onAdmission);

@@ -16,6 +16,7 @@ import io.serviceregistry.node.metrics.MetricDefinition;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.net.listener.ProtocolServer;
 import io.serviceregistry.node.peer.PeerGrpcClient;
+import io.serviceregistry.node.peer.VoterExitDetector;
 import io.serviceregistry.node.replica.AbsentLog;
 import io.serviceregistry.node.replica.ClusterLineage;
 import io.serviceregistry.node.replica.FollowedCluster;
@@ -25,7 +26,6 @@ import io.serviceregistry.node.replica.RelayedConsumerReports;
 import io.serviceregistry.node.replica.ReplicaConsensusView;
 import io.serviceregistry.node.replica.ReplicaMembershipControl;
 import io.serviceregistry.node.replica.ReplicaReporter;
-import io.serviceregistry.node.replica.VoterExitDetector;
 import io.serviceregistry.node.replica.VoterTracker;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.LogApplier;
@@ -76,7 +76,8 @@ final class ReplicaComponents implements RoleComponents {
                 lineage);
         this.peers = cluster.newClient(id, resources.tls, resources.clock);
         this.voters = new VoterTracker(cluster, resources.faults, resources.clock);
-        this.exits = new VoterExitDetector(cluster.newClient(id, resources.tls, resources.clock), voters);
+        this.exits = new VoterExitDetector(
+                cluster.newClient(id, resources.tls, resources.clock), voters::isInContact, voters::onOrderlyClose);
         this.consensus = new ReplicaConsensusView(id, cluster, voters, resources.state.views(), applier);
         this.follower = new LogFeedFollower(peers, voters, consensus, applier, resources.faults, new SecureRandom());
         FollowerDelayProbe delays = new FollowerDelayProbe(peers, voters, resources.threads.timer());

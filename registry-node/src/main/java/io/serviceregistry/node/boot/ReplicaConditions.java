@@ -33,6 +33,11 @@ record ReplicaConditions(LogFeedFollower follower, VoterTracker voters) implemen
     }
 
     @Override
+    public void onQuorumElsewhere(ClusterEventLog polls) {
+        voters.onQuorumElsewhere();
+    }
+
+    @Override
     public boolean isAlive() {
         return true;
     }

@@ -36,6 +36,9 @@ interface RoleConditions extends NodeStatusProvider.StorageStatus {
     /** Returns false if the node knows that the other voters have no quorum. */
     boolean othersMayHaveQuorum(ClusterEventLog polls);
 
+    /** Records that another node is ready, so the voters that this node has seen exit may be running again. */
+    void onQuorumElsewhere(ClusterEventLog polls);
+
     /** Returns why this node, as the leader of a restored cluster, has failed to query each remote. */
     Map<String, LinkFailure.Kind> remoteFailures();
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.peer.VoterExitDetector;
 import io.serviceregistry.node.raft.RaftMemberMonitor;
 import io.serviceregistry.node.replica.source.ReplicaDirectory;
 import io.serviceregistry.node.replica.source.ReplicaReachabilityMonitor;
@@ -25,6 +26,8 @@ record VoterBackgroundTasks(VoterComponents voter, NodeComponents node, BooleanS
         repeat(timer, voter.addresses, Duration.ZERO, PERIOD);
         repeat(timer, voter.reachability::tick, Duration.ZERO, PERIOD);
         repeat(timer, voter.diskMonitor::tick, DiskMonitor.TICK, DiskMonitor.TICK);
+        var exits = new VoterExitDetector(voter.idlePeers, node.eventLog::responds, node.eventLog::onOrderlyClose);
+        repeat(timer, () -> node.peerIds().forEach(exits::watch), Duration.ZERO, PERIOD);
         voter.replicas.whenInUse(this::startReplicaTasks);
         RaftMemberMonitor member = new RaftMemberMonitor(
                 voter.raft, node.stalls, node.peers, node::peerIds, voter.removal::checkRemoved, node.faults, stopping);

@@ -86,6 +86,7 @@ final class VoterComponents implements RoleComponents {
     final LeaderReachabilityMonitor reachability;
     final HealthCheckCoordinator checks;
     final ReplicaDirectory replicas;
+    final PeerGrpcClient idlePeers;
     private final ReplicaConsumerQueries consumers;
     private final ReplicaLevelLimit replicaLevels;
     private final UpgradeFinalizer finalizer;
@@ -148,6 +149,7 @@ final class VoterComponents implements RoleComponents {
         MembershipClient.Factory dialler = nodes -> new MembershipGrpcClient(origin, nodes, tls, clock);
         this.removal = new MemberRemovalDetector(config.node().id(), roster, config.cluster(), membership, dialler);
         this.peers = PeerGrpcClient.of(roster, origin, tls, clock);
+        this.idlePeers = PeerGrpcClient.of(roster, origin, tls, clock);
         this.reachability = new LeaderReachabilityMonitor(raft.consensus(), peers, raft::transferLeadership);
         HomeConfirmationTask homes = new HomeConfirmationTask(resources.federation, roster, clock);
         DataLimitProposer dataLimit =
@@ -325,6 +327,7 @@ final class VoterComponents implements RoleComponents {
         addresses.close();
         formerAddresses.close();
         identities.close();
+        idlePeers.close();
         peers.close();
         raft.close();
     }

@@ -76,6 +76,11 @@ record VoterConditions(RatisNode raft, DiskMonitor diskMonitor, HomeConfirmation
     }
 
     @Override
+    public void onQuorumElsewhere(ClusterEventLog polls) {
+        polls.onQuorumElsewhere();
+    }
+
+    @Override
     public boolean storesState() {
         return true;
     }

@@ -42,6 +42,7 @@ public final class BalancerProbe implements AutoCloseable {
     private final boolean tls;
     private final LazyCheckEngine probes;
     private final Clock clock;
+    private volatile long servesUntilNanos;
     private volatile long mayServeUntilNanos;
     private volatile long rejectsUntilNanos;
 
@@ -51,6 +52,7 @@ public final class BalancerProbe implements AutoCloseable {
         this.probes = new LazyCheckEngine(config, AddressFilter.ALLOW_ALL, new HealthCheckEngine.ProbeCounters());
         this.clock = clock;
         this.mayServeUntilNanos = clock.monotonicNanos();
+        this.servesUntilNanos = mayServeUntilNanos;
         this.rejectsUntilNanos = mayServeUntilNanos;
     }
 
@@ -63,8 +65,8 @@ public final class BalancerProbe implements AutoCloseable {
         ProbeTarget target = new ProbeTarget(address.get().host(), address.get().port(), tls, true);
         var unused = probes.engine()
                 .request(target, REQUEST, GROUP, TIMEOUT)
-                .thenApply(BalancerProbe::isRejection)
-                .exceptionally(skipped -> false)
+                .thenApply(BalancerProbe::stateOf)
+                .exceptionally(skipped -> BalancerState.MAY_SERVE)
                 .thenAccept(this::onResult);
         return state;
     }
@@ -76,10 +78,20 @@ public final class BalancerProbe implements AutoCloseable {
 
     private BalancerState state() {
         long nowNanos = clock.monotonicNanos();
+        if (servesUntilNanos - nowNanos > 0) {
+            return BalancerState.SERVES;
+        }
         if (mayServeUntilNanos - nowNanos > 0) {
             return BalancerState.MAY_SERVE;
         }
         return rejectsUntilNanos - nowNanos > 0 ? BalancerState.REJECTS : BalancerState.UNKNOWN;
+    }
+
+    private static BalancerState stateOf(HttpOutcome outcome) {
+        if (isRejection(outcome)) {
+            return BalancerState.REJECTS;
+        }
+        return outcome.status() == 200 ? BalancerState.SERVES : BalancerState.MAY_SERVE;
     }
 
     /** A Kubernetes Service without endpoints refuses the connection, and a TCP load balancer without servers closes or resets it. */
@@ -91,9 +103,11 @@ public final class BalancerProbe implements AutoCloseable {
                 || SystemErrors.isConnectionReset(error);
     }
 
-    private void onResult(boolean rejected) {
+    private void onResult(BalancerState result) {
         long untilNanos = clock.monotonicNanos() + VALIDITY_NANOS;
-        if (rejected) {
+        if (result == BalancerState.SERVES) {
+            servesUntilNanos = untilNanos;
+        } else if (result == BalancerState.REJECTS) {
             rejectsUntilNanos = untilNanos;
         } else {
             mayServeUntilNanos = untilNanos;

@@ -124,6 +124,12 @@ final class PeerChannel {
         return result;
     }
 
+    /** Creates a call without a deadline. It retries a failed connection, but is no heartbeat, because it may never get a response. */
+    <Q, R> ClientCall<Q, R> newStream(MethodDescriptor<Q, R> method) {
+        reconnect(clock.monotonicNanos());
+        return newCall(method, CallOptions.DEFAULT);
+    }
+
     /**
      * Creates a call in the root {@link Context}. Otherwise it would be cancelled with the client request that triggered it, although it
      * often serves other requests too.

@@ -1,6 +1,5 @@
 package io.serviceregistry.node.peer;
 
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -163,7 +162,7 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
 
     /** Creates a streaming call without a deadline, or returns empty if the node's address is unknown. */
     public <Q, R> Optional<ClientCall<Q, R>> newStream(String nodeId, MethodDescriptor<Q, R> method) {
-        return addresses.apply(nodeId).map(address -> link(nodeId, address).newCall(method, CallOptions.DEFAULT));
+        return addresses.apply(nodeId).map(address -> link(nodeId, address).newStream(method));
     }
 
     public <Q, R> CompletableFuture<R> call(String nodeId, MethodDescriptor<Q, R> method, Q request, Duration timeout) {

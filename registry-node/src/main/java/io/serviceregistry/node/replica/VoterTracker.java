@@ -1,6 +1,7 @@
 package io.serviceregistry.node.replica;
 
 import io.grpc.Status;
+import io.serviceregistry.node.api.cluster.VoterAbsence;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.fault.Causes;
@@ -41,7 +42,9 @@ public final class VoterTracker {
     /** Also the number of timely measurements after which a follower that was slow for long is used again. */
     static final int MAX_SCORE = 20;
 
-    private static final class Voter {
+    private final class Voter {
+        private final VoterAbsence absence = new VoterAbsence(clock);
+
         /** The last response, or null if the last report failed or reached another cluster. */
         private @Nullable ReplicaReportResponse response;
 
@@ -50,9 +53,7 @@ public final class VoterTracker {
         private boolean current;
         private int delayScore;
         private boolean slow;
-        private boolean outsideQuorum;
         private boolean timedOut;
-        private boolean closed;
         private OptionalLong feedFailedNanos = OptionalLong.empty();
     }
 
@@ -78,8 +79,7 @@ public final class VoterTracker {
         Voter voter = voter(id);
         voter.respondedNanos = clock.monotonicNanos();
         voter.timedOut = false;
-        voter.closed = false;
-        voter.outsideQuorum = !response.getReady();
+        voter.absence.onResponse(response.getReady());
         voter.response = cluster.accepts(response) ? response : null;
         voter.current = response.getReady() && response.getLogIndex() >= expectedIndex;
         voter.problem = response.getReady() ? "" : "is not ready";
@@ -93,19 +93,26 @@ public final class VoterTracker {
         }
     }
 
-    /** Records that a voter has closed its idle connection. After a timeout, it is this replica's keepalive that has closed it. */
-    synchronized void onOrderlyClose(String id) {
-        voter(id).closed = !voter(id).timedOut;
+    /** Records that a voter has closed its idle connection. After a timeout, something else may have closed it. */
+    public synchronized void onOrderlyClose(String id) {
+        if (!voter(id).timedOut) {
+            voter(id).absence.onOrderlyClose();
+        }
     }
 
-    /** Records a failed report. A voter that has exited counts as down until it is ready. */
+    /** Records that another node is ready, so the voters have a quorum. */
+    public synchronized void onQuorumElsewhere() {
+        voters.values().forEach(voter -> voter.absence.onQuorumElsewhere());
+    }
+
+    /** Records a failed report. */
     synchronized void onFailure(String id, Throwable failure) {
         Status status = Status.fromThrowable(failure);
         Voter voter = voter(id);
         voter.response = null;
         cluster.onUnreachable(id);
         voter.timedOut |= status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-        voter.outsideQuorum |= voter.closed;
+        voter.absence.onFailure(failure);
         voter.problem = describe(status, failure);
         if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && !cluster.isIdentified()) {
             faults.onFault(FaultKind.REPLICA_REJECTED, id + " rejects this replica: " + status.getDescription(), null);
@@ -190,12 +197,12 @@ public final class VoterTracker {
                 .toList();
     }
 
-    /** Returns false if most voters are down or not ready. A voter that is silent may be part of a quorum. */
+    /** Returns false if too many voters are {@link VoterAbsence absent}. */
     public synchronized boolean mayHaveQuorum() {
         List<ClusterMember> members = cluster.members();
         return 2
                         * members.stream()
-                                .filter(member -> !voter(member.id()).outsideQuorum)
+                                .filter(member -> !voter(member.id()).absence.isAbsent())
                                 .count()
                 > members.size();
     }

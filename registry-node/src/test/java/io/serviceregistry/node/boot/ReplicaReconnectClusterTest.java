@@ -144,6 +144,24 @@ class ReplicaReconnectClusterTest {
     }
 
     @Test
+    @LongForm
+    void clientsLeaveAReplicaThatCannotReachTheRestartedVoterOnceTheLoadBalancerHasAReadyNode() {
+        connectClientsToTheReplica(() -> "  balancer-address: " + balancer.hostAndPort() + "\n");
+        RestNode replica = new RestNode("http://" + nodes.member("r1").http());
+        nodes.kill("n1");
+        await().during(RECONNECT_TIME).atMost(RestNode.TIMEOUT).until(() -> !eventStream.isDone());
+        assertThat(replica.status().get("awaits_quorum").asBoolean()).isTrue();
+
+        link.reject();
+        nodes.start("n1");
+        voter.awaitReady();
+
+        await().atMost(RECONNECT_TIME.multipliedBy(2)).until(eventStream::isDone);
+        assertThat(eventStream.join().contentUtf8()).contains("cut off from the cluster");
+        assertThat(replica.status().get("awaits_quorum").asBoolean()).isFalse();
+    }
+
+    @Test
     void aGracefulStopFailsNoRequestIfALoadBalancerChecksTheReadiness() {
         connectClientsToTheReplica(() -> "");
         InetSocketAddress replica =

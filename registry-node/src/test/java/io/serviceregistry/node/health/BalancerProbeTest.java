@@ -57,7 +57,7 @@ class BalancerProbeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200, false, MAY_SERVE", "503, false, REJECTS", "302, false, REJECTS", "503, true, MAY_SERVE"})
+    @CsvSource({"200, false, SERVES", "503, false, REJECTS", "302, false, REJECTS", "503, true, MAY_SERVE"})
     void theStatusDecidesUnlessTheTlsHandshakeFails(int status, boolean tls, BalancerState state) throws IOException {
         startProbe(balancer.getLocalPort(), tls);
 

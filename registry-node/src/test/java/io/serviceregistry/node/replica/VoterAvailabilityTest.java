@@ -9,10 +9,13 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.serviceregistry.node.peer.VoterExitDetector;
 import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.RealSocketErrors;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import io.serviceregistry.proto.peer.v1.PeerServiceGrpc;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,6 +45,36 @@ class VoterAvailabilityTest {
         assertThat(voters.lackedQuorumRecently()).isTrue();
         clock.advance(Duration.ofMillis(1));
         assertThat(voters.lackedQuorumRecently()).isFalse();
+    }
+
+    @Test
+    void votersThatStayUnreachableAfterTheirExitMayHaveAQuorumAfterTwoMinutes() {
+        exit("n1");
+        exit("n2");
+        failFor(60, Status.DEADLINE_EXCEEDED.asException());
+        failFor(59, Status.UNAVAILABLE.withCause(new UnknownHostException()).asException());
+        assertThat(voters.mayHaveQuorum()).isFalse();
+
+        failFor(5, Status.DEADLINE_EXCEEDED.asException());
+        assertThat(voters.mayHaveQuorum()).isTrue();
+        assertThat(voters.lackedQuorumRecently()).isFalse();
+    }
+
+    @Test
+    void votersThatHaveRefusedEveryConnectionSinceTheStartAreDown() {
+        failFor(600, RealSocketErrors.refusedConnection());
+
+        assertThat(voters.mayHaveQuorum()).isFalse();
+    }
+
+    @Test
+    void votersThatWereNotReadyBeforeAPartitionMayHaveAQuorum() {
+        List.of("n1", "n2")
+                .forEach(id -> voters.onResponse(id, ready(id).setReady(false).build(), 0));
+        assertThat(voters.mayHaveQuorum()).isFalse();
+
+        failFor(1, RealSocketErrors.refusedConnection());
+        assertThat(voters.mayHaveQuorum()).isTrue();
     }
 
     @Test
@@ -106,7 +139,8 @@ class VoterAvailabilityTest {
                 })
                 .build();
         try (ScriptedVoters cluster = new ScriptedVoters(service);
-                VoterExitDetector detector = new VoterExitDetector(cluster.peers, cluster.tracker)) {
+                VoterExitDetector detector = new VoterExitDetector(
+                        cluster.peers, cluster.tracker::isInContact, cluster.tracker::onOrderlyClose)) {
             cluster.respond("n1", "n2");
             List.of("n3", "n1", "n1", "n2").forEach(detector::watch);
             eventually(() -> assertThat(calls).hasSize(2));
@@ -121,6 +155,13 @@ class VoterAvailabilityTest {
             cluster.respond("n1");
             detector.watch("n1");
             eventually(() -> assertThat(calls).hasSize(3));
+        }
+    }
+
+    private void failFor(int seconds, Throwable failure) {
+        for (int i = 0; i < seconds; i++) {
+            clock.advance(Duration.ofSeconds(1));
+            List.of("n1", "n2").forEach(id -> voters.onFailure(id, failure));
         }
     }
 

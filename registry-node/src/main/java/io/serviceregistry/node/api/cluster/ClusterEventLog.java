@@ -1,6 +1,5 @@
 package io.serviceregistry.node.api.cluster;
 
-import io.serviceregistry.internal.SystemErrors;
 import io.serviceregistry.node.api.cluster.ClusterEvent.Kind;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
@@ -35,13 +34,13 @@ public final class ClusterEventLog {
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
     /** The polling state of another node. */
-    private static final class PeerState {
+    private final class PeerState {
+        private final VoterAbsence absence = new VoterAbsence(clock);
         private boolean polling;
         private boolean lost;
         private boolean known;
         private boolean stopped;
         private boolean ready; // at the last poll
-        private boolean outsideQuorum; // the last poll found no leader there, or no process
         private long stoppedAtNanos;
         private int failedPolls;
         private int ticksUntilPoll;
@@ -103,9 +102,30 @@ public final class ClusterEventLog {
         PeerState peer = peers.get(nodeId);
         if (peer != null) {
             peer.stopped = true;
+            peer.absence.onExit();
             peer.stoppedAtNanos = clock.monotonicNanos();
             addEvent(Kind.NODE_STOPPED, nodeId, 0, "", self.get());
         }
+    }
+
+    /** Records that another member has closed its idle connection. The next tick checks whether it has exited. */
+    public synchronized void onOrderlyClose(String nodeId) {
+        PeerState peer = peers.get(nodeId);
+        if (peer != null) {
+            peer.absence.onOrderlyClose();
+            peer.ticksUntilPoll = 0;
+        }
+    }
+
+    /** Records that another node is ready, so the other members have a quorum. */
+    public synchronized void onQuorumElsewhere() {
+        peers.values().forEach(peer -> peer.absence.onQuorumElsewhere());
+    }
+
+    /** Returns true if another member has responded to the latest poll. */
+    public synchronized boolean responds(String nodeId) {
+        PeerState peer = peers.get(nodeId);
+        return peer != null && peer.known && peer.failedPolls == 0;
     }
 
     /** Returns the recorded events, newest first. */
@@ -115,14 +135,11 @@ public final class ClusterEventLog {
                 .toList();
     }
 
-    /**
-     * Returns false if the latest polls show that the other members have no quorum. A member that is silent may be part of one, unless it has
-     * announced its shutdown: a deleted pod refuses no connections.
-     */
+    /** Returns false if too many of the other members are {@link VoterAbsence absent}. */
     public synchronized boolean othersMayHaveQuorum() {
         return 2
                         * peers.values().stream()
-                                .filter(peer -> !peer.outsideQuorum && !peer.stopped)
+                                .filter(peer -> !peer.absence.isAbsent())
                                 .count()
                 > peers.size() + 1;
     }
@@ -189,14 +206,13 @@ public final class ClusterEventLog {
             if (failure == null) {
                 onResponse(nodeId, peer, status);
             } else {
-                onFailure(nodeId, peer, SystemErrors.isConnectionRefused(failure), polledAtMillis, registryTimeMillis);
+                onFailure(nodeId, peer, failure, polledAtMillis, registryTimeMillis);
             }
         });
     }
 
     private synchronized void onResponse(String nodeId, PeerState peer, NodeStatusReport status) {
         peer.polling = false;
-        peer.outsideQuorum = status.leaderId().isEmpty();
         boolean restarted = peer.stopped
                 ? status.uptimeMillis() < TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - peer.stoppedAtNanos)
                 : peer.known && status.uptimeMillis() < peer.uptimeMillis;
@@ -206,6 +222,7 @@ public final class ClusterEventLog {
         } else if (peer.lost) {
             addEvent(Kind.NODE_BACK, nodeId, 0, "", self.get());
         }
+        peer.absence.onResponse(!peer.stopped && !status.leaderId().isEmpty());
         peer.known = true;
         peer.lost = false;
         peer.failedPolls = 0;
@@ -215,10 +232,10 @@ public final class ClusterEventLog {
     }
 
     private synchronized void onFailure(
-            String nodeId, PeerState peer, boolean refused, long polledAtMillis, long registryTimeMillis) {
+            String nodeId, PeerState peer, Throwable failure, long polledAtMillis, long registryTimeMillis) {
         peer.polling = false;
         peer.ready = false;
-        peer.outsideQuorum = refused;
+        peer.absence.onFailure(failure);
         peer.failedPolls++;
         if (peer.failedPolls == 1) {
             peer.firstFailureMillis = polledAtMillis;

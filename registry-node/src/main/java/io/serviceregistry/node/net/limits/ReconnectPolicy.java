@@ -63,6 +63,8 @@ public final class ReconnectPolicy {
     public enum BalancerState {
         /** No probe has completed recently. */
         UNKNOWN,
+        /** A probe has reached a ready node. */
+        SERVES,
         MAY_SERVE,
         REJECTS
     }
@@ -92,6 +94,7 @@ public final class ReconnectPolicy {
             long electionNanos,
             Supplier<OptionalLong> leaderlessSince,
             BooleanSupplier othersMayHaveQuorum,
+            Runnable onQuorumElsewhere,
             Supplier<BalancerState> balancer) {}
 
     private final Clock clock;
@@ -100,13 +103,18 @@ public final class ReconnectPolicy {
     private final Map<ReconnectSignal, TrackedConnection> connections = new ConcurrentHashMap<>();
     private final AtomicInteger turns = new AtomicInteger();
     private final AtomicInteger ticks = new AtomicInteger();
-    private volatile Node node = new Node(Set.of(), 0, OptionalLong::empty, () -> false, () -> BalancerState.MAY_SERVE);
+    private volatile Node node =
+            new Node(Set.of(), 0, OptionalLong::empty, () -> false, () -> {}, () -> BalancerState.MAY_SERVE);
 
     /** True if the node is isolated, but its load balancer rejects new clients. */
     private volatile boolean lastResort;
 
+    /** The time of the last tick at which the cluster may have had a quorum. */
+    private volatile long quorumPossibleNanos;
+
     public ReconnectPolicy(Clock clock) {
         this.clock = clock;
+        this.quorumPossibleNanos = clock.monotonicNanos();
         this.shedding = new ClientShedding(clock);
         this.readinessChecks = new ReadinessCheckTracker(clock);
     }
@@ -124,19 +132,22 @@ public final class ReconnectPolicy {
      *
      * @param addresses the {@code host:port} that this node advertises for each of its client ports
      * @param leaderlessSince supplies the monotonic time of the last contact with a quorum, or empty while a leader is known
-     * @param balancer supplies the state of the load balancer; called once a second during an isolation
+     * @param onQuorumElsewhere called if the load balancer has a ready node although {@code othersMayHaveQuorum} is false
+     * @param balancer supplies the state of the load balancer; called once a second during an outage
      */
     public void attach(
             Set<String> addresses,
             Duration electionTimeout,
             Supplier<OptionalLong> leaderlessSince,
             BooleanSupplier othersMayHaveQuorum,
+            Runnable onQuorumElsewhere,
             Supplier<BalancerState> balancer) {
         node = new Node(
                 Set.copyOf(addresses),
                 ELECTION_TIMEOUTS * electionTimeout.toNanos(),
                 leaderlessSince,
                 othersMayHaveQuorum,
+                onQuorumElsewhere,
                 balancer);
     }
 
@@ -192,6 +203,7 @@ public final class ReconnectPolicy {
 
     /** Sends the clients of an isolated node away. Must be called once a second. */
     public void tick() {
+        checkForQuorumElsewhere();
         OptionalLong isolation = findIsolationStart();
         long start = isolation.orElseGet(this::nowNanos);
         long outageNanos = nowNanos() - start;
@@ -199,7 +211,7 @@ public final class ReconnectPolicy {
         boolean noticed = isolation.isPresent() && outageNanos >= noticedNanos();
         BalancerState balancer = noticed ? node.balancer().get() : BalancerState.UNKNOWN;
         lastResort = balancer == BalancerState.REJECTS;
-        if (balancer == BalancerState.MAY_SERVE) {
+        if (balancer == BalancerState.SERVES || balancer == BalancerState.MAY_SERVE) {
             sendAway(Cause.ISOLATED, connection -> outageNanos >= dueNanos(connection.openedNanos() - start));
         }
     }
@@ -212,6 +224,16 @@ public final class ReconnectPolicy {
 
     public long nowNanos() {
         return clock.monotonicNanos();
+    }
+
+    /** Detects voters that have returned out of this node's reach. A ready node shows that only once all have noticed the outage. */
+    private void checkForQuorumElsewhere() {
+        if (node.leaderlessSince().get().isEmpty() || node.othersMayHaveQuorum().getAsBoolean()) {
+            quorumPossibleNanos = nowNanos();
+        } else if (nowNanos() - quorumPossibleNanos >= noticedNanos()
+                && node.balancer().get() == BalancerState.SERVES) {
+            node.onQuorumElsewhere().run();
+        }
     }
 
     private void sendAway(Cause cause, Predicate<TrackedConnection> isDue) {

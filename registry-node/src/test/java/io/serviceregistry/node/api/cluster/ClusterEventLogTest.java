@@ -68,7 +68,7 @@ class ClusterEventLogTest {
     }
 
     @Test
-    void silentMembersMayHaveAQuorumButNotWithOneThatIsStoppedOrHasNoLeader() {
+    void silentMembersMayHaveAQuorumButNotWithOneThatHasNoLeader() {
         uptimes.remove("n3");
         advanceSeconds(1);
         assertThat(eventLog.othersMayHaveQuorum()).isTrue();
@@ -80,21 +80,40 @@ class ClusterEventLogTest {
         uptimes.remove("n2");
         advanceSeconds(1);
         assertThat(eventLog.othersMayHaveQuorum()).isTrue();
-
-        cause = RealSocketErrors.refusedConnection();
-        advanceSeconds(1);
-        assertThat(eventLog.othersMayHaveQuorum()).isFalse();
     }
 
     @Test
-    void aSilentMemberThatHasAnnouncedItsShutdownIsPartOfNoQuorum() {
+    void membersBehindARejectingFirewallMayHaveAQuorum() {
+        uptimes.clear();
+        cause = RealSocketErrors.refusedConnection();
+        advanceSeconds(1);
+        assertThat(eventLog.othersMayHaveQuorum()).isTrue();
+    }
+
+    @Test
+    void refusalsConfirmAnExitUntilAnotherNodeIsReady() {
+        eventLog.onOrderlyClose("n3");
+        uptimes.clear();
+        cause = RealSocketErrors.refusedConnection();
+        advanceSeconds(600);
+        assertThat(eventLog.othersMayHaveQuorum()).isFalse();
+
+        eventLog.onQuorumElsewhere();
+        advanceSeconds(1);
+        assertThat(eventLog.othersMayHaveQuorum()).isTrue();
+    }
+
+    @Test
+    void aSilentMemberThatHasAnnouncedItsShutdownIsPartOfNoQuorumForTwoMinutes() {
         advanceSeconds(1);
         eventLog.onStopping("n3");
-        uptimes.remove("n2");
-        uptimes.remove("n3");
         advanceSeconds(1);
-
+        uptimes.clear();
+        advanceSeconds(119);
         assertThat(eventLog.othersMayHaveQuorum()).isFalse();
+
+        advanceSeconds(1);
+        assertThat(eventLog.othersMayHaveQuorum()).isTrue();
     }
 
     @Test

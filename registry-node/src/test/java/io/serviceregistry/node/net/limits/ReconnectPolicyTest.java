@@ -35,6 +35,7 @@ class ReconnectPolicyTest {
                 Duration.ofSeconds(1),
                 () -> leaderlessSince,
                 () -> othersMayHaveQuorum,
+                () -> othersMayHaveQuorum = true,
                 () -> balancer);
     }
 
@@ -150,6 +151,19 @@ class ReconnectPolicyTest {
         assertThat(policy.decide(Event.FAILED_REQUEST, BALANCER, startNanos)).isEqualTo(Action.KEEP);
 
         balancer = BalancerState.MAY_SERVE;
+        tick(3);
+        assertThat(signal.isRaised()).isTrue();
+    }
+
+    @Test
+    void aReadyNodeShowsAQuorumOnlyAfterAllNodesHaveNoticedTheOutage() {
+        ReconnectSignal signal = connect(BALANCER);
+        othersMayHaveQuorum = false;
+        balancer = BalancerState.SERVES;
+
+        tick(7);
+        assertThat(othersMayHaveQuorum).isFalse();
+
         tick(3);
         assertThat(signal.isRaised()).isTrue();
     }
