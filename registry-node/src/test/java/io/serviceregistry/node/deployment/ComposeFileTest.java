@@ -100,6 +100,21 @@ class ComposeFileTest {
                 .containsEntry("volumes", List.of("replica-secrets:/run/registry:ro"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2", "n3"})
+    void theIncludedFileHasTheSameNodesWithPrefixedVariables(String id) {
+        Map<String, Object> prefixed = new Yaml(new SafeConstructor(new LoaderOptions()))
+                .load(DeploymentFiles.text("docker-compose.yml")
+                        .replaceAll("\\{(PORTS|IMAGE_TAG)", "{SERVICE_REGISTRY_$1")
+                        .replace("cluster-config/docker/${CLUSTER:-three}", "three"));
+        Map<String, Object> expected = section(section(prefixed, "services"), id);
+        expected.remove("build");
+
+        assertThat(section(section(read("cluster-config/docker/compose-registry.yml"), "services"), id))
+                .containsAllEntriesOf(expected)
+                .containsEntry("pull_policy", "never");
+    }
+
     /** Compose builds in parallel, and concurrent builds of the same image name fail with the containerd image store. */
     @Test
     void eachImageIsBuiltByOnlyOneService() {
