@@ -1,4 +1,5 @@
 // The service that the shop calls. It is robust, unless WEAKNESS names one of the mistakes in weaknesses.tsv.
+import {lookup} from 'node:dns/promises';
 import http from 'node:http';
 import os from 'node:os';
 import {setTimeout as delay} from 'node:timers/promises';
@@ -14,8 +15,9 @@ const server = http.createServer(async (request, response) => {
 
 if (weakness !== 'registers-early') await loading;
 const registration = new Client().register({
-  service: 'stock',
-  uri: `http://${os.hostname()}:3000`,
+  service: process.env.SERVICE ?? 'stock',
+  id: os.hostname(),
+  uri: `http://${(await lookup(os.hostname(), 4)).address}:3000`,
   ttlMs: weakness === 'long-lease' ? 300_000 : 15_000,
 });
 

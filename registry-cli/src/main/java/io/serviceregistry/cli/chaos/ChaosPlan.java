@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * The parameters of a chaos run.
  *
  * @param seed the seed of all random choices; it does not determine the cluster's timing
- * @param faults the number of faults to inject, 1 to 10,000
+ * @param faults the number of faults to inject, 1 to 10,000, or null for as many as cover the application
  * @param kinds the kinds of fault to choose from
  * @param leases the number of instances kept registered during the run, 1 to 10,000
  * @param duration how long each fault lasts, or null for the default of its kind
  */
 public record ChaosPlan(
         long seed,
-        int faults,
+        @Nullable Integer faults,
         List<ContainerFault> kinds,
         int leases,
         @Nullable Duration duration) {
@@ -24,7 +24,7 @@ public record ChaosPlan(
 
     public ChaosPlan {
         kinds = List.copyOf(kinds);
-        if (faults < 1 || faults > MAX) {
+        if (faults != null && (faults < 1 || faults > MAX)) {
             throw new IllegalArgumentException("faults: " + faults + " (expected: 1.." + MAX + ')');
         }
         if (leases < 1 || leases > MAX) {

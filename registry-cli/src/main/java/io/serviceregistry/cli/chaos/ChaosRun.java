@@ -1,6 +1,8 @@
 package io.serviceregistry.cli.chaos;
 
+import io.serviceregistry.cli.chaos.application.ApplicationContainers;
 import io.serviceregistry.cli.chaos.application.ApplicationObserver;
+import io.serviceregistry.cli.chaos.application.CrashDetector;
 import io.serviceregistry.cli.chaos.application.InjectedFault;
 import io.serviceregistry.cli.chaos.application.OutageEvent;
 import io.serviceregistry.cli.cluster.ClusterStatusReport;
@@ -27,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Injects one fault after another into the nodes or the application while a workload runs. Before each fault, the cluster must be healthy
@@ -35,6 +38,7 @@ import java.util.function.Supplier;
 public final class ChaosRun implements AutoCloseable {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
     private static final int MIN_FAULT_MILLIS = 500;
     private static final int MAX_FAULT_MILLIS = 6_000;
     private static final int CALLS_BETWEEN_FAULTS = 20; // minimum writes and reads between two faults
@@ -56,7 +60,10 @@ public final class ChaosRun implements AutoCloseable {
     private final List<String> skipped = new ArrayList<>();
     private final ActiveFault activeFault = new ActiveFault();
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final CrashDetector nodeCrashes;
     private final long startNanos;
+    private volatile boolean closing;
+    private int scheduledFaults;
 
     /**
      * Creates a chaos run, which {@link #run} starts.
@@ -102,11 +109,17 @@ public final class ChaosRun implements AutoCloseable {
                 clock);
         this.application = application;
         this.groupFaults = new GroupFaults(targets.voters(), faults, activeFault, application, random);
+        this.nodeCrashes = application.containers().newNodeCrashDetector();
         this.startNanos = clock.monotonicNanos();
     }
 
-    /** Injects all planned faults, stopping at the first violation, and returns the report. */
-    public ChaosReport run() throws InterruptedException {
+    /**
+     * Injects all planned faults, stopping at the first violation, and returns the report.
+     *
+     * @param checkpoint receives the report so far, at the start and after each fault
+     */
+    public ChaosReport run(Consumer<ChaosReport> checkpoint) throws InterruptedException {
+        checkpoint.accept(new ChaosReport(Map.of(), List.of(), List.of()));
         List<ContainerFault> kinds = supportedKinds();
         if (kinds.isEmpty()) {
             throw new ComposeException("none of the requested faults can be injected: " + String.join("; ", skipped));
@@ -120,19 +133,32 @@ public final class ChaosRun implements AutoCloseable {
         logProgress(plan.leases() + " leases are being renewed; writing to and reading from all nodes");
         expiry.onLeaderSeen(application::leaderSeen);
         application.start(this::logProgress);
-        ShuffledDeck<ContainerFault> deck = new ShuffledDeck<>(kinds, random);
-        for (int number = 1; number <= plan.faults() && isClean() && application.canContinue(); number++) {
-            injectFault(number, deck.draw());
+        List<FaultSchedule.Entry> schedule = application.canContinue() ? schedule(kinds) : List.of();
+        scheduledFaults = schedule.size();
+        nodeCrashes.reset();
+        for (int number = 1; number <= scheduledFaults && isClean() && application.canContinue(); number++) {
+            injectFault(number, schedule.get(number - 1));
+            if (!closing) { // otherwise the fault was cut short, and its verdict means nothing
+                checkpoint.accept(report());
+            }
         }
         application.finish();
         if (isClean()) {
-            expiry.awaitEnd(this::await);
+            expiry.awaitEnd(condition -> await("the abandoned test leases have not expired", condition));
         }
         load.verify();
         if (recorder.violations().isEmpty() && !awaitHealthy()) {
             recorder.addViolation("SameDigestAtSameIndex: " + problem());
         }
         return report();
+    }
+
+    private List<FaultSchedule.Entry> schedule(List<ContainerFault> kinds) {
+        ApplicationContainers containers = application.containers();
+        FaultSchedule schedule = new FaultSchedule(
+                kinds, application.plan().scopes(), application.plan().meanwhile(), containers::groups, random);
+        Integer count = plan.faults();
+        return count == null ? schedule.cover(containers.byRegisteredService().values()) : schedule.draw(count);
     }
 
     private List<ContainerFault> supportedKinds() {
@@ -158,10 +184,13 @@ public final class ChaosRun implements AutoCloseable {
         return recorder.violations().isEmpty() && !expiry.hasViolations();
     }
 
-    private void injectFault(int number, ContainerFault kind) throws InterruptedException {
+    private void injectFault(int number, FaultSchedule.Entry entry) throws InterruptedException {
+        ContainerFault kind = entry.kind();
         long writes = recorder.writes.sum() + CALLS_BETWEEN_FAULTS;
         long reads = recorder.reads.sum() + CALLS_BETWEEN_FAULTS;
-        if (!await(() -> recorder.writes.sum() >= writes && recorder.reads.sum() >= reads)) {
+        if (!await(
+                "the cluster is not serving the test clients",
+                () -> recorder.writes.sum() >= writes && recorder.reads.sum() >= reads)) {
             recorder.addViolation("Availability: the cluster is not serving requests before fault " + number);
             return;
         }
@@ -172,25 +201,30 @@ public final class ChaosRun implements AutoCloseable {
         if (kind == ContainerFault.CUT && !awaitMirrors("before fault " + number)) {
             return;
         }
-        String target = kind.hitsApplication() || kind.stopsRegistry() ? hitGroup(number, kind) : hitNode(number, kind);
+        List<ComposeNode> hit =
+                kind.hitsApplication() || kind.stopsRegistry() ? hitGroup(number, entry) : hitNode(number, kind);
+        application.revertStarts();
         activeFault.revert();
         application.faultReverted();
         injected.merge(kind, 1L, Long::sum);
-        awaitRecovery(kind, target);
+        awaitRecovery(kind, hit.stream().map(ComposeNode::id).collect(Collectors.joining(", ")));
+        nodeCrashes
+                .check(hit.stream().map(ComposeNode::container).toList())
+                .forEach(node -> recorder.addViolation("Availability: " + CrashDetector.describe(node)));
         application.judgeFault(isClean());
     }
 
-    /** Injects a fault into several nodes or into the application, waits for its duration, and returns the names of its targets. */
-    private String hitGroup(int number, ContainerFault kind) throws InterruptedException {
-        GroupFaults.Choice choice = groupFaults.choose(kind, plan.duration());
+    /** Injects a fault into several nodes or into the application, waits for its duration, and returns the nodes that it hit. */
+    private List<ComposeNode> hitGroup(int number, FaultSchedule.Entry entry) throws InterruptedException {
+        GroupFaults.Choice choice = groupFaults.choose(entry, plan.duration());
         announce(choice.describe(number), choice.duration());
         choice.nodes().forEach(node -> expiry.markFaulty(node.id()));
         groupFaults.inject(choice);
-        return choice.target();
+        return choice.nodes();
     }
 
-    /** Injects a fault into the leader or a random node, waits for its duration, and returns the node's id. */
-    private String hitNode(int number, ContainerFault kind) throws InterruptedException {
+    /** Injects a fault into the leader or a random node, waits for its duration, and returns the nodes that it hit. */
+    private List<ComposeNode> hitNode(int number, ContainerFault kind) throws InterruptedException {
         String leader = clusterStatus.get().leader().orElse("");
         ComposeNode node = targets.choose(kind, leader);
         Duration duration = Objects.requireNonNullElse(
@@ -208,7 +242,7 @@ public final class ChaosRun implements AutoCloseable {
         if (cutsLink) {
             logProgress("  " + mirrors.readAll());
         }
-        return node.id();
+        return cutsLink ? List.of() : List.of(node);
     }
 
     private void announce(InjectedFault fault, Duration duration) {
@@ -216,7 +250,7 @@ public final class ChaosRun implements AutoCloseable {
                 Locale.ROOT,
                 "%d of %d: %s for %.1f s",
                 fault.number(),
-                plan.faults(),
+                scheduledFaults,
                 fault.description(),
                 duration.toMillis() / 1e3));
         application.faultStarts(fault);
@@ -249,7 +283,7 @@ public final class ChaosRun implements AutoCloseable {
     /** Waits until every node votes and every member is ready, so that no other disk is being repaired or replaced. */
     private boolean awaitRedundancy() {
         List<String> ids = targets.voters().stream().map(ComposeNode::id).toList();
-        return await(() -> load.areReadyVoters(ids));
+        return await("not all members are ready voters", () -> load.areReadyVoters(ids));
     }
 
     /** Waits until every mirror has been confirmed by its remote cluster, and records a violation if one is not. */
@@ -257,7 +291,7 @@ public final class ChaosRun implements AutoCloseable {
         long sinceNanos = clock.monotonicNanos();
         Supplier<Optional<String>> lagging =
                 () -> mirrors.findOlderThan(Duration.ofNanos(clock.monotonicNanos() - sinceNanos));
-        if (await(() -> lagging.get().isEmpty())) {
+        if (await("the mirrors are not current", () -> lagging.get().isEmpty())) {
             return true;
         }
         recorder.addViolation("Availability: the mirrors are not current " + when + ": "
@@ -266,7 +300,7 @@ public final class ChaosRun implements AutoCloseable {
     }
 
     private boolean awaitHealthy() {
-        return await(() -> {
+        return await(this::problem, () -> {
             ClusterStatusReport status = clusterStatus.get();
             return areVotersHealthy(status) && unreadyReplicas(status).isEmpty();
         });
@@ -294,8 +328,13 @@ public final class ChaosRun implements AutoCloseable {
                 : status.problem();
     }
 
-    private boolean await(BooleanSupplier condition) {
-        return PollingDeadline.of(clock, RECOVERY_TIMEOUT, POLL_INTERVAL).await(condition);
+    private boolean await(String obstacle, BooleanSupplier condition) {
+        return await(() -> obstacle, condition);
+    }
+
+    private boolean await(Supplier<String> obstacle, BooleanSupplier condition) {
+        return PollingDeadline.of(clock, RECOVERY_TIMEOUT, POLL_INTERVAL)
+                .await(condition, PROGRESS_INTERVAL, () -> logProgress("  waiting: " + obstacle.get()));
     }
 
     private void logProgress(String line) {
@@ -306,13 +345,16 @@ public final class ChaosRun implements AutoCloseable {
         Map<String, Long> counts = new LinkedHashMap<>();
         injected.forEach((kind, times) -> counts.put(kind.toString(), times));
         counts.putAll(recorder.counts(load.renewed(), load.renewals()));
-        expiry.addTo(counts, recorder);
-        return new ChaosReport(counts, skipped, recorder.violations());
+        ChaosRecorder all = new ChaosRecorder(); // a copy, so that a later report repeats no violation
+        recorder.violations().forEach(all::addViolation);
+        expiry.addTo(counts, all);
+        return new ChaosReport(counts, skipped, all.violations());
     }
 
     /** Reverts the active fault, if any, and stops the workload. Thread-safe and idempotent. */
     @Override
     public void close() {
+        closing = true;
         try {
             activeFault.close();
         } finally {

@@ -2,7 +2,6 @@ package io.serviceregistry.cli.chaos;
 
 import io.serviceregistry.cli.chaos.application.ApplicationContainers;
 import io.serviceregistry.cli.chaos.application.ApplicationObserver;
-import io.serviceregistry.cli.chaos.application.FaultScope;
 import io.serviceregistry.cli.chaos.application.InjectedFault;
 import io.serviceregistry.cli.chaos.application.OutageEvent;
 import io.serviceregistry.cli.compose.ComposeContainer;
@@ -34,8 +33,6 @@ final class GroupFaults {
     private final ActiveFault active;
     private final ApplicationObserver application;
     private final SplittableRandom random;
-    private final ShuffledDeck<FaultScope> scopes;
-    private final ShuffledDeck<OutageEvent> events;
 
     /** A fault with its targets. */
     record Choice(
@@ -72,8 +69,6 @@ final class GroupFaults {
         this.active = active;
         this.application = application;
         this.random = random;
-        this.scopes = new ShuffledDeck<>(application.plan().scopes(), random);
-        this.events = new ShuffledDeck<>(application.plan().meanwhile(), random);
     }
 
     /** Returns the reason why a fault would affect more than the named containers, or empty if it would not. */
@@ -85,20 +80,26 @@ final class GroupFaults {
                 .map(container -> container.name() + " has no network of its own");
     }
 
-    Choice choose(ContainerFault kind, @Nullable Duration duration) {
-        OutageEvent meanwhile = kind.stopsRegistry() ? events.draw() : OutageEvent.NOTHING;
-        ApplicationContainers.Group group = new ApplicationContainers.Group("", List.of());
-        if (kind.hitsApplication() || meanwhile != OutageEvent.NOTHING) {
-            List<ApplicationContainers.Group> groups = application.containers().groups(scopes.draw());
-            group = groups.get(random.nextInt(groups.size()));
-        }
+    Choice choose(FaultSchedule.Entry entry, @Nullable Duration duration) {
+        ContainerFault kind = entry.kind();
+        ApplicationContainers.Group group = entry.group();
         List<ComposeNode> killed = new ArrayList<>(kind.stopsRegistry() ? nodes : List.of());
         for (int spared = 0; kind == ContainerFault.QUORUM && spared < nodes.size() / 2; spared++) {
             killed.remove(random.nextInt(killed.size()));
         }
         List<LeasePolicy> leases =
                 application.containers().leasesOf(kind.stopsRegistry() ? List.of() : group.containers());
-        return new Choice(kind, meanwhile, killed, group, duration != null ? duration : defaultDuration(kind, leases));
+        // A slow probe needs longer to show whether callers still use an instance that has left discovery.
+        Duration extension = kind.hitsApplication()
+                ? Collections.max(List.of(
+                        Duration.ZERO, application.timeToCallEachReplica().minus(MARGIN.dividedBy(2))))
+                : Duration.ZERO;
+        return new Choice(
+                kind,
+                entry.meanwhile(),
+                killed,
+                group,
+                duration != null ? duration : defaultDuration(kind, leases).plus(extension));
     }
 
     /** Injects a fault and waits for its duration. The caller reverts it. */

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * @param addresses its IP addresses, of which it has none if it uses the network of the host or of another container
  * @param hostNames the names under which other containers reach it, some of which its replicas share
  * @param networkMode Docker's network mode, which is {@code container:ID} for a sidecar
+ * @param restarts how often its restart policy has started it since the last {@code docker start}
+ * @param exitCode the exit code of its process, if it does not run
  */
 public record ComposeContainer(
         String id,
@@ -26,7 +28,14 @@ public record ComposeContainer(
         String state,
         Set<String> addresses,
         Set<String> hostNames,
-        String networkMode) {
+        String networkMode,
+        Set<String> networks,
+        int restarts,
+        int exitCode) {
+    public boolean isRunning() {
+        return state.equals("running");
+    }
+
     /** Returns the containers with these ids, sorted by name. */
     static List<ComposeContainer> inspect(ExternalProgram docker, List<String> ids) {
         String json = docker.runChecked(
@@ -52,6 +61,8 @@ public record ComposeContainer(
             network.path("Aliases").forEach(alias -> hostNames.add(alias.asText()));
         }
         addresses.remove("");
+        Set<String> networks = new TreeSet<>();
+        json.at("/NetworkSettings/Networks").fieldNames().forEachRemaining(networks::add);
         JsonNode labels = json.at("/Config/Labels");
         return new ComposeContainer(
                 json.path("Id").asText(),
@@ -61,6 +72,9 @@ public record ComposeContainer(
                 json.at("/State/Status").asText(),
                 addresses,
                 hostNames,
-                json.at("/HostConfig/NetworkMode").asText());
+                json.at("/HostConfig/NetworkMode").asText(),
+                networks,
+                json.path("RestartCount").asInt(),
+                json.at("/State/ExitCode").asInt());
     }
 }

@@ -3,7 +3,9 @@ package io.serviceregistry.cli.compose;
 import io.serviceregistry.client.ReadReplica;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -25,6 +27,7 @@ public final class ComposeProject {
 
     private final ExternalProgram docker;
     private final ExternalProgram compose;
+    private final Map<String, String> projectsByContainer = new HashMap<>();
 
     ComposeProject(ExternalProgram docker, ExternalProgram compose) {
         this.docker = docker;
@@ -95,9 +98,9 @@ public final class ComposeProject {
 
     /** Returns the containers of a node's project in all profiles, sorted by name, except those of {@code compose run}. */
     public List<ComposeContainer> containers(ComposeNode node) {
-        String project = ComposeContainer.inspect(docker, List.of(node.container()))
-                .get(0)
-                .project();
+        String project = projectsByContainer.computeIfAbsent(
+                node.container(),
+                id -> ComposeContainer.inspect(docker, List.of(id)).get(0).project());
         String ids = docker.runChecked(
                 "ps",
                 "--all",
@@ -129,6 +132,17 @@ public final class ComposeProject {
                 .map(String::strip)
                 .map(address -> address.replaceFirst("^0\\.0\\.0\\.0:", "127.0.0.1:"))
                 .orElseThrow(() -> new ComposeException("port " + port + " of " + node.id() + " is not published"));
+    }
+
+    /** Returns the TCP ports of a node's container that are published, in ascending order. */
+    public List<Integer> publishedPorts(ComposeNode node) {
+        return docker.runChecked("port", node.container())
+                .lines()
+                .filter(line -> line.matches("[0-9]+/tcp .*"))
+                .map(line -> Integer.valueOf(line.substring(0, line.indexOf('/'))))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Runs {@code cluster status} in a node's container and returns its JSON output, or empty if the command cannot run there. */

@@ -1,16 +1,21 @@
 package io.serviceregistry.cli.compose;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** Injects faults into containers. The {@link FaultJournal} reverts them. Not thread-safe. */
 public final class ContainerFaultInjector {
-    private static final String NETWORKS = "{{range $name, $network := .NetworkSettings.Networks}}{{$name}}\n{{end}}";
+    private static final String NETWORKS = "{{json .NetworkSettings.Networks}}";
     private static final String PACKET_LOSS_RULE =
             "INPUT ! -i lo -m statistic --mode random --probability 0.33 -j DROP";
     private static final String ENVIRONMENT = "{{range .Config.Env}}{{.}}\n{{end}}";
@@ -152,14 +157,30 @@ public final class ContainerFaultInjector {
     }
 
     private void disconnect(ComposeNode node) {
-        docker.runChecked("inspect", "--format", NETWORKS, node.container())
-                .lines()
-                .filter(line -> !line.isBlank())
-                .forEach(network -> {
-                    // Restore the service name as an alias, because Docker drops network aliases on disconnect.
-                    journal.add(FaultJournal.Undo.CONNECT, node.container(), "--alias", node.service(), network);
-                    docker.runChecked("network", "disconnect", network, node.container());
-                });
+        JsonNode networks;
+        try {
+            networks =
+                    new ObjectMapper().readTree(docker.runChecked("inspect", "--format", NETWORKS, node.container()));
+        } catch (JsonProcessingException e) {
+            throw new ComposeException("'docker inspect' printed invalid JSON: " + e.getOriginalMessage());
+        }
+        networks.fieldNames().forEachRemaining(network -> {
+            journal.add(
+                    FaultJournal.Undo.CONNECT, node.container(), connectOptions(node, networks.path(network)), network);
+            docker.runChecked("network", "disconnect", network, node.container());
+        });
+    }
+
+    /** Returns the options that restore the aliases and the static addresses, which Docker discards on a disconnect. */
+    private static String connectOptions(ComposeNode node, JsonNode endpoint) {
+        Set<String> options = new TreeSet<>(List.of("--alias " + node.service()));
+        endpoint.path("Aliases").forEach(alias -> options.add("--alias " + alias.asText()));
+        JsonNode fixed = endpoint.path("IPAMConfig");
+        options.add("--ip " + fixed.path("IPv4Address").asText(""));
+        options.add("--ip6 " + fixed.path("IPv6Address").asText(""));
+        fixed.path("LinkLocalIPs").forEach(address -> options.add("--link-local-ip " + address.asText()));
+        options.removeIf(option -> option.endsWith(" "));
+        return String.join(" ", options);
     }
 
     private void halt(String verb, List<String> containers) {

@@ -41,6 +41,21 @@ public final class PollingDeadline {
         return true;
     }
 
+    /** Waits like {@link #await(BooleanSupplier)}, and reports progress at the given interval. */
+    public boolean await(BooleanSupplier condition, Duration progressInterval, Runnable progress) {
+        Duration nextProgress = progressInterval;
+        while (!condition.getAsBoolean()) {
+            if (elapsed().compareTo(nextProgress) >= 0) {
+                progress.run();
+                nextProgress = elapsed().plus(progressInterval);
+            }
+            if (!pause()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Sleeps for one polling interval and returns true. Returns false if the deadline has already passed or the thread is interrupted. */
     public boolean pause() {
         if (elapsed().compareTo(timeout) >= 0) {

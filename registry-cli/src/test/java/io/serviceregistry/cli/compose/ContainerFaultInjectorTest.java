@@ -34,7 +34,8 @@ class ContainerFaultInjectorTest {
         scripts = new StubPrograms(directory);
         ExternalProgram docker = scripts.program("docker", """
                 case "$*" in
-                  *Networks*) printf 'inner\\nouter\\n\\n' ;;
+                  *Networks*) echo '{"inner": {"Aliases": null, "IPAMConfig": null}, "outer": {"Aliases": ["second", "registry"],
+                    "IPAMConfig": {"IPv4Address": "10.0.0.9", "IPv6Address": "fd00::9"}}}' ;;
                   *Pid*) echo 4711 ;;
                 esac
                 """);
@@ -45,7 +46,7 @@ class ContainerFaultInjectorTest {
     void aFailedDisconnectReconnectsTheEarlierNetworks() throws IOException {
         ExternalProgram docker = scripts.program("engine", """
                 case "$*" in
-                  *Networks*) printf 'inner\\nouter\\n' ;;
+                  *json*) echo '{"inner": {}, "outer": {}}' ;;
                   *outer*) exit 1 ;;
                 esac
                 """);
@@ -67,14 +68,14 @@ class ContainerFaultInjectorTest {
     }
 
     @Test
-    void aDisconnectedNodeIsBackOnAllItsNetworksUnderItsName() throws IOException {
+    void aDisconnectedNodeIsBackOnAllItsNetworksWithItsAliasesAndAddresses() throws IOException {
         faults.inject(ContainerFault.DISCONNECT, NODE, random).run();
         assertThat(scripts.invocations("docker"))
                 .endsWith(
                         "network disconnect inner c2",
                         "network disconnect outer c2",
                         "network connect --alias second inner c2",
-                        "network connect --alias second outer c2");
+                        "network connect --alias registry --alias second --ip 10.0.0.9 --ip6 fd00::9 outer c2");
     }
 
     @Test

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FaultJournalTest {
-    private static final List<ComposeContainer> PROJECT =
-            List.of(new ComposeContainer("c1", "shop-stock-1", "shop", "stock", "paused", Set.of(), Set.of(), ""));
+    private static final List<ComposeContainer> PROJECT = List.of(new ComposeContainer(
+            "c1", "shop-stock-1", "shop", "stock", "paused", Set.of(), Set.of(), "", Set.of(), 0, 0));
 
     private final List<String> notices = new ArrayList<>();
 

@@ -4,25 +4,42 @@ import io.serviceregistry.cli.compose.ComposeContainer;
 import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The containers that the user has allowed faults to hit, and the instances that they had before the first fault. Not thread-safe. */
+/**
+ * The containers of the application, those that the user has allowed faults to hit, and the instances that they had before the first
+ * fault. Only {@link #containerOf} is thread-safe.
+ */
 public final class ApplicationContainers {
     /** Matches the host of an endpoint. {@link java.net.URI} rejects the underscores in the names of containers. */
     private static final Pattern HOST = Pattern.compile("^(?:[^/]*//)?(?:\\[([^]]+)]|([^:/]+))");
 
     private final Supplier<List<ComposeContainer>> inspect;
     private final List<ComposeContainer> named;
+    private final List<String> nodeServices;
+    private volatile List<ComposeContainer> project;
     private List<InstanceSpec> instances = List.of();
 
     /** The containers that one fault hits. */
     public record Group(String name, List<ComposeContainer> containers) {}
 
-    private ApplicationContainers(Supplier<List<ComposeContainer>> inspect, List<ComposeContainer> named) {
+    private ApplicationContainers(
+            Supplier<List<ComposeContainer>> inspect,
+            List<ComposeContainer> project,
+            List<String> nodeServices,
+            List<ComposeContainer> named) {
+        this.project = project;
+        this.nodeServices = nodeServices;
         this.inspect = inspect;
         this.named = named;
     }
@@ -52,7 +69,7 @@ public final class ApplicationContainers {
                 .filter(container -> services.contains(container.service()))
                 .toList();
         for (ComposeContainer container : named) {
-            if (!container.state().equals("running")) {
+            if (!container.isRunning()) {
                 throw new IllegalArgumentException("--services: the container " + container.name() + " is "
                         + container.state() + " (expected: running)");
             }
@@ -63,7 +80,7 @@ public final class ApplicationContainers {
                 }
             }
         }
-        return new ApplicationContainers(inspect, named);
+        return new ApplicationContainers(inspect, project, ofNodes, named);
     }
 
     public List<ComposeContainer> named() {
@@ -98,14 +115,62 @@ public final class ApplicationContainers {
                 .stream().map(InstanceSpec::lease).toList();
     }
 
-    /** Inspects the named containers again, and describes those that do not run. */
-    List<String> describeStopped() {
-        List<String> ids = named.stream().map(ComposeContainer::id).toList();
-        return inspect.get().stream()
-                .filter(container ->
-                        ids.contains(container.id()) && !container.state().equals("running"))
-                .map(container -> "the container " + container.name() + " has exited")
+    /** Returns the named containers of each service in the registry. Several Compose services may run one of those. */
+    public Map<String, List<ComposeContainer>> byRegisteredService() {
+        Map<String, List<ComposeContainer>> services = new TreeMap<>();
+        for (ComposeContainer container : named) {
+            instancesOf(List.of(container)).stream()
+                    .map(instance -> instance.key().service())
+                    .distinct()
+                    .forEach(service -> services.computeIfAbsent(service, key -> new ArrayList<>())
+                            .add(container));
+        }
+        return services;
+    }
+
+    public CrashDetector newNodeCrashDetector() {
+        return new CrashDetector(
+                () -> inspect.get().stream().filter(this::isNode).toList(), node -> true);
+    }
+
+    /** Returns a detector for all containers of the application, named or not. */
+    CrashDetector newCrashDetector() {
+        return new CrashDetector(
+                this::inspectAgain,
+                container -> named.stream().anyMatch(one -> one.id().equals(container.id())));
+    }
+
+    /** Returns the current state of all containers other than the nodes. */
+    List<ComposeContainer> inspectAgain() {
+        project = inspect.get();
+        return project.stream().filter(container -> !isNode(container)).toList();
+    }
+
+    /** Returns the name of the container that runs an instance, or the empty string unless exactly one matches. */
+    String containerOf(InstanceSpec instance) {
+        List<ComposeContainer> matches =
+                project.stream().filter(container -> runs(container, instance)).toList();
+        return matches.size() == 1 ? matches.get(0).name() : "";
+    }
+
+    /** Names the services that share no network with a node, and the network that they lack. */
+    Optional<String> findMissingNetwork() {
+        List<String> services = running()
+                .filter(this::isDetached)
+                .map(ComposeContainer::service)
+                .distinct()
                 .toList();
+        return services.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the nodes' network " + String.join(" or ", nodeNetworks()) + " is missing in "
+                        + String.join(", ", services)
+                        + ": add it to 'networks' of each service that uses the registry"
+                        + (nodeNetworks().contains(project.get(0).project() + "_default") ? ", as 'default'" : ""));
+    }
+
+    /** Returns true if there are named containers, and no container of the application shares a network with a node. */
+    boolean areAllDetached() {
+        return !named.isEmpty() && running().allMatch(this::isDetached);
     }
 
     void setInstances(List<InstanceSpec> instances) {
@@ -130,6 +195,26 @@ public final class ApplicationContainers {
     List<InstanceSpec> instancesOf(List<ComposeContainer> containers) {
         return instances.stream()
                 .filter(instance -> containers.stream().anyMatch(container -> runs(container, instance)))
+                .toList();
+    }
+
+    private boolean isNode(ComposeContainer container) {
+        return nodeServices.contains(container.service());
+    }
+
+    private Stream<ComposeContainer> running() {
+        return project.stream().filter(container -> container.isRunning() && !isNode(container));
+    }
+
+    private boolean isDetached(ComposeContainer container) {
+        return !container.addresses().isEmpty() && Collections.disjoint(container.networks(), nodeNetworks());
+    }
+
+    private List<String> nodeNetworks() {
+        return project.stream()
+                .filter(this::isNode)
+                .flatMap(node -> node.networks().stream())
+                .distinct()
                 .toList();
     }
 

@@ -1,8 +1,10 @@
 package io.serviceregistry.cli.chaos.application;
 
 import io.serviceregistry.cli.chaos.probe.ProbeLoop;
+import io.serviceregistry.cli.chaos.probe.ProbePeriod;
 import io.serviceregistry.cli.chaos.probe.ProbeSummary;
 import io.serviceregistry.cli.compose.ComposeContainer;
+import io.serviceregistry.cli.compose.ContainerFault;
 import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.cli.time.PollingDeadline;
@@ -17,6 +19,7 @@ import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchedInstances;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +45,9 @@ public final class ApplicationObserver implements AutoCloseable {
     /** How long calls must succeed before the application counts as recovered. */
     private static final Duration STABLE = Duration.ofSeconds(2);
 
+    /** With this many calls for each replica, a caller that chooses at random misses a given one in under 2% of the faults. */
+    private static final long CALLS_PER_REPLICA = 4;
+
     /** Matches the services of the generated load, including those that a killed run has left. */
     private static final Pattern WORKLOAD = Pattern.compile("chaos--?[0-9]+(-abandoned)?");
 
@@ -51,24 +58,34 @@ public final class ApplicationObserver implements AutoCloseable {
     private final RunClock time;
     private final @Nullable ProbeLoop probe;
     private final InstanceCensus census;
-    private final ChaosTimeline timeline = new ChaosTimeline();
+    private final ChaosTimeline timeline;
+    private final CrashDetector crashes;
+    private final Consumer<FaultEvidence> recording;
     private final List<FaultOutcome> outcomes = new ArrayList<>();
     private final List<String> baselineProblems = new ArrayList<>();
     private volatile List<Instance> instances = List.of();
     private volatile Consumer<String> progress = line -> {};
     private ProbeSummary baseline = ProbeSummary.NONE;
     private boolean recovered = true;
-    private List<String> failedStarts = List.of();
+    private List<FaultEvidence.Exit> failedStarts = List.of();
     private long startMillis;
-    private @Nullable ApplicationReport report;
+    private volatile @Nullable Long endMillis;
     private @Nullable InjectedFault fault;
     private long faultStartMillis;
     private @Nullable Long eventMillis;
+    private long revertMillis;
     private long revertedMillis;
 
-    /** Creates an observer. Its watch ends when the caller closes the client. */
+    /** Creates an observer, which passes the evidence of each fault to the recording. Its watch ends when the caller closes the client. */
     public ApplicationObserver(
-            ApplicationPlan plan, ApplicationContainers containers, RegistryClient client, CliClock clock) {
+            ApplicationPlan plan,
+            ApplicationContainers containers,
+            RegistryClient client,
+            CliClock clock,
+            Consumer<FaultEvidence> recording) {
+        this.recording = recording;
+        this.timeline = new ChaosTimeline(containers::containerOf);
+        this.crashes = containers.newCrashDetector();
         this.plan = plan;
         this.containers = containers;
         this.client = client;
@@ -88,6 +105,18 @@ public final class ApplicationObserver implements AutoCloseable {
         return containers;
     }
 
+    /** Returns the time in which the probe makes several calls for each replica of the largest named service. */
+    public Duration timeToCallEachReplica() {
+        int replicas = containers.byRegisteredService().values().stream()
+                .mapToInt(List::size)
+                .max()
+                .orElse(0);
+        return plan.probe() == null
+                ? Duration.ZERO
+                : Duration.ofSeconds(CALLS_PER_REPLICA * replicas)
+                        .dividedBy(plan.probe().rate());
+    }
+
     /** Starts to observe, waits until the application works, and measures the baseline. */
     public void start(Consumer<String> progress) throws InterruptedException {
         if (!plan.observed()) {
@@ -97,7 +126,16 @@ public final class ApplicationObserver implements AutoCloseable {
         startMillis = time.unixMillis();
         watchInstances();
         if (plan.isJudged()) {
-            measureBaseline();
+            Optional<String> missingNetwork = containers.findMissingNetwork();
+            missingNetwork.ifPresent(progress);
+            if (instances.isEmpty() && containers.areAllDetached()) {
+                baselineProblems.add("no instance is registered");
+            } else {
+                measureBaseline();
+            }
+            if (!baselineProblems.isEmpty()) {
+                missingNetwork.ifPresent(baselineProblems::add);
+            }
         }
         List<InstanceSpec> expected = census.expectCurrent();
         containers.setInstances(expected);
@@ -122,7 +160,9 @@ public final class ApplicationObserver implements AutoCloseable {
     }
 
     public void leaderSeen(String node) {
-        timeline.leaderSeen(node, time.unixMillis());
+        if (endMillis == null) {
+            timeline.leaderSeen(node, time.unixMillis());
+        }
     }
 
     public void faultStarts(InjectedFault fault) {
@@ -139,7 +179,16 @@ public final class ApplicationObserver implements AutoCloseable {
 
     /** Records the containers that did not survive their start during an outage, before the end of the fault starts them again. */
     public void checkStarted() {
-        failedStarts = containers.describeStopped();
+        List<String> started = idsOf(Objects.requireNonNull(fault).containers());
+        failedStarts = containers.inspectAgain().stream()
+                .filter(container ->
+                        started.contains(container.id()) && (!container.isRunning() || container.restarts() > 0))
+                .map(container -> exitOf(container, " after it started without the registry"))
+                .toList();
+    }
+
+    public void revertStarts() {
+        revertMillis = time.unixMillis();
     }
 
     public void faultReverted() {
@@ -160,23 +209,16 @@ public final class ApplicationObserver implements AutoCloseable {
     /** Waits until the application has recovered from the reverted fault, and judges it unless the registry has failed. */
     public void judgeFault(boolean registryIsClean) throws InterruptedException {
         InjectedFault ended = Objects.requireNonNull(fault);
-        boolean judged = plan.isJudged() && registryIsClean;
-        List<FaultOutcome.Finding> findings = new ArrayList<>();
-        if (judged) {
-            findings.addAll(awaitRecovery(ended));
-            containers
-                    .describeStopped()
-                    .forEach(exit -> findings.add(new FaultOutcome.Finding(exit, ChaosRemedy.REGISTER_AGAIN)));
-            recovered = findings.isEmpty();
-            failedStarts.forEach(exit -> findings.add(new FaultOutcome.Finding(
-                    exit + " after it started without the registry", ChaosRemedy.CACHE_INSTANCES)));
-        }
-        ProbeSummary calls = endPeriod();
+        List<FaultOutcome.Finding> findings = List.of();
         ApplicationVerdict verdict = ApplicationVerdict.NOT_JUDGED;
-        if (judged) {
-            plan.thresholds()
-                    .exceededBy(calls, ended.isCrash())
-                    .forEach(observed -> findings.add(new FaultOutcome.Finding(observed, remedyFor(ended, calls))));
+        ProbeSummary calls;
+        if (!plan.isJudged() || !registryIsClean) {
+            calls = endPeriod().summary();
+        } else {
+            FaultEvidence evidence = awaitEvidence(ended);
+            recording.accept(evidence);
+            calls = evidence.probe().summary();
+            findings = FaultJudge.judge(evidence, plan.thresholds());
             verdict = findings.isEmpty() ? ApplicationVerdict.PASSED : ApplicationVerdict.FAILED;
             progress.accept("  application " + verdict.text() + (probe == null ? "" : ": " + calls.describe())
                     + (recovered ? "" : "; it has not recovered, so the run ends"));
@@ -196,24 +238,36 @@ public final class ApplicationObserver implements AutoCloseable {
     /** Ends the observation. Idempotent. */
     public void finish() {
         close();
-        if (report == null && plan.observed()) {
-            report = new ApplicationReport(
-                    plan,
-                    startMillis,
-                    time.unixMillis(),
-                    baseline,
-                    baselineProblems,
-                    outcomes,
-                    timeline.leaders(),
-                    timeline.changes(),
-                    probe == null ? List.of() : probe.seconds());
+        if (endMillis == null) {
+            endMillis = time.unixMillis();
         }
     }
 
-    /** Ends the observation and returns its result, or empty if the plan asks for none. */
-    public Optional<ApplicationReport> findReport() {
-        finish();
-        return Optional.ofNullable(report);
+    /**
+     * Returns what has been observed so far, or empty if the plan asks for no observation.
+     *
+     * @param kinds the kinds of fault that the run should inject
+     * @param complete whether the run has ended
+     */
+    public Optional<ApplicationReport> findReport(List<ContainerFault> kinds, boolean complete) {
+        if (!plan.observed()) {
+            return Optional.empty();
+        }
+        long untilMillis = Objects.requireNonNullElseGet(endMillis, time::unixMillis);
+        return Optional.of(new ApplicationReport(
+                plan,
+                startMillis,
+                untilMillis,
+                baseline,
+                List.copyOf(baselineProblems),
+                List.copyOf(outcomes),
+                timeline.leaders(),
+                timeline.changes().stream()
+                        .filter(change -> change.atMillis() <= untilMillis)
+                        .toList(),
+                probe == null ? List.of() : probe.seconds(),
+                CoverageGaps.of(containers, kinds, outcomes),
+                complete));
     }
 
     @Override
@@ -250,8 +304,8 @@ public final class ApplicationObserver implements AutoCloseable {
                 .filter(instance -> !WORKLOAD.matcher(instance.key().service()).matches())
                 .toList();
         timeline.update(own, time.unixMillis())
-                .forEach(change ->
-                        progress.accept("  " + ChaosTimeline.nameOf(change.key()) + " is " + change.status()));
+                .forEach(change -> progress.accept(
+                        "  " + ChaosTimeline.nameOf(change.key(), change.container()) + " is " + change.status()));
         instances = own;
     }
 
@@ -262,66 +316,87 @@ public final class ApplicationObserver implements AutoCloseable {
         }
         census.doubtLeases();
         boolean works = await(() -> census.areLeasesSettled() && callsSucceed()) || callsSucceed();
-        baseline = endPeriod();
+        baseline = endPeriod().summary();
         if (!works && baseline.failed() > 0) {
             baselineProblems.add(baseline.failed() + " of " + baseline.calls() + " calls failed, such as with: "
                     + baseline.failures().get(baseline.failures().size() - 1).error());
             return;
         }
         progress.accept("measuring the baseline for " + HumanDuration.format(plan.baseline()));
+        crashes.reset();
         observeFor(plan.baseline());
-        baseline = endPeriod();
+        baseline = endPeriod().summary();
         baselineProblems.addAll(plan.thresholds().exceededBy(baseline, false));
+        crashes.check(List.of()).forEach(crashed -> baselineProblems.add(CrashDetector.describe(crashed)));
     }
 
-    private List<FaultOutcome.Finding> awaitRecovery(InjectedFault ended) throws InterruptedException {
-        if (await(() -> census.areLeasesSettled() && census.shortfalls().isEmpty() && callsSucceed())) {
-            if (!ended.containers().isEmpty()) {
-                clock.sleep(STABLE); // the first calls to a returned instance belong to this fault
-            }
-            return List.of();
+    /** Waits for the recovery, and collects what happened until then. */
+    private FaultEvidence awaitEvidence(InjectedFault ended) throws InterruptedException {
+        boolean inTime =
+                await(() -> census.areLeasesSettled() && census.shortfalls().isEmpty() && callsSucceed());
+        if (!inTime) {
+            // A lease that is longer than the recovery time still looks healthy, even if its renewals have stopped.
+            progress.accept("  waiting until every lease has been renewed or has expired");
+            PollingDeadline.of(clock, MAX_LEASE_WAIT, POLL_INTERVAL).await(census::areLeasesSettled);
+        } else if (!ended.containers().isEmpty()) {
+            // The first calls to a returned instance belong to this fault.
+            clock.sleep(Collections.max(List.of(STABLE, timeToCallEachReplica())));
         }
-        // A lease that is longer than the recovery time still looks healthy, even if its renewals have stopped.
-        PollingDeadline.of(clock, MAX_LEASE_WAIT, POLL_INTERVAL).await(census::areLeasesSettled);
-        String when = " at the end of --max-recovery "
-                + HumanDuration.format(plan.thresholds().recovery());
-        List<FaultOutcome.Finding> findings = new ArrayList<>();
-        census.shortfalls()
-                .forEach(shortfall ->
-                        findings.add(new FaultOutcome.Finding(shortfall + when, ChaosRemedy.REGISTER_AGAIN)));
-        if (!callsSucceed()) {
-            findings.add(new FaultOutcome.Finding("calls still failed" + when, remedyFor(ended, ProbeSummary.NONE)));
-        }
-        return findings;
+        List<String> shortfalls = inTime ? List.of() : census.shortfalls();
+        boolean callsRecovered = inTime || callsSucceed();
+        ProbePeriod calls = endPeriod();
+        List<ComposeContainer> crashed = crashes.check(idsOf(ended.interrupted()));
+        recovered = shortfalls.isEmpty() && callsRecovered && crashed.stream().allMatch(ComposeContainer::isRunning);
+        return new FaultEvidence(
+                ended.kind(),
+                ended.meanwhile(),
+                containers.runWholeService(ended.interrupted()),
+                Objects.requireNonNullElse(eventMillis, faultStartMillis),
+                leftDiscoveryAt(ended),
+                revertMillis,
+                Stream.concat(failedStarts.stream(), crashed.stream().map(container -> exitOf(container, "")))
+                        .toList(),
+                shortfalls,
+                callsRecovered,
+                plan.probe() == null ? 0 : plan.probe().timeout().toMillis(),
+                calls);
     }
 
-    /** Blames an instance's death during an outage only if no call had failed before it. */
-    private ChaosRemedy remedyFor(InjectedFault ended, ProbeSummary calls) {
-        boolean wholeService = containers.runWholeService(ended.containers());
-        if (ended.isCrash()
-                && !wholeService
-                && eventMillis != null
-                && calls.failed() > 0
-                && calls.failures().get(0).endMillis() >= eventMillis) {
-            return ChaosRemedy.EJECT;
+    /** Returns when the last instance that a fault hit left discovery, or null if one stayed. */
+    private @Nullable Long leftDiscoveryAt(InjectedFault ended) {
+        if (!ended.kind().hitsApplication() || ended.interrupted().isEmpty()) {
+            return null;
         }
-        return ChaosRemedy.forCalls(ended, wholeService);
+        List<String> names =
+                ended.containers().stream().map(ComposeContainer::name).toList();
+        List<Long> times = timeline.absencesSince(faultStartMillis).stream()
+                .filter(absence -> absence.container().isEmpty() || names.contains(absence.container()))
+                .map(ChaosTimeline.Absence::leftMillis)
+                .filter(left -> left < revertMillis)
+                .toList();
+        return times.isEmpty()
+                        || times.size()
+                                < containers.instancesOf(ended.containers()).size()
+                ? null
+                : Collections.max(times);
+    }
+
+    private FaultEvidence.Exit exitOf(ComposeContainer container, String when) {
+        return new FaultEvidence.Exit(
+                CrashDetector.describe(container) + when,
+                timeline.changes().stream()
+                        .anyMatch(change -> change.container().equals(container.name())),
+                idsOf(Objects.requireNonNull(fault).containers()).contains(container.id()));
+    }
+
+    private static List<String> idsOf(List<ComposeContainer> containers) {
+        return containers.stream().map(ComposeContainer::id).toList();
     }
 
     /** Waits until a condition is true. Returns false if the time for a recovery passes first. */
     private boolean await(BooleanSupplier condition) {
-        PollingDeadline deadline = PollingDeadline.of(clock, plan.thresholds().recovery(), POLL_INTERVAL);
-        Duration nextProgress = PROGRESS_INTERVAL.multipliedBy(2);
-        while (!condition.getAsBoolean()) {
-            if (!deadline.pause()) {
-                return false;
-            }
-            if (deadline.elapsed().compareTo(nextProgress) >= 0) {
-                nextProgress = deadline.elapsed().plus(PROGRESS_INTERVAL);
-                progress.accept("  waiting: " + describeWait());
-            }
-        }
-        return true;
+        return PollingDeadline.of(clock, plan.thresholds().recovery(), POLL_INTERVAL)
+                .await(condition, PROGRESS_INTERVAL, () -> progress.accept("  waiting: " + describeWait()));
     }
 
     private String describeWait() {
@@ -336,7 +411,7 @@ public final class ApplicationObserver implements AutoCloseable {
         return probe == null || probe.hasSucceededFor(STABLE);
     }
 
-    private ProbeSummary endPeriod() throws InterruptedException {
-        return probe == null ? ProbeSummary.NONE : probe.endPeriod();
+    private ProbePeriod endPeriod() throws InterruptedException {
+        return probe == null ? ProbePeriod.NONE : probe.endPeriod();
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
  * Everything that a run has observed of the application. All times are Unix times.
  *
  * @param baselineProblems why the baseline failed; empty if it passed
+ * @param complete false if the run had not ended when this report was made
  */
 public record ApplicationReport(
         ApplicationPlan plan,
@@ -18,12 +19,14 @@ public record ApplicationReport(
         List<FaultOutcome> faults,
         List<ChaosTimeline.Leadership> leaders,
         List<ChaosTimeline.Change> instances,
-        List<ProbeLoop.Second> seconds) {
+        List<ProbeLoop.Second> seconds,
+        CoverageGaps gaps,
+        boolean complete) {
     public ApplicationVerdict verdict() {
         if (count(ApplicationVerdict.FAILED) > 0) {
             return ApplicationVerdict.FAILED;
         }
-        return faults.isEmpty() || count(ApplicationVerdict.NOT_JUDGED) > 0
+        return !complete || faults.isEmpty() || count(ApplicationVerdict.NOT_JUDGED) > 0
                 ? ApplicationVerdict.NOT_JUDGED
                 : ApplicationVerdict.PASSED;
     }
@@ -33,12 +36,16 @@ public record ApplicationReport(
         if (!baselineProblems.isEmpty()) {
             return "the baseline failed, so no fault was injected: " + String.join("; ", baselineProblems);
         }
+        if (!complete) {
+            return "the run is incomplete; " + count(ApplicationVerdict.FAILED) + " of " + faults.size()
+                    + " faults have failed so far";
+        }
         return switch (verdict()) {
-            case FAILED -> count(ApplicationVerdict.FAILED) + " of " + faults.size() + " faults exceeded a threshold";
+            case FAILED -> count(ApplicationVerdict.FAILED) + " of " + faults.size() + " faults failed";
             case PASSED ->
                 plan.probe() == null
                         ? "its instances returned after every fault; without a probe, no call was tested"
-                        : "no fault exceeded a threshold";
+                        : "it recovered from every fault within the thresholds";
             case NOT_JUDGED -> plan.isJudged() ? "the registry failed" : "the run had neither --services nor a probe";
         };
     }

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum ApplicationVerdict {
     PASSED,
     FAILED,
-    /** The baseline failed, the registry violated a guarantee, or the user named neither services nor a probe. */
+    /** The run is incomplete, the baseline failed, the registry violated a guarantee, or the user named neither services nor a probe. */
     NOT_JUDGED;
 
     public String id() {

@@ -2,12 +2,14 @@ package io.serviceregistry.cli.chaos.application;
 
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Records when each node was the leader, and when each instance had which status. All times are Unix times. Thread-safe. */
@@ -24,8 +26,8 @@ public final class ChaosTimeline {
     /** A period in which a node reported that it was the leader. */
     public record Leadership(String node, long fromMillis, long toMillis) {}
 
-    /** A new status of an instance, and whether lookups return it. */
-    public record Change(InstanceKey key, long atMillis, String status, boolean discoverable) {}
+    /** A new status of an instance, and whether lookups return it. The name of its container is empty if it is unknown. */
+    public record Change(InstanceKey key, String container, long atMillis, String status, boolean discoverable) {}
 
     /**
      * A period in which lookups did not return an instance.
@@ -35,6 +37,7 @@ public final class ChaosTimeline {
      */
     public record Absence(
             InstanceKey key,
+            String container,
             String status,
             long leftMillis,
             @Nullable Change returned) {}
@@ -43,8 +46,15 @@ public final class ChaosTimeline {
     private final List<Change> changes = new ArrayList<>();
     private final Map<InstanceKey, Change> registered = new TreeMap<>();
 
-    public static String nameOf(InstanceKey key) {
-        return key.service() + '/' + key.instanceId();
+    private final Function<InstanceSpec, String> containerOf;
+
+    ChaosTimeline(Function<InstanceSpec, String> containerOf) {
+        this.containerOf = containerOf;
+    }
+
+    /** Names an instance after its container, if that is known. */
+    public static String nameOf(InstanceKey key, String container) {
+        return container.isEmpty() ? key.service() + '/' + key.instanceId() : container + " (" + key.service() + ')';
     }
 
     synchronized void leaderSeen(String node, long nowMillis) {
@@ -62,18 +72,21 @@ public final class ChaosTimeline {
         List<Change> news = new ArrayList<>();
         registered.clear();
         for (Instance instance : instances) {
+            Change previous = before.remove(instance.key());
             Change now = new Change(
                     instance.key(),
+                    previous == null || previous.container().isEmpty()
+                            ? containerOf.apply(instance.spec())
+                            : previous.container(),
                     nowMillis,
                     instance.held() ? "HELD" : instance.status().name(),
                     instance.healthy());
-            Change previous = before.remove(instance.key());
             if (previous == null || !previous.status().equals(now.status())) {
                 news.add(now);
             }
             registered.put(instance.key(), now);
         }
-        before.keySet().forEach(key -> news.add(new Change(key, nowMillis, REMOVED, false)));
+        before.forEach((key, last) -> news.add(new Change(key, last.container(), nowMillis, REMOVED, false)));
         news.stream().limit(MAX_CHANGES - changes.size()).forEach(changes::add);
         return news;
     }
@@ -105,7 +118,8 @@ public final class ChaosTimeline {
                                     && other.key().service().equals(left.key().service()))
                             .findFirst());
             returned.ifPresent(newcomers::remove);
-            absences.add(new Absence(left.key(), left.status(), left.atMillis(), returned.orElse(null)));
+            absences.add(
+                    new Absence(left.key(), left.container(), left.status(), left.atMillis(), returned.orElse(null)));
         }
         return absences;
     }

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.chaos.application;
 
 import io.serviceregistry.cli.chaos.probe.ProbeSummary;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,11 @@ public record FaultOutcome(
         ProbeSummary probe,
         List<ChaosTimeline.Absence> absences,
         List<Finding> findings) {
-    /** An exceeded threshold. */
+    /** Returns the remedy, which all findings share, or empty if the application did not fail. */
+    public Optional<ChaosRemedy> findRemedy() {
+        return findings.stream().map(Finding::remedy).findFirst();
+    }
+
+    /** One reason why the application failed. */
     public record Finding(String observed, ChaosRemedy remedy) {}
 }

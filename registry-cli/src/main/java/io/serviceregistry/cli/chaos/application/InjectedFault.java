@@ -11,8 +11,8 @@ import java.util.List;
  */
 public record InjectedFault(
         int number, ContainerFault kind, OutageEvent meanwhile, String description, List<ComposeContainer> containers) {
-    /** Returns true if an instance fails without warning, so that even a robust application may lose calls. */
-    public boolean isCrash() {
-        return kind == ContainerFault.APP_KILL || kind == ContainerFault.APP_PAUSE || meanwhile == OutageEvent.KILL;
+    /** Returns the containers that stop serving. An isolated container still serves, so it tests no failover. */
+    public List<ComposeContainer> interrupted() {
+        return kind == ContainerFault.APP_ISOLATE ? List.of() : containers;
     }
 }

@@ -73,8 +73,8 @@ public final class ProbeLoop implements AutoCloseable {
         return ProbeSummary.of(finished, periodStartMillis, clock.unixMillis());
     }
 
-    /** Ends the current period now, waits for its calls, and summarizes them. Every call belongs to exactly one period. */
-    public synchronized ProbeSummary endPeriod() throws InterruptedException {
+    /** Ends the current period now, waits for its calls, and returns them. Every call belongs to exactly one period. */
+    public synchronized ProbePeriod endPeriod() throws InterruptedException {
         long endMillis = clock.unixMillis();
         while (!inFlightSince.isEmpty() && inFlightSince.get(0) < endMillis && !callers.isShutdown()) {
             wait();
@@ -86,9 +86,9 @@ public final class ProbeLoop implements AutoCloseable {
             long second = call.startMillis() / 1000 * 1000;
             seconds.merge(second, new Second(second, 1, call.failed() ? 1 : 0, call.slow() ? 1 : 0), Second::plus);
         }
-        ProbeSummary summary = ProbeSummary.of(calls, periodStartMillis, endMillis);
+        ProbePeriod period = new ProbePeriod(periodStartMillis, endMillis, calls);
         periodStartMillis = endMillis;
-        return summary;
+        return period;
     }
 
     /** Returns the calls of all ended periods. */

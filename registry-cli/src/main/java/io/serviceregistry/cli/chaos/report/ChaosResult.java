@@ -26,6 +26,10 @@ public record ChaosResult(
                 : CliExitCode.OK;
     }
 
+    boolean isComplete() {
+        return application == null || application.complete();
+    }
+
     boolean baselineFailed() {
         return application != null && !application.baselineProblems().isEmpty();
     }
@@ -33,6 +37,9 @@ public record ChaosResult(
     String registryVerdict() {
         if (!registry.isClean()) {
             return "NOT CLEAN: " + registry.violations().size() + " violations";
+        }
+        if (!isComplete()) {
+            return "INCOMPLETE: no guarantee was violated so far";
         }
         return baselineFailed() ? "NOT JUDGED: no fault was injected" : "CLEAN: no guarantee was violated";
     }

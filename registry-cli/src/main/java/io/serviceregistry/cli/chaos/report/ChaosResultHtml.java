@@ -33,7 +33,7 @@ public final class ChaosResultHtml {
 
     private static Map<String, Object> variables(ChaosResult result, ApplicationReport report) {
         ProbeLoop.Settings probe = report.plan().probe();
-        String cleanStyle = result.baselineFailed() ? "not_judged" : "passed";
+        String cleanStyle = result.baselineFailed() || !result.isComplete() ? "not_judged" : "passed";
         Map<String, Object> page = new HashMap<>();
         page.put("seed", result.seed());
         page.put("started", Instant.ofEpochSecond(report.startMillis() / 1000).toString());
@@ -44,6 +44,8 @@ public final class ChaosResultHtml {
         page.put(
                 "registry",
                 Map.of("style", result.registry().isClean() ? cleanStyle : "failed", "text", result.registryVerdict()));
+        page.put("incomplete", !result.isComplete());
+        page.put("gaps", report.gaps().describe());
         page.put("violations", result.registry().violations());
         page.put("skipped", result.registry().skipped());
         page.put(
@@ -86,9 +88,10 @@ public final class ChaosResultHtml {
                                 .toList());
         row.put(
                 "findings",
-                outcome.findings().stream()
-                        .map(finding -> Map.of("observed", finding.observed(), "remedy", remedy(finding.remedy())))
-                        .toList());
+                outcome.findings().stream().map(FaultOutcome.Finding::observed).toList());
+        row.put(
+                "diagnosis",
+                outcome.findRemedy().map(ChaosResultHtml::remedy).stream().toList());
         return row;
     }
 
@@ -114,6 +117,16 @@ public final class ChaosResultHtml {
     }
 
     private static Map<String, String> remedy(ChaosRemedy remedy) {
-        return Map.of("id", remedy.id(), "title", remedy.title(), "advice", remedy.advice(), "manual", remedy.manual());
+        return Map.of(
+                "id",
+                remedy.id(),
+                "culprit",
+                remedy.culprit(),
+                "title",
+                remedy.title(),
+                "advice",
+                remedy.advice(),
+                "manual",
+                remedy.manual());
     }
 }

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.chaos.report;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.chaos.application.ApplicationReport;
+import io.serviceregistry.cli.chaos.application.ChaosRemedy;
 import io.serviceregistry.cli.chaos.application.ChaosTimeline;
 import io.serviceregistry.cli.chaos.application.FaultOutcome;
 import io.serviceregistry.cli.chaos.application.InjectedFault;
@@ -38,6 +39,10 @@ public final class ChaosResultJson {
         json.put("verdict", report.verdict().id())
                 .put("summary", report.summary())
                 .put("probe", probe == null ? null : probe.probe().description());
+        ObjectNode gaps = json.putObject("not_covered");
+        report.gaps().containers().forEach(gaps.putArray("containers")::add);
+        report.gaps().kinds().forEach(gaps.putArray("kinds")::add);
+        report.gaps().services().forEach(gaps.putArray("services")::add);
         ObjectNode baseline = json.putObject("baseline");
         putCalls(baseline, report.baseline());
         report.baselineProblems().forEach(baseline.putArray("problems")::add);
@@ -51,6 +56,7 @@ public final class ChaosResultJson {
                 .put("kind", fault.kind().optionName())
                 .put("description", fault.description())
                 .put("verdict", outcome.verdict().id())
+                .put("culprit", outcome.findRemedy().map(ChaosRemedy::culprit).orElse(null))
                 .put("meanwhile", fault.meanwhile().name().toLowerCase(Locale.ROOT))
                 .put("started_at_unix_millis", outcome.startMillis())
                 .put("meanwhile_at_unix_millis", outcome.eventMillis())
@@ -61,7 +67,7 @@ public final class ChaosResultJson {
         ArrayNode absences = json.putArray("absences");
         for (ChaosTimeline.Absence absence : outcome.absences()) {
             ChaosTimeline.Change returned = absence.returned();
-            addInstance(absences, absence.key(), absence.status())
+            addInstance(absences, absence.key(), absence.container(), absence.status())
                     .put("left_at_unix_millis", absence.leftMillis())
                     .put("returned_at_unix_millis", returned == null ? null : Long.valueOf(returned.atMillis()))
                     .put("returned_as", returned == null ? null : returned.key().instanceId());
@@ -98,7 +104,7 @@ public final class ChaosResultJson {
                         .put("ended_at_unix_millis", leader.toMillis()));
         ArrayNode instances = json.putArray("instances");
         report.instances()
-                .forEach(change -> addInstance(instances, change.key(), change.status())
+                .forEach(change -> addInstance(instances, change.key(), change.container(), change.status())
                         .put("discoverable", change.discoverable())
                         .put("changed_at_unix_millis", change.atMillis()));
         ArrayNode seconds = json.putArray("probe");
@@ -110,10 +116,11 @@ public final class ChaosResultJson {
                         .put("slow", second.slow()));
     }
 
-    private static ObjectNode addInstance(ArrayNode array, InstanceKey key, String status) {
+    private static ObjectNode addInstance(ArrayNode array, InstanceKey key, String container, String status) {
         return array.addObject()
                 .put("service", key.service())
                 .put("instance_id", key.instanceId())
+                .put("container", container.isEmpty() ? null : container)
                 .put("status", status);
     }
 }

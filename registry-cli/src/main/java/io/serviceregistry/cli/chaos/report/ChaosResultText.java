@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.chaos.report;
 
 import io.serviceregistry.cli.chaos.application.ApplicationReport;
+import io.serviceregistry.cli.chaos.application.ChaosRemedy;
 import io.serviceregistry.cli.chaos.application.ChaosTimeline;
 import io.serviceregistry.cli.chaos.application.FaultOutcome;
 import io.serviceregistry.cli.chaos.probe.ProbeSummary;
@@ -11,8 +12,10 @@ import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.time.RunClock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** Prints the result of a chaos run for a terminal. */
 public final class ChaosResultText {
@@ -33,13 +36,14 @@ public final class ChaosResultText {
         if (application != null && judged) {
             terminal.print("APPLICATION " + application.verdict().text() + ": "
                     + TerminalEscaper.escape(application.summary()));
+            application.gaps().describe().forEach(gap -> terminal.print("NOT COVERED: " + TerminalEscaper.escape(gap)));
         }
         terminal.print("To repeat this run: " + result.repeatCommand());
     }
 
     static String describe(ChaosTimeline.Absence absence) {
         ChaosTimeline.Change returned = absence.returned();
-        String left = ChaosTimeline.nameOf(absence.key()) + " left discovery at "
+        String left = ChaosTimeline.nameOf(absence.key(), absence.container()) + " left discovery at "
                 + RunClock.timeOfDay(absence.leftMillis()) + " (" + absence.status() + ')';
         if (returned == null) {
             return left + ", and did not return";
@@ -50,6 +54,14 @@ public final class ChaosResultText {
                         : " as " + returned.key().instanceId());
     }
 
+    static String diagnosis(ChaosRemedy remedy) {
+        return "The " + remedy.culprit() + " is at fault. " + remedy.title() + '.';
+    }
+
+    static String advice(ChaosRemedy remedy) {
+        return remedy.advice() + " See " + remedy.manual();
+    }
+
     static String gapOf(ProbeSummary probe) {
         return probe.calls() == 0 ? "-" : HumanDuration.format(Duration.ofMillis(probe.longestGapMillis()));
     }
@@ -57,6 +69,7 @@ public final class ChaosResultText {
     private static void printFaults(List<FaultOutcome> outcomes, Terminal terminal) {
         TextTable table =
                 new TextTable("#", "START (UTC)", "RESULT", "CALLS", "FAILED", "SLOW", "LONGEST GAP", "FAULT");
+        Set<ChaosRemedy> explained = EnumSet.noneOf(ChaosRemedy.class);
         List<String> notes = new ArrayList<>();
         for (FaultOutcome outcome : outcomes) {
             ProbeSummary probe = outcome.probe();
@@ -72,10 +85,12 @@ public final class ChaosResultText {
             String prefix = "Fault " + outcome.fault().number() + ": ";
             outcome.absences().forEach(absence -> notes.add(prefix + describe(absence)));
             outcome.findings().forEach(finding -> notes.add(prefix + finding.observed()));
-            outcome.findings().stream()
-                    .map(FaultOutcome.Finding::remedy)
-                    .distinct()
-                    .forEach(remedy -> notes.add("  " + remedy.title() + ": see " + remedy.manual()));
+            outcome.findRemedy().ifPresent(remedy -> {
+                notes.add("  " + diagnosis(remedy));
+                if (explained.add(remedy)) {
+                    notes.add("  " + advice(remedy));
+                }
+            });
         }
         terminal.print("");
         terminal.print(table);

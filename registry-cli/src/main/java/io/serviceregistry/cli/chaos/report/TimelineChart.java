@@ -47,7 +47,11 @@ final class TimelineChart {
                         .toList()));
         report.instances().stream()
                 .collect(Collectors.groupingBy(ChaosTimeline.Change::key, TreeMap::new, Collectors.toList()))
-                .forEach((key, changes) -> rows.add(row(ChaosTimeline.nameOf(key), "", instanceBars(changes))));
+                .forEach((key, changes) -> rows.add(row(
+                        ChaosTimeline.nameOf(
+                                key, changes.get(changes.size() - 1).container()),
+                        "",
+                        instanceBars(changes))));
         long pixels = Math.max(MIN_PIXELS, lengthMillis / 1000 * PIXELS_PER_SECOND);
         return Map.of("rows", rows, "bands", faults, "ticks", ticks(pixels / PIXELS_PER_TICK), "pixels", pixels);
     }

@@ -9,6 +9,7 @@ import io.serviceregistry.cli.chaos.probe.ApplicationProbe;
 import io.serviceregistry.cli.chaos.probe.ProbeLoop;
 import io.serviceregistry.cli.chaos.probe.ShellCommandProbe;
 import io.serviceregistry.cli.chaos.probe.UrlProbe;
+import io.serviceregistry.cli.chaos.report.ChaosReportFiles;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.compose.ContainerFault;
 import io.serviceregistry.cli.output.HumanDuration;
@@ -18,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +28,6 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code chaos} that test the user's application. */
 final class ChaosApplicationOptions {
-    /** By default, a crash may fail the calls of this many seconds, which covers the timeouts before an ejection. */
-    private static final int CRASH_SECONDS = 3;
-
     private static final Set<String> NEED_PROBE = Set.of(
             "--probe-rate",
             "--probe-timeout",
@@ -116,7 +113,8 @@ final class ChaosApplicationOptions {
             names = "--max-failed-in-crash",
             paramLabel = "LIMIT",
             description =
-                    "Failed calls allowed if the fault kills or pauses your containers. Default: three times --probe-rate.")
+                    "Failed calls allowed if the fault kills or pauses your containers. Default: three times --probe-rate,"
+                            + " at least 30, but none that hangs or that fails after the instance has left discovery.")
     private @Nullable String maxFailedInCrash;
 
     @Option(names = "--max-slow", paramLabel = "LIMIT", description = "Slow calls allowed per fault. Default: 25%%.")
@@ -135,8 +133,24 @@ final class ChaosApplicationOptions {
                     "Time allowed until calls succeed and all instances are back, also at the start. Default: 60s.")
     private Duration maxRecovery = Duration.ofSeconds(60);
 
-    @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report with a timeline to this file.")
+    @Option(
+            names = "--report",
+            paramLabel = "FILE",
+            description = "Write an HTML report with a timeline to this file, after every fault.")
     private @Nullable Path report;
+
+    @Option(
+            names = "--junit",
+            paramLabel = "FILE",
+            description = "Write JUnit XML with one test case per fault to this file, after every fault.")
+    private @Nullable Path junit;
+
+    @Option(
+            names = "--record",
+            hidden = true,
+            paramLabel = "FILE",
+            description = "Write the evidence of each fault to this file, in an internal format.")
+    private @Nullable Path recording;
 
     /** Validates the options, given the kinds of fault that the user has named. */
     ApplicationPlan toPlan(List<ContainerFault> kinds) {
@@ -160,11 +174,12 @@ final class ChaosApplicationOptions {
         require(
                 baseline.toSeconds() >= 1,
                 "--baseline: " + HumanDuration.format(baseline) + " (expected: at least 1s)");
-        require(
-                report == null || canWrite(report),
-                "--report: '" + report + "' (expected: a writable file in an existing directory)");
+        requireWritable("--report", report);
+        requireWritable("--junit", junit);
+        requireWritable("--record", recording);
+        require(report == null || !report.equals(junit), "--report and --junit need different files");
         return new ApplicationPlan(
-                probe != null || !services.isEmpty() || report != null || outage,
+                probe != null || !services.isEmpty() || report != null || junit != null || outage,
                 services,
                 scopes,
                 meanwhile,
@@ -173,17 +188,17 @@ final class ChaosApplicationOptions {
                 baseline,
                 new ChaosThresholds(
                         CallLimit.parse("--max-failed", maxFailed),
-                        CallLimit.parse(
-                                "--max-failed-in-crash",
-                                Objects.requireNonNullElse(maxFailedInCrash, Integer.toString(CRASH_SECONDS * rate))),
+                        maxFailedInCrash == null
+                                ? ChaosThresholds.defaultFailedInCrash(rate)
+                                : CallLimit.parse("--max-failed-in-crash", maxFailedInCrash),
+                        maxFailedInCrash != null,
                         CallLimit.parse("--max-slow", maxSlow),
                         maxGap,
                         maxRecovery));
     }
 
-    @Nullable
-    Path report() {
-        return report;
+    ChaosReportFiles newReportFiles() {
+        return new ChaosReportFiles(report, junit, recording);
     }
 
     /** Returns the given options as text for a command line, each preceded by a space. */
@@ -198,6 +213,12 @@ final class ChaosApplicationOptions {
         return spec.options().stream()
                 .filter(option -> !option.originalStringValues().isEmpty())
                 .toList();
+    }
+
+    private static void requireWritable(String option, @Nullable Path file) {
+        require(
+                file == null || canWrite(file),
+                option + ": '" + file + "' (expected: a writable file in an existing directory)");
     }
 
     private static boolean canWrite(Path file) {

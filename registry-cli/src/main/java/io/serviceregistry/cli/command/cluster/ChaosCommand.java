@@ -6,8 +6,8 @@ import io.serviceregistry.cli.chaos.ChaosRun;
 import io.serviceregistry.cli.chaos.application.ApplicationContainers;
 import io.serviceregistry.cli.chaos.application.ApplicationObserver;
 import io.serviceregistry.cli.chaos.application.ApplicationPlan;
+import io.serviceregistry.cli.chaos.report.ChaosReportFiles;
 import io.serviceregistry.cli.chaos.report.ChaosResult;
-import io.serviceregistry.cli.chaos.report.ChaosResultHtml;
 import io.serviceregistry.cli.chaos.report.ChaosResultJson;
 import io.serviceregistry.cli.chaos.report.ChaosResultText;
 import io.serviceregistry.cli.command.common.CliCommand;
@@ -17,21 +17,14 @@ import io.serviceregistry.cli.compose.ComposeProject;
 import io.serviceregistry.cli.compose.ContainerFault;
 import io.serviceregistry.cli.compose.DatacenterLink;
 import io.serviceregistry.cli.compose.FaultJournal;
-import io.serviceregistry.cli.outcome.CliException;
-import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;
-import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.cli.time.RunClock;
 import io.serviceregistry.client.RegistryClient;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -57,9 +50,13 @@ public final class ChaosCommand extends CliCommand {
     private static final int SEED_BOUND = 1_000_000;
     private static final int DEFAULT_FAULTS = 20;
 
+    /** How long the nodes may take to start after the fault of an earlier run has been reverted. */
+    private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(2);
+
     @Option(
             names = "--faults",
-            description = "Number of faults to inject. Default: 20; with --services or a probe, one of each kind.")
+            description = "Number of faults to inject. Default: 20; with --services or a probe, one of each kind,"
+                    + " and more until every service and container has been hit.")
     private @Nullable Integer faults;
 
     @Option(
@@ -112,44 +109,19 @@ public final class ChaosCommand extends CliCommand {
         List<ContainerFault> chosen = kinds.isEmpty() ? applicationPlan.defaultKinds() : kinds;
         ChaosPlan plan = new ChaosPlan(
                 seed == null ? new SplittableRandom().nextInt(SEED_BOUND) : seed,
-                Objects.requireNonNullElse(
-                        faults,
-                        applicationPlan.isJudged() ? chosen.size() * rounds(applicationPlan, chosen) : DEFAULT_FAULTS),
+                faults == null && !applicationPlan.isJudged() ? Integer.valueOf(DEFAULT_FAULTS) : faults,
                 chosen,
                 leases,
                 duration);
         ComposeProject compose = ComposeProject.find(project.composeArguments());
         List<ComposeNode> all = ComposeProjectOptions.nodes(compose);
         try (FaultJournal journal = compose.newJournal()) {
-            if (journal.recover(
+            boolean reverted = journal.recover(
                     session.stateDirectory().resolve("chaos"),
                     compose.containers(all.get(0)),
-                    session.terminal()::notice)) {
-                // Restarted nodes need time. If they stay unhealthy, the run reports that.
-                PollingDeadline.of(session.clock(), Duration.ofMinutes(2), Duration.ofSeconds(1))
-                        .await(() -> ComposeClusterStatus.of(session, compose, all.get(0))
-                                .filter(status -> status.healthy()
-                                        || (all.stream()
-                                                                .filter(node -> !node.isReadReplica())
-                                                                .count()
-                                                        == 1
-                                                && !status.leader().equals("null")))
-                                .filter(status -> status.hasAll(
-                                        all.stream().filter(status::lists).toList()))
-                                .isPresent());
-            }
-            run(plan, applicationPlan, compose, all, journal);
+                    session.terminal()::notice);
+            run(plan, applicationPlan, compose, all, journal, reverted ? RESTART_TIMEOUT : Duration.ZERO);
         }
-    }
-
-    /** Returns how often each kind must occur for every requested scope and outage event to be used. */
-    private static int rounds(ApplicationPlan plan, List<ContainerFault> kinds) {
-        double outages =
-                Math.max(1, kinds.stream().filter(ContainerFault::stopsRegistry).count());
-        double hits = Math.max(
-                1, kinds.stream().filter(ContainerFault::hitsApplication).count());
-        return (int) Math.ceil(
-                Math.max(plan.meanwhile().size() / outages, plan.scopes().size() / hits));
     }
 
     private void run(
@@ -157,50 +129,58 @@ public final class ChaosCommand extends CliCommand {
             ApplicationPlan applicationPlan,
             ComposeProject compose,
             List<ComposeNode> all,
-            FaultJournal journal)
+            FaultJournal journal,
+            Duration startTimeout)
             throws IOException, InterruptedException {
         ApplicationContainers containers =
                 ApplicationContainers.select(() -> compose.containers(all.get(0)), all, applicationPlan.services());
-        Map<ComposeNode, String> nodes = addresses(compose, all);
+        PublishedCluster published = PublishedCluster.find(session, compose, all, startTimeout);
+        Map<ComposeNode, String> nodes = published.addresses();
         DatacenterLink link = new DatacenterLink(
                 List.copyOf(nodes.keySet()),
                 all.stream()
                         .filter(node -> !nodes.containsKey(node) && !node.isReadReplica())
                         .toList());
-        Map<String, String> addresses = new LinkedHashMap<>();
-        nodes.forEach((node, address) -> {
-            if (!node.isReadReplica()) {
-                addresses.put(node.id(), address);
-            }
-        });
+        Map<String, String> addresses = published.voterAddresses();
+        ChaosReportFiles files = application.newReportFiles();
         session.terminal().notice("seed " + plan.seed());
         try (ClusterInspector cluster = ClusterInspector.of(session, addresses);
-                RegistryClient watcher = connect(List.copyOf(addresses.values()));
+                RegistryClient watcher = published.connect(List.copyOf(addresses.values()));
                 ApplicationObserver observer =
-                        new ApplicationObserver(applicationPlan, containers, watcher, session.clock());
+                        new ApplicationObserver(applicationPlan, containers, watcher, session.clock(), files::record);
                 ChaosRun run = new ChaosRun(
                         plan,
                         nodes,
                         compose.faults(journal, link),
                         observer,
                         cluster::compare,
-                        this::connect,
+                        published::connect,
                         session.clock(),
                         line -> printProgress(line, applicationPlan.observed()))) {
             // Undo the injected faults even if the command is interrupted.
             Thread shutdownHook = new Thread(run::close, "interrupt");
             Runtime.getRuntime().addShutdownHook(shutdownHook);
-            ChaosReport report = run.run();
+            ChaosReport report = run.run(soFar -> writeCheckpoint(files, resultOf(plan, soFar, observer, false)));
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
-            ChaosResult result =
-                    new ChaosResult(plan.seed(), report, observer.findReport().orElse(null), repeatCommand(plan));
+            ChaosResult result = resultOf(plan, report, observer, true);
             session.print(ChaosResultJson.of(result), () -> ChaosResultText.print(result, session.terminal()));
             exitWith(result.exitCode().number());
-            Path file = application.report();
-            if (file != null) {
-                Files.writeString(file, ChaosResultHtml.render(result));
-                session.terminal().notice("The report is in " + file.toAbsolutePath());
-            }
+            files.write(result);
+            files.reports().forEach(file -> session.terminal().notice("The report is in " + file.toAbsolutePath()));
+        }
+    }
+
+    private ChaosResult resultOf(ChaosPlan plan, ChaosReport report, ApplicationObserver observer, boolean complete) {
+        return new ChaosResult(
+                plan.seed(), report, observer.findReport(plan.kinds(), complete).orElse(null), repeatCommand(plan));
+    }
+
+    /** Lets the run continue after a failure, because its verdict is also printed. */
+    private void writeCheckpoint(ChaosReportFiles files, ChaosResult result) {
+        try {
+            files.write(result);
+        } catch (IOException e) {
+            session.terminal().notice("The report cannot be written: " + e.getMessage());
         }
     }
 
@@ -209,30 +189,10 @@ public final class ChaosCommand extends CliCommand {
         session.terminal().notice(time + TerminalEscaper.escape(line));
     }
 
-    /** Returns each node of the first node's cluster with its address as seen from this machine, which is the published gRPC port. */
-    private Map<ComposeNode, String> addresses(ComposeProject compose, List<ComposeNode> nodes) {
-        ComposeClusterStatus status = ComposeClusterStatus.of(session, compose, nodes.get(0))
-                .orElseThrow(() -> new CliException(
-                        CliExitCode.UNAVAILABLE,
-                        "NOT_HEALTHY",
-                        "cannot get the cluster status from " + nodes.get(0).id()));
-        Map<ComposeNode, String> addresses = new LinkedHashMap<>();
-        for (ComposeNode node : status.withoutUnlistedReplicas(nodes, session.terminal())) {
-            status.grpcPort(node).ifPresent(port -> addresses.put(node, compose.publishedAddress(node, port)));
-        }
-        return addresses;
-    }
-
-    /** Creates a client that uses only the given addresses, because the nodes' advertised names do not resolve outside the containers. */
-    private RegistryClient connect(List<String> addresses) {
-        RegistryClient.Builder client =
-                RegistryClient.builder().name("chaos").addresses(addresses).learnMembers(false);
-        return session.credentialsResolver().explicit().applyTo(client).build();
-    }
-
     private String repeatCommand(ChaosPlan plan) {
         String names = plan.kinds().stream().map(ContainerFault::optionName).collect(Collectors.joining(","));
-        return session.suggest("chaos --seed " + plan.seed() + " --faults " + plan.faults() + " --kinds " + names
+        return session.suggest("chaos --seed " + plan.seed()
+                + (plan.faults() == null ? "" : " --faults " + plan.faults()) + " --kinds " + names
                 + " --leases " + plan.leases()
                 + (duration == null ? "" : " --duration " + duration.toMillis() + "ms")
                 + project.asArguments() + application.asArguments());

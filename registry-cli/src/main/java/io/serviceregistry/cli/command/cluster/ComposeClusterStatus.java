@@ -47,13 +47,6 @@ record ComposeClusterStatus(boolean healthy, ObjectNode json) {
                         .isPresent());
     }
 
-    /** Returns the gRPC port of a node inside its container, or empty if the node does not belong to this cluster. */
-    Optional<Integer> grpcPort(ComposeNode node) {
-        return find(node)
-                .map(entry -> entry.get("grpc").asText())
-                .map(address -> Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
-    }
-
     /** Returns the nodes without the read replicas that this cluster does not list, such as stopped ones, and prints a notice for those. */
     List<ComposeNode> withoutUnlistedReplicas(List<ComposeNode> nodes, Terminal terminal) {
         List<ComposeNode> kept = new ArrayList<>();

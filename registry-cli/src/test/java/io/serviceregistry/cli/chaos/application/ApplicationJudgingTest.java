@@ -7,6 +7,7 @@ import io.serviceregistry.cli.chaos.probe.ProbeCall;
 import io.serviceregistry.cli.chaos.probe.ProbeSummary;
 import io.serviceregistry.cli.compose.ComposeContainer;
 import io.serviceregistry.cli.compose.ComposeNode;
+import io.serviceregistry.cli.compose.ContainerFault;
 import io.serviceregistry.client.ChangeReason;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Instance;
@@ -47,6 +48,7 @@ class ApplicationJudgingTest {
         ChaosThresholds thresholds = new ChaosThresholds(
                 CallLimit.parse("", "0"),
                 CallLimit.parse("", "30"),
+                true,
                 CallLimit.parse("", "2.5 %"),
                 Duration.ofSeconds(5),
                 Duration.ZERO);
@@ -57,17 +59,53 @@ class ApplicationJudgingTest {
     }
 
     @Test
-    void anExitedContainerIsReportedAndOneWithASidecarIsRejected() {
-        List<ComposeContainer> project =
-                new ArrayList<>(List.of(new ComposeContainer("a", "a-1", "p", "a", "running", Set.of(), Set.of(), "")));
-        ApplicationContainers containers = ApplicationContainers.select(() -> project, NODES, List.of("a"));
-        project.add(new ComposeContainer("b", "agent", "p", "b", "exited", Set.of(), Set.of(), "container:a"));
-        assertThat(containers.describeStopped()).isEmpty();
+    void aContainerWithASidecarIsRejected() {
+        List<ComposeContainer> project = List.of(
+                container("a", 2, "running"),
+                new ComposeContainer(
+                        "b", "agent", "p", "b", "exited", Set.of(), Set.of(), "container:c2", Set.of(), 0, 0));
         assertThatThrownBy(() -> ApplicationContainers.select(() -> project, NODES, List.of("a")))
-                .hasMessageContaining("agent uses the network of a-1");
+                .hasMessageContaining("agent uses the network of a_2");
+    }
 
-        project.set(0, new ComposeContainer("a", "a-1", "p", "a", "exited", Set.of(), Set.of(), ""));
-        assertThat(containers.describeStopped()).containsExactly("the container a-1 has exited");
+    @ParameterizedTest
+    @CsvSource({
+        "db, 5, running, 1, 0, true",
+        "db, 5, exited, 0, 1, true",
+        "db, 5, exited, 0, 0, false",
+        "stock, 3, exited, 0, 0, true",
+        "stock, 2, running, 1, 0, false",
+        "stock, 2, exited, 0, 1, true",
+        "job, 6, exited, 0, 1, false"
+    })
+    void aCrashIsReportedOnceEvenAfterARestart(
+            String service, int number, String state, int restarts, int exitCode, boolean crashed) {
+        List<ComposeContainer> project = new ArrayList<>(PROJECT);
+        CrashDetector detector = ApplicationContainers.select(() -> project, NODES, List.of("stock"))
+                .newCrashDetector();
+        detector.reset();
+        project.set(number - 1, container(service, number, state, restarts, exitCode));
+        assertThat(detector.check(List.of("c2"))).hasSize(crashed ? 1 : 0);
+        assertThat(detector.check(List.of())).isEmpty();
+    }
+
+    @Test
+    void aMissingNetworkIsNamed() {
+        ApplicationContainers containers = ApplicationContainers.select(() -> PROJECT, NODES, List.of("db"));
+        assertThat(containers.findMissingNetwork().orElseThrow())
+                .contains("shop_default is missing in db:", "as 'default'");
+        assertThat(containers.areAllDetached()).isFalse();
+    }
+
+    @Test
+    void theGapsNameWhatNoFaultHasTested() {
+        ApplicationContainers containers = ApplicationContainers.select(() -> PROJECT, NODES, List.of("stock", "db"));
+        List<FaultOutcome> outcomes = List.of(
+                outcome(ContainerFault.APP_PAUSE, 2, 5),
+                outcome(ContainerFault.APP_ISOLATE, 3, 0),
+                outcome(ContainerFault.APP_PAUSE, 5, 0));
+        assertThat(CoverageGaps.of(containers, List.of(ContainerFault.APP_PAUSE, ContainerFault.OUTAGE), outcomes))
+                .isEqualTo(new CoverageGaps(List.of("stock_3", "stock_4"), List.of("outage"), List.of("db")));
     }
 
     @Test
@@ -95,7 +133,7 @@ class ApplicationJudgingTest {
 
     @Test
     void anAbsenceEndsWithTheInstanceOrOneSuccessor() {
-        ChaosTimeline timeline = new ChaosTimeline();
+        ChaosTimeline timeline = new ChaosTimeline(instance -> "");
         timeline.update(List.of(up("a", 0), up("b", 0), up("c", 0)), 0);
         timeline.update(List.of(instance("a", EffectiveStatus.DRAINING, 0)), 10);
         timeline.update(List.of(instance("new", EffectiveStatus.STARTING, 0)), 20);
@@ -135,6 +173,10 @@ class ApplicationJudgingTest {
     }
 
     private static ComposeContainer container(String service, int number, String state) {
+        return container(service, number, state, 0, 0);
+    }
+
+    private static ComposeContainer container(String service, int number, String state, int restarts, int exitCode) {
         String name = service + '_' + number;
         return new ComposeContainer(
                 "c" + number,
@@ -144,7 +186,16 @@ class ApplicationJudgingTest {
                 state,
                 Set.of("10.0.0." + number, "fd00::" + number),
                 Set.of(name, service),
-                "");
+                "",
+                Set.of(service.equals("db") ? "shop_backend" : "shop_default"),
+                restarts,
+                exitCode);
+    }
+
+    private static FaultOutcome outcome(ContainerFault kind, int container, int failed) {
+        InjectedFault fault = new InjectedFault(1, kind, OutageEvent.NOTHING, "", List.of(PROJECT.get(container - 1)));
+        ProbeSummary calls = new ProbeSummary(200, failed, 0, 0, List.of());
+        return new FaultOutcome(fault, 0, null, 0, 0, ApplicationVerdict.PASSED, calls, List.of(), List.of());
     }
 
     private static Instance up(String id, long renewals) {

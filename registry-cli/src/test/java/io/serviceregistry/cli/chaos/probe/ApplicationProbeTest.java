@@ -73,8 +73,8 @@ class ApplicationProbeTest {
             loop.start();
             three.await();
             clock.sleep(LONG);
-            assertThat(loop.endPeriod().failed()).isGreaterThanOrEqualTo(3);
-            assertThat(loop.endPeriod().calls()).isZero();
+            assertThat(loop.endPeriod().summary().failed()).isGreaterThanOrEqualTo(3);
+            assertThat(loop.endPeriod().summary().calls()).isZero();
         }
     }
 
