@@ -103,6 +103,8 @@ class Deployment(Cluster):
             config["tls"]["provider"] = "boringssl"  # so that the two deployments cover both providers
         elif self._proxy_protocol:
             config["auth"][PROXY_PROTOCOL_SETTING] = BALANCER_IPS
+            if node in self.replicas:
+                config["node"]["balancer-address"] = f"{NAME}:{HTTP_PORT}"
         return config
 
 
