@@ -91,10 +91,10 @@ public final class CompareCommand extends BenchmarkCommand {
     private @Nullable Path launcher;
 
     @Option(names = "--consul", description = "Consul executable (consul on the PATH).")
-    private Path consul = ConsulApiCluster.onPath();
+    private Path consul = InstalledPrograms.locate("consul");
 
-    @Option(names = "--etcd", description = "etcd executable.")
-    private Path etcd = EtcdCluster.DEBIAN_PROGRAM;
+    @Option(names = "--etcd", description = "etcd executable (etcd on the PATH).")
+    private Path etcd = EtcdCluster.DEFAULT_PROGRAM;
 
     @Option(
             names = "--directory",

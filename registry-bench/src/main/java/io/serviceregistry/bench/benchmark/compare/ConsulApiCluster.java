@@ -5,13 +5,11 @@ import io.serviceregistry.internal.port.FreePorts;
 import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.ServerProcess;
 import io.serviceregistry.testkit.Unchecked;
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Three loopback servers that provide Consul's HTTP API: either Consul servers or registry nodes. */
 record ConsulApiCluster(String name, List<ServerProcess> processes, List<Integer> httpPorts)
@@ -26,15 +24,6 @@ record ConsulApiCluster(String name, List<ServerProcess> processes, List<Integer
           "retry_join": ["127.0.0.1:%d"], "retry_interval": "1s"
         }
         """;
-
-    /** Returns the first {@code consul} on the PATH, or a path that does not exist. */
-    static Path onPath() {
-        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                .map(directory -> Path.of(directory, "consul"))
-                .filter(program -> Files.isRegularFile(program) && Files.isExecutable(program))
-                .findFirst()
-                .orElse(Path.of("/usr/bin/consul"));
-    }
 
     /** Starts Consul in an existing directory and returns immediately. */
     static ConsulApiCluster start(Path directory, Path program) {

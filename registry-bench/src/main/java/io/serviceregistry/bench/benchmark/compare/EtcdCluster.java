@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 
 /** A cluster of three etcd members with default settings, each a process on 127.0.0.1, with all data below one directory. */
 public final class EtcdCluster extends BenchmarkedGrpcCluster {
-    /** Path of the etcd executable in Debian's {@code etcd-server} package. */
-    public static final Path DEBIAN_PROGRAM = Path.of("/usr/bin/etcd");
+    /** The etcd on the PATH, or else the one of Debian's {@code etcd-server} package. It may not exist. */
+    public static final Path DEFAULT_PROGRAM = InstalledPrograms.locate("etcd");
 
     private record Member(String id, int clientPort, int peerPort) {
         String peerUrl() {

@@ -31,8 +31,8 @@ final class FleetServerOptions {
                     "Read replicas that serve all clients. Only the grpc fleet runs, and only voters are stopped.")
     int replicas;
 
-    @Option(names = "--etcd", description = "etcd executable.")
-    Path etcd = EtcdCluster.DEBIAN_PROGRAM;
+    @Option(names = "--etcd", description = "etcd executable (etcd on the PATH).")
+    Path etcd = EtcdCluster.DEFAULT_PROGRAM;
 
     @Option(
             names = "--server-nice",

@@ -34,12 +34,12 @@ class ComparedSystemsClusterTest {
 
     @Test
     void etcdStoresTheCountedRegistrations() {
-        if (!Files.isExecutable(EtcdCluster.DEBIAN_PROGRAM)) {
-            System.err.println("SKIPPED: the etcd load test needs " + EtcdCluster.DEBIAN_PROGRAM
+        if (!Files.isExecutable(EtcdCluster.DEFAULT_PROGRAM)) {
+            System.err.println("SKIPPED: the etcd load test needs " + EtcdCluster.DEFAULT_PROGRAM
                     + ", which Debian's package etcd-server installs");
         }
-        assumeTrue(Files.isExecutable(EtcdCluster.DEBIAN_PROGRAM), "no etcd: Debian's package is etcd-server");
-        try (EtcdCluster etcd = new EtcdCluster(directory, EtcdCluster.DEBIAN_PROGRAM)) {
+        assumeTrue(Files.isExecutable(EtcdCluster.DEFAULT_PROGRAM), "no etcd: Debian's package is etcd-server");
+        try (EtcdCluster etcd = new EtcdCluster(directory, EtcdCluster.DEFAULT_PROGRAM)) {
             etcd.startAll();
             assertThat(etcd.ids()).contains(etcd.leader());
             try (LoadTarget target = etcd.target(1)) {
@@ -52,7 +52,7 @@ class ComparedSystemsClusterTest {
 
     @Test
     void consulReturnsTheRegisteredInstances() {
-        Path program = ConsulApiCluster.onPath();
+        Path program = InstalledPrograms.locate("consul");
         assumeTrue(Files.isExecutable(program), "consul is not on the PATH: conda-forge has the package");
         try (ConsulApiCluster consul = ConsulApiCluster.start(directory, program)) {
             lookupsFindTheInstancesOnceAfterReplacement(consul);

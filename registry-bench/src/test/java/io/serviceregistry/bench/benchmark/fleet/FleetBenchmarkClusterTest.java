@@ -88,8 +88,8 @@ class FleetBenchmarkClusterTest {
 
     @Test
     void expiryInEtcdFailsThePhase(@TempDir Path directory) {
-        assumeTrue(Files.isExecutable(EtcdCluster.DEBIAN_PROGRAM), "no etcd: Debian's package is etcd-server");
-        try (var etcd = new EtcdCluster(directory, List.of(EtcdCluster.DEBIAN_PROGRAM.toString()))) {
+        assumeTrue(Files.isExecutable(EtcdCluster.DEFAULT_PROGRAM), "no etcd: Debian's package is etcd-server");
+        try (var etcd = new EtcdCluster(directory, List.of(EtcdCluster.DEFAULT_PROGRAM.toString()))) {
             etcd.enableTls();
             etcd.startAll();
             stallOneClientOfEach(List.of(FleetKind.ETCD), etcd);
