@@ -60,6 +60,21 @@ def a_watch_is_listed_under_the_service_that_its_client_registers_later(space: N
 
 
 @scenario
+def rest_clients_share_the_log_entries_of_their_renewals(space: Namespace) -> None:
+    def most_leases_share_an_entry() -> bool:
+        rows = space.cluster.api("GET", f"{space.services}/orders/instances?with_lease_state=true").get("instances", [])
+        # After two renewals, the jitter alone would have spread the leases over 40 ticks.
+        remaining = [row["lease_remaining_millis"] for row in rows if int(row["renewals"]) >= 2]
+        # Leases that one entry has renewed expire at the same time.
+        return len(remaining) == count and len(set(remaining)) <= count // 2
+
+    count = 16
+    for number in range(count):
+        space.connect().register(id=str(number))
+    eventually(most_leases_share_an_entry)
+
+
+@scenario
 def a_lost_response_grants_no_second_lease(space: Namespace) -> None:
     proxy = space.proxies()[0]
     client = space.connect([proxy])
