@@ -21,7 +21,8 @@ public final class ServerReadinessPoller {
 
     private ServerReadinessPoller() {}
 
-    static StatusResponse untilReady(String address, ClientCredentials credentials) {
+    /** Waits until a registry node is ready, and returns its status. */
+    public static StatusResponse untilReady(String address, ClientCredentials credentials) {
         StatusResponse[] status = new StatusResponse[1];
         untilSuccess(address, credentials, INTERVAL, channel -> {
             status[0] = AdminServiceGrpc.newBlockingStub(channel)

@@ -69,13 +69,20 @@ public final class CompareCommand extends BenchmarkCommand {
             description = "Duration of the registrations before the measure steady reports memory.")
     private double sustainedWrites = 60;
 
+    @Option(
+            names = "--history",
+            paramLabel = "SECONDS",
+            description =
+                    "Period of a fleet's requests that the measure aged sends, at a faster pace, before it restarts all nodes.")
+    private int history = 600;
+
     @Option(names = "--kills", description = "Leader kills per system (20; quick: 5).")
     private @Nullable Integer kills;
 
-    @Option(names = "--instances", description = "Instances for the memory and restart benchmarks (100000).")
+    @Option(names = "--instances", description = "Instances for the memory and follower restart benchmarks (100000).")
     private @Nullable Integer instances;
 
-    @Option(names = "--restarts", description = "Follower restarts per system (5; quick: 3).")
+    @Option(names = "--restarts", description = "Restarts of a follower or an aged cluster per system (5; quick: 3).")
     private @Nullable Integer restarts;
 
     @Option(names = "--seed", description = "Random seed.")
@@ -110,6 +117,7 @@ public final class CompareCommand extends BenchmarkCommand {
 
     @Override
     public Integer call() {
+        require(history >= 0, "--history: " + history + " (expected: >= 0)");
         ComparisonSettings plan = plan();
         Path nodeLauncher = launcher();
         BenchmarkClusterFactory.Programs programs = new BenchmarkClusterFactory.Programs(
@@ -239,6 +247,7 @@ public final class CompareCommand extends BenchmarkCommand {
                 !quick,
                 requireNonNullElse(mixedLoad, 60.0),
                 steadyLoad,
-                sustainedWrites);
+                sustainedWrites,
+                history);
     }
 }

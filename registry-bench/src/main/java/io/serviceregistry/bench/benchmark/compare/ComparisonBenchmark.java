@@ -20,7 +20,8 @@ enum ComparisonBenchmark {
     DISCOVERY(ThroughputBenchmarks::discovery),
     /** Measures the memory and restart time of a node that stores many instances. */
     FOOTPRINT(FootprintBenchmark::run),
-
+    /** Measures the restart of all nodes after a long history of renewals and registrations. */
+    AGED(testbed -> new AgedRestartBenchmark(testbed).run()),
     /** Measures the restart time of a follower that has missed 10,000 writes. */
     CATCHUP(CatchUpBenchmark::run),
     /** Measures renewals with 1 and with 100 leases per message, compared with etcd's keep-alives. */
@@ -40,7 +41,7 @@ enum ComparisonBenchmark {
 
     /** Returns false if the benchmark warms up every load before it measures it, and shares no load with the generator's warm-up. */
     boolean needsWarmGenerator() {
-        return this != CATCHUP && this != CONSUL && this != LOCKS && this != STEADY && this != SECURE;
+        return this != AGED && this != CATCHUP && this != CONSUL && this != LOCKS && this != STEADY && this != SECURE;
     }
 
     List<PairedComparison> run(BenchmarkClusterFactory testbed) {

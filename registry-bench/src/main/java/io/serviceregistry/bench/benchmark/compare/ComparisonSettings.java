@@ -9,12 +9,13 @@ package io.serviceregistry.bench.benchmark.compare;
  * @param measureSeconds the measurement period of each run
  * @param kills the number of leader kills per system
  * @param instances the number of instances when memory and restarts are measured
- * @param restarts the number of follower restarts per system
+ * @param restarts the number of restarts of a follower, or of an aged cluster, per system
  * @param seed the random seed
  * @param further whether the registry is also compared with a new leader, a gRPC echo server and ZooKeeper
  * @param mixedLoadSeconds the duration of the mixed load; registrations are measured halfway through and after it
  * @param steadyLoadSeconds the duration of the load before the steady state is measured
  * @param sustainedWriteSeconds the duration of the registrations after that, during which the heap is sampled
+ * @param historySeconds the period whose requests a cluster receives before its aged restart is measured
  */
 record ComparisonSettings(
         int rounds,
@@ -28,4 +29,5 @@ record ComparisonSettings(
         boolean further,
         double mixedLoadSeconds,
         double steadyLoadSeconds,
-        double sustainedWriteSeconds) {}
+        double sustainedWriteSeconds,
+        int historySeconds) {}

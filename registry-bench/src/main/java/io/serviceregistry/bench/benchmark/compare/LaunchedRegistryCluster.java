@@ -154,6 +154,14 @@ public final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
         return address.group(1) + ": \"127.0.0.1:" + port + '"';
     }
 
+    /** Removes YAML sections that were passed to the constructor, with effect from the next start. */
+    void removeSettings(String yaml) {
+        for (String id : IDS) {
+            Unchecked.run(() ->
+                    Files.writeString(config(id), Files.readString(config(id)).replace(yaml, "")));
+        }
+    }
+
     private void appendSettings(String id, String yaml) {
         Unchecked.run(() -> Files.writeString(config(id), yaml, StandardOpenOption.APPEND));
     }

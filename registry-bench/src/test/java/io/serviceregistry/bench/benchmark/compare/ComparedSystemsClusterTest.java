@@ -77,6 +77,30 @@ class ComparedSystemsClusterTest {
         }
     }
 
+    @Test
+    void agedClustersRestartFromCopiesWithAllLeasesAndTheDefaultTick() {
+        assumeTrue(Files.isExecutable(EtcdCluster.DEFAULT_PROGRAM), "no etcd: Debian's package is etcd-server");
+        Path checkout = Path.of("..").toAbsolutePath();
+        Path launcher = checkout.resolve("registry-node/bin/registry-node");
+        var programs = new BenchmarkClusterFactory.Programs(
+                checkout,
+                List.of("env", "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1", launcher.toString()),
+                EtcdCluster.DEFAULT_PROGRAM,
+                Path.of("unused"));
+        int restarts = 2;
+        int historySeconds = 2;
+        var plan = new ComparisonSettings(0, 0, 0, 0, 0, 0, restarts, 1, false, 0, 0, 0, historySeconds);
+
+        try (var testbed = new BenchmarkClusterFactory(directory, programs, plan, System.out::println)) {
+            // The benchmark throws if a lease is missing after a restart.
+            assertThat(new AgedRestartBenchmark(testbed, 30).run())
+                    .hasSize(2)
+                    .allSatisfy(
+                            row -> assertThat(row.medianRatio()).isPositive().isFinite());
+        }
+        assertThat(directory.resolve("1-registry/n1.yaml")).content().doesNotContain("tick");
+    }
+
     /** Throws if a call fails or two lock holders overlap. */
     private static void locksAndKeysWork(LockAndKeyTarget target) {
         try (target) {
