@@ -12,6 +12,7 @@ from pathlib import Path
 from harness import CHECKOUT, LIBRARIES, cleanup, execute
 
 REPOSITORY = "git.example.com/service-registry.git"  # as in the guides
+VERSION = "1.999.0"
 
 
 def install() -> Path:
@@ -43,6 +44,7 @@ def install() -> Path:
 
     go = {"GOPRIVATE": "git.example.com", "GOPROXY": "off", "GOMODCACHE": str(root / "_modules"), **git}
     sources = {"directory": repository / "registry-client/go", "git": f"{REPOSITORY}/registry-client/go@main"}
+    sources = {"release": f"{REPOSITORY}/registry-client/go@v{VERSION}", **sources}
     for name, source in sources.items():
         (module := root / f"go-{name}").mkdir()
         shutil.copy(root / "main.go", module)
@@ -53,11 +55,13 @@ def install() -> Path:
 
 
 def create_repository(parent: Path) -> Path:
-    """Commits the libraries as they are in the working tree."""
+    """Commits the libraries as they are in the working tree, with the tags of a release."""
     repository = parent / "service-registry.git"
     for language in "python", "go":
         shutil.copytree(LIBRARIES / language, repository / "registry-client" / language)
     git = ["git", "-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"]
     for command in ["init", "-b", "main"], ["add", "."], ["commit", "-m", "libraries"]:
         execute(*git, *command, cwd=repository)
+    for prefix in re.findall(r"(?m)^git tag (?:-a )?(\S+)\$version", (CHECKOUT / ".ci/prepare-release").read_text()):
+        execute(*git, "tag", "--no-sign", prefix + VERSION, cwd=repository)
     return repository
