@@ -77,6 +77,7 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/SmallOutcome"}}
             text/plain: {schema: {type: string}}
+        "400": {$ref: "#/components/responses/SmallInvalid"}
         default: {$ref: "#/components/responses/Problem"}
   /heartbeat:
     post:
@@ -86,6 +87,7 @@ paths:
       requestBody: {$ref: "#/components/requestBodies/SmallInstance"}
       responses:
         "200": {description: Renewed., content: {application/json: {schema: {$ref: "#/components/schemas/SmallOutcome"}}}}
+        "400": {$ref: "#/components/responses/SmallInvalid"}
         "404": {$ref: "#/components/responses/Problem"}
         default: {$ref: "#/components/responses/Problem"}
   /heartbeat/{id}:
@@ -110,6 +112,7 @@ paths:
           content:
             application/json: {schema: {$ref: "#/components/schemas/SmallOutcome"}}
             text/plain: {schema: {type: string}}
+        "400": {$ref: "#/components/responses/SmallInvalid"}
         "404": {$ref: "#/components/responses/Problem"}
         default: {$ref: "#/components/responses/Problem"}
   /deregister/{id}:
@@ -245,3 +248,8 @@ components:
     Problem:
       description: An error.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
+    SmallInvalid:
+      description: An invalid request. The response is plain text if the request used `serviceAddress`.
+      content:
+        application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}
+        text/plain: {schema: {type: string}}
