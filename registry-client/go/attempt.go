@@ -39,6 +39,7 @@ type attempt struct {
 	body              *lentBody // nil if there is no body, or GetBody can replay it
 	started           time.Time
 	queued, contacted atomic.Bool // it has asked the pool for a connection; it has started to dial, or has a connection
+	sent              atomic.Bool
 }
 
 func newAttempt(req *http.Request, body io.ReadCloser) *attempt {
@@ -49,6 +50,7 @@ func newAttempt(req *http.Request, body io.ReadCloser) *attempt {
 		DNSStart:     func(httptrace.DNSStartInfo) { a.contacted.Store(true) },
 		ConnectStart: func(_, _ string) { a.contacted.Store(true) },
 		GotConn:      func(httptrace.GotConnInfo) { a.contacted.Store(true) },
+		WroteHeaders: func() { a.sent.Store(true) },
 	}))
 	a.request.Header = req.Header.Clone() // a base transport that adds a header must not add it twice
 	a.request.Body = body
@@ -61,7 +63,7 @@ func newAttempt(req *http.Request, body io.ReadCloser) *attempt {
 
 // instanceFailed reports whether an error counts against the instance. An error of the caller, or an unknown one, does not.
 func (a *attempt) instanceFailed(err error, cancelled *cancellations) bool {
-	if a.body != nil && a.body.stalled.Load() || isLocal(err) {
+	if a.waitsForCaller() || isLocal(err) {
 		return false
 	}
 	ended := a.request.Context().Err()
@@ -70,6 +72,18 @@ func (a *attempt) instanceFailed(err error, cancelled *cancellations) bool {
 		!a.queued.Load() && (ended != nil || errors.Is(err, context.DeadlineExceeded)) // the base transport may report no events
 	// The cause of a cancellation is ignored, because an errgroup passes on the timeout of another call.
 	return failed && (!errors.Is(ended, context.Canceled) || cancelled.count(a.started, time.Now()))
+}
+
+func (a *attempt) waitsForCaller() bool { return a.body != nil && a.body.stalled.Load() }
+
+// mayRepeat reports whether the request may go to another instance. A base transport that retries or follows redirects can
+// fail to connect after it has sent the request. That is harmless only for a read, which net/http itself resends if a
+// pooled connection breaks.
+func (a *attempt) mayRepeat(err error) bool {
+	var network *net.OpError
+	method := a.request.Method
+	readOnly := method == "" || method == http.MethodGet || method == http.MethodHead
+	return errors.As(err, &network) && network.Op == "dial" && (readOnly || !a.sent.Load())
 }
 
 // isLocal recognizes a lack of sockets, and a body that differs from its declared length, for which net/http has no type.

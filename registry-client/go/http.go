@@ -3,7 +3,6 @@ package registry
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net"
 	"net/http"
 	"net/url"
@@ -19,6 +18,9 @@ const maxAttempts = 3
 //
 // A request waits up to ten seconds for the first snapshot. If no connection was made, up to two other instances are
 // tried, provided that the body is unread or the request has GetBody. This includes the requests of a reverse proxy.
+//
+// A redirect to the instance itself continues with the service. The result of a call is reported when its body has been
+// read or closed.
 func (v *View) Transport(base http.RoundTripper) http.RoundTripper {
 	if base == nil {
 		base = defaultTransport()
@@ -43,7 +45,7 @@ type balancedTransport struct {
 
 func (t *balancedTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 	if !strings.EqualFold(req.URL.Hostname(), t.view.service) {
-		return t.base.RoundTrip(req)
+		return t.base.RoundTrip(withoutServiceCredentials(req, t.view.service))
 	}
 	ctx, cancel := context.WithTimeout(req.Context(), maxLookupTime)
 	defer cancel()
@@ -55,9 +57,8 @@ func (t *balancedTransport) RoundTrip(req *http.Request) (*http.Response, error)
 	body := req.Body
 	for tried := []string{choice.ID}; ; tried = append(tried, choice.ID) {
 		attempt := newAttempt(req, body)
-		resp, err := t.send(attempt, choice)
-		var network *net.OpError
-		repeat := errors.As(err, &network) && network.Op == "dial" && len(tried) < maxAttempts && req.Context().Err() == nil
+		resp, err := t.send(req, attempt, choice)
+		repeat := attempt.mayRepeat(err) && len(tried) < maxAttempts && req.Context().Err() == nil
 		if repeat {
 			choice, repeat = t.view.balancer.choose(tried)
 		}
@@ -72,7 +73,14 @@ func (t *balancedTransport) RoundTrip(req *http.Request) (*http.Response, error)
 	}
 }
 
-func (t *balancedTransport) send(attempt *attempt, choice Choice) (*http.Response, error) {
+// CloseIdleConnections lets [http.Client.CloseIdleConnections] reach the base transport.
+func (t *balancedTransport) CloseIdleConnections() {
+	if base, ok := t.base.(interface{ CloseIdleConnections() }); ok {
+		base.CloseIdleConnections()
+	}
+}
+
+func (t *balancedTransport) send(original *http.Request, attempt *attempt, choice Choice) (*http.Response, error) {
 	req := attempt.request
 	if err := req.Context().Err(); err != nil {
 		return abort(req, err)
@@ -92,12 +100,34 @@ func (t *balancedTransport) send(attempt *attempt, choice Choice) (*http.Respons
 	}
 	req.URL = target
 	resp, err := t.base.RoundTrip(req)
-	if err == nil && (resp.StatusCode < http.StatusBadGateway || resp.StatusCode > http.StatusGatewayTimeout) {
-		choice.Succeeded()
-	} else if err == nil || attempt.instanceFailed(err, &t.view.cancellations) {
-		choice.Failed()
+	if err != nil {
+		if attempt.instanceFailed(err, &t.view.cancellations) {
+			choice.Failed()
+		}
+		return resp, err
 	}
-	return resp, err
+	if resp.StatusCode/100 == 3 && resp.Header.Get("Location") != "" {
+		resp.Request = original // the location is relative to it
+		if instance, err := url.Parse(strings.TrimSuffix(choice.URI, "/")); err == nil {
+			instance.Scheme = target.Scheme
+			relocate(resp.Header, instance, original.URL)
+		}
+	}
+	t.report(resp, attempt, choice)
+	return resp, nil
+}
+
+func (t *balancedTransport) report(resp *http.Response, attempt *attempt, choice Choice) {
+	switch {
+	case resp.StatusCode >= http.StatusBadGateway && resp.StatusCode <= http.StatusGatewayTimeout:
+		choice.Failed()
+	case expectsBody(resp):
+		resp.Body = &download{
+			source: resp.Body, attempt: attempt, choice: choice, cancellations: &t.view.cancellations, unbounded: resp.ContentLength < 0,
+		}
+	default:
+		choice.Succeeded()
+	}
 }
 
 // abort closes the body of a request that is not sent, as a RoundTripper must.

@@ -171,6 +171,32 @@ func TestOutcomes(t *testing.T) {
 	}
 }
 
+func TestTheBodyDecidesTheOutcome(t *testing.T) {
+	for length, failures := range map[string]int{"4": 0, "5": 2} {
+		view := viewOf(start(t, func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Length", length)
+			fmt.Fprint(w, "body")
+		}).URL)
+		choice, _ := view.Choose()
+		choice.Failed()
+		text((&http.Client{Transport: view.Transport(nil)}).Get("http://orders/"))
+		expect(t, view.balancer.histories[0].failures, failures)
+	}
+}
+
+func TestAnUpgradedConnectionIsWritable(t *testing.T) {
+	view := viewOf(start(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Connection", "Upgrade")
+		w.Header().Set("Upgrade", "websocket")
+		w.WriteHeader(http.StatusSwitchingProtocols)
+	}).URL)
+	resp, err := (&http.Client{Transport: view.Transport(nil)}).Get("http://orders/")
+	expect(t, err, nil)
+	defer resp.Body.Close()
+	_, writable := resp.Body.(io.Writer)
+	expect(t, writable, true)
+}
+
 func TestAnEarlyCancellationIsNotCounted(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
