@@ -6,6 +6,7 @@ import math
 import threading
 import time
 from bisect import bisect
+from collections import deque
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from itertools import accumulate
@@ -15,6 +16,7 @@ from ._transport import jitter
 
 MAX_LOAD_FACTOR = 4  # the multiple of its normal load that an instance with a valid lease is expected to carry
 MAX_FAILURES = 5
+MAX_LATE_SUCCESSES = 1000  # between two choices; losing one only delays the end of an ejection
 EJECTION_TIME = 10
 MAX_EJECTION_TIME = 300
 MIN_CANCEL_WAIT = 0.1  # asyncio does not tell a deadline from another cancellation, so only the time can
@@ -86,6 +88,7 @@ class Balancer:
         self._stages: list[list[Instance]] = []  # the candidates, and then the fallbacks for retries
         self._picker: Picker | None = None
         self._cancelled_at = -math.inf  # of the last cancellation that counted
+        self._late_successes: deque[Instance] = deque(maxlen=MAX_LATE_SUCCESSES)
 
     def replace(self, instances: list[Instance]) -> None:
         with self._lock:
@@ -93,6 +96,7 @@ class Balancer:
 
     def choose(self, exclude: Collection[str]) -> Choice | None:
         with self._lock:
+            self._apply_late_successes()
             now = time.monotonic()
             if not self._picker or now >= self._picker.valid_until:
                 self._picker = self._select(now)
@@ -110,12 +114,15 @@ class Balancer:
 
     def succeeded(self, instance: Instance) -> None:
         with self._lock:
-            history = self._histories.pop(instance.lease_id, None)
-            if history and history.failures >= MAX_FAILURES:
-                self._picker = None
+            self._forget_failures(instance)
+
+    def succeeded_later(self, instance: Instance) -> None:
+        """Reports a success at the next choice. A finalizer must not take the lock, which its thread may hold."""
+        self._late_successes.append(instance)
 
     def failed(self, instance: Instance) -> None:
         with self._lock:
+            self._apply_late_successes()
             history = self._histories.setdefault(instance.lease_id, FailureHistory())
             if (now := time.monotonic()) < history.ejected_until:
                 return  # the call started before the ejection
@@ -132,6 +139,15 @@ class Balancer:
                 return False
             self._cancelled_at = now
             return True
+
+    def _apply_late_successes(self) -> None:
+        while self._late_successes:
+            self._forget_failures(self._late_successes.popleft())
+
+    def _forget_failures(self, instance: Instance) -> None:
+        history = self._histories.pop(instance.lease_id, None)
+        if history and history.failures >= MAX_FAILURES:
+            self._picker = None
 
     def _select(self, now: float) -> Picker:
         known = [each for each in self.instances if each.endpoints]

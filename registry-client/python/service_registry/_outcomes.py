@@ -68,6 +68,16 @@ REDIRECT_VARIABLES = {
     ("urllib.request", "http_error_302"): "newurl",
     ("urllib3.poolmanager", "urlopen"): "redirect_location",
 }
+# The functions that send one request of a client whose redirects are recognized.
+REQUEST_FUNCTIONS = {
+    ("aiohttp.client", "_request"),
+    ("httpx._client", "_send_handling_redirects"),
+    ("requests.sessions", "send"),
+    ("urllib.request", "open"),
+    ("urllib3.poolmanager", "urlopen"),
+}
+# The tables above also apply to these forks, which have kept the names of their classes and functions.
+FORKS = {"httpx2": "httpx", "httpcore2": "httpcore"}
 
 
 def causes(error: BaseException | None, outer: BaseException | None) -> list[BaseException]:
@@ -101,6 +111,12 @@ def judge_error(chain: list[BaseException], waited: float) -> Outcome:
 def is_unsent(chain: list[BaseException]) -> bool:
     """Returns true if an error with these causes shows that the instance has not received the request."""
     return any(map(_is_connect_failure, chain)) and not _was_redirected(chain)
+
+
+def is_one_known_request(chain: list[BaseException]) -> bool:
+    """Returns true if these causes come from a single request of a known client, so that `is_unsent` is reliable."""
+    frames = {frame for error in chain for frame in _frames(error)}
+    return sum((_module(frame), frame.f_code.co_name) in REQUEST_FUNCTIONS for frame in frames) == 1
 
 
 def _was_redirected(chain: list[BaseException]) -> bool:
@@ -188,8 +204,14 @@ def _frames(error: BaseException) -> Iterator[FrameType]:
 
 
 def _module(frame: FrameType) -> str:
-    return str(frame.f_globals.get("__name__"))
+    package, dot, rest = str(frame.f_globals.get("__name__")).partition(".")
+    return _package(package) + dot + rest
+
+
+def _package(module: str) -> str:
+    package = module.partition(".")[0]
+    return FORKS.get(package, package)
 
 
 def _is_any(value: object, names: set[str]) -> bool:
-    return any(f"{each.__module__.partition('.')[0]}.{each.__name__}" in names for each in type(value).__mro__)
+    return any(f"{_package(each.__module__)}.{each.__name__}" in names for each in type(value).__mro__)

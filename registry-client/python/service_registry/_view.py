@@ -112,6 +112,8 @@ class View(Resource):
             try:
                 result = request(call.choice.instance)
             except BaseException as error:
+                if call.is_ambiguous(error) and call.accepts_connections():
+                    raise
                 call.raised(error)
                 if not repeat or call.had_stream(error) or not call.fail_over(error):
                     raise
@@ -126,6 +128,8 @@ class View(Resource):
             try:
                 result = await request(call.choice.instance)
             except BaseException as error:
+                if call.is_ambiguous(error) and await asyncio.to_thread(call.accepts_connections):
+                    raise
                 call.raised(error)
                 if not repeat or call.had_stream(error) or not call.fail_over(error):
                     raise

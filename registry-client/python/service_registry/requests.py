@@ -8,9 +8,11 @@ from urllib.parse import urlsplit
 
 import requests
 from requests.adapters import HTTPAdapter
+from requests.cookies import extract_cookies_to_jar
 from requests.utils import should_bypass_proxies
 
 from . import RegistryError, View
+from ._call import Download
 
 MAX_POOLS = 100  # one for each instance; with the default of 10, a larger service would reuse no connection
 CHUNK_BYTES = 1 << 16
@@ -69,13 +71,41 @@ class Adapter(HTTPAdapter):
                         error.request = request
                     raise
             else:
-                call.returned(response)
-                # Redirects and authentication continue with the service.
+                if stream:
+                    _StreamedResponse.adopt(response, Download(call, response))
+                else:
+                    call.returned(response)
+                # Redirects, cookies and authentication continue with the service.
                 response.url, response.request = request.url, request
+                response.cookies.clear()
+                extract_cookies_to_jar(response.cookies, request, response.raw)
                 call.relocate(response.status_code, response.headers, url.scheme, url.netloc)
                 if upload.started and isinstance(request.body, Iterator) and not hasattr(request.body, "seek"):
                     request.body = upload  # they would otherwise send the exhausted iterator as an empty body
                 return response
+
+
+class _StreamedResponse(requests.Response):
+    """Reports how its body ends. Every way to read a response, except `raw`, uses `iter_content`."""
+
+    _download: Download | None = None  # a copy has none
+
+    @classmethod
+    def adopt(cls, response: Any, download: Download) -> None:
+        if type(response) is requests.Response:
+            vars(response)["_download"] = download
+            response.__class__ = cls
+        else:  # a subclass of the adapter has built it
+            download.ended()
+
+    def iter_content(self, chunk_size: int | None = 1, decode_unicode: bool = False) -> Iterator[Any]:
+        chunks: Iterator[Any] = super().iter_content(chunk_size, decode_unicode)
+        return self._download.observe(chunks) if self._download else chunks
+
+    def close(self) -> None:
+        if self._download:
+            self._download.abandoned()
+        super().close()
 
 
 class _Upload:

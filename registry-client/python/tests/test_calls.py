@@ -6,7 +6,10 @@ import signal
 import socket
 import ssl
 import time
+from contextlib import closing
+from http.client import HTTPConnection
 from unittest.mock import patch
+from urllib.parse import urlsplit
 from urllib.request import urlopen
 
 import httpx
@@ -107,6 +110,20 @@ class FailoverTest(RegistryTest):
             with self.subTest(name):
                 self.assert_redirect_is_final(calling(request))
 
+    def test_an_unknown_client_is_repeated_only_if_the_instance_is_unreachable(self):
+        def post(uri):
+            with closing(HTTPConnection(urlsplit(uri).netloc)) as connection:
+                connection.request("POST", urlsplit(uri).path, DATA)
+                response = connection.getresponse()
+                return post(response.headers["location"]) if response.status == 303 else response.read().decode()
+
+        def in_a_coroutine(request):
+            return lambda view: asyncio.run(view.acall(lambda it: asyncio.to_thread(request, it.uri)))
+
+        for through in calling, in_a_coroutine:
+            self.assertEqual(self.uploads(through(post)), WHOLE)
+            self.assert_redirect_is_final(through(lambda uri: post(f"{uri}/away")))
+
 
 class AdapterTest(RegistryTest):
     def test_a_redirect_to_the_instance_keeps_the_credentials(self):
@@ -170,6 +187,7 @@ class OutcomeTest(RegistryTest):
             raised=calling(lambda uri: requests.get(f"{uri}/500").raise_for_status()),
             adapter=lambda view: session(view).get(f"{SERVICE}/500"),
             transport=lambda view: client(view).get(f"{SERVICE}/500"),
+            abandoned=lambda view: (session(view).get(SERVICE, stream=True).status_code, view.choose()),
         )
 
     def test_the_status_503_is_a_failure(self):
@@ -206,6 +224,7 @@ class OutcomeTest(RegistryTest):
             alarm=calling(with_alarm),
             wait_for=with_wait_for("/hang"),
             adapter_in_the_body=lambda view: session(view).get(f"{SERVICE}/stall", timeout=0.1),
+            streamed=lambda view: session(view).get(f"{SERVICE}/stall", timeout=0.1, stream=True).content,
             transport_in_the_body=lambda view: client(view).get(f"{SERVICE}/stall", timeout=0.1),
             wait_for_in_the_body=with_wait_for("/stall"),
         )
