@@ -154,7 +154,10 @@ export interface View extends EventEmitter<{change: [instances: Instance[]]}> {
    * must therefore send only one request.
    */
   call<T>(request: (instance: Instance) => Promise<T>, options?: CallOptions & Abortable): Promise<T>;
-  /** Fetches a path, which starts with a slash. Fails over like `call`, but with any body. `redirect` defaults to `manual`. */
+  /**
+   * Fetches a path, which starts with a slash. Fails over like `call`, but with any body. `redirect` defaults to `manual`;
+   * with `follow`, there is no failover.
+   */
   fetch(path: string, init?: FetchOptions): Promise<Response>;
   /** Stops the updates. The view keeps its last instances. */
   close(): void;

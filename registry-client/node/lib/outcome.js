@@ -1,10 +1,12 @@
 'use strict';
 
 // Decides what the result of a call says about its instance, and whether the call may be repeated.
-const {diagnostics} = require('./builtins');
+const {diagnostics, events, net} = require('./builtins');
+const {expectsBody, observeBody} = require('./download');
 
 const MAX_CAUSES = 8; // ends the search in a cyclic chain
 const MIN_CANCELLED_MS = 100;
+const CONFIRM_TIMEOUT_MS = 1000;
 
 // Errors of the caller's machine, such as EMFILE or the ENOENT of an upload, are absent.
 const NETWORK_CODES = [
@@ -42,6 +44,28 @@ function isConnectFailure(error, depth = 0) {
   if (['connect', 'getaddrinfo'].includes(error.syscall) || error.code === 'UND_ERR_CONNECT_TIMEOUT') return true;
   const nested = error instanceof AggregateError && error.errors.length ? error.errors : [error.cause];
   return nested.every((cause) => isConnectFailure(cause, depth + 1));
+}
+
+/**
+ * Returns true if a connect failure concerns the instance, and not another address such as the target of a redirect. Unless
+ * the error names an endpoint of the instance, this takes a test connection.
+ */
+async function isUnreachable(instance, error, signal) {
+  const isNamed = (address) => address && causes(error).some((cause) => cause.address === address.host && cause.port === address.port);
+  if (instance.endpoints.map(({uri}) => addressOf(uri)).some(isNamed)) return true;
+  const address = addressOf(instance.uri);
+  if (!address) return false;
+  const socket = net.connect({...address, timeout: CONFIRM_TIMEOUT_MS});
+  socket.on('timeout', () => socket.destroy(new Error('timed out')));
+  const unreachable = await events.once(socket, 'connect', {signal: signal ?? undefined}).then(() => false, () => true);
+  socket.destroy();
+  return unreachable;
+}
+
+function addressOf(uri) {
+  if (!URL.canParse(uri)) return undefined;
+  const {hostname, port, protocol} = new URL(uri);
+  return {host: hostname.replace(/^\[|]$/g, ''), port: Number(port || (['https:', 'wss:'].includes(protocol) ? 443 : 80))};
 }
 
 /** Returns true if the failed request had a stream or a multipart body. axios names the body in `config`. */
@@ -83,6 +107,7 @@ class Attempt {
 
   returned(result) {
     if (isUnavailable(result)) this.#choice.failed();
+    else if (expectsBody(result)) observeBody(result, this.#signal, (error) => (error ? this.threw(error) : this.#choice.succeeded()));
     else this.#choice.succeeded();
   }
 
@@ -104,4 +129,4 @@ class Attempt {
   }
 }
 
-module.exports = {Attempt, Cancellations, hadStream, isConnectFailure};
+module.exports = {Attempt, Cancellations, hadStream, isConnectFailure, isUnreachable};

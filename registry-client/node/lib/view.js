@@ -4,7 +4,7 @@ const {EventEmitter} = require('./builtins').events;
 const {Balancer, trafficRule} = require('./balancer');
 const {Condition, emitChange} = require('./condition');
 const {RegistryError, check} = require('./model');
-const {Attempt, Cancellations, hadStream, isConnectFailure} = require('./outcome');
+const {Attempt, Cancellations, hadStream, isConnectFailure, isUnreachable} = require('./outcome');
 const {MIN_TIMEOUT_MS, Retry, between, decodeError} = require('./transport');
 const {Upload} = require('./upload');
 const {Replica, readEvents} = require('./watch');
@@ -74,7 +74,7 @@ class View extends EventEmitter {
     check(typeof request === 'function', 'request', request, 'a function');
     const {signal, repeat = true} = options ?? {};
     check(typeof repeat === 'boolean', 'repeat', repeat, 'true or false');
-    return this.#call(request, (error) => repeat && !hadStream(error), signal);
+    return this.#call(request, {mayRepeat: (error) => repeat && !hadStream(error), mayRedirect: true}, signal);
   }
 
   async fetch(path, init) {
@@ -86,7 +86,8 @@ class View extends EventEmitter {
       return fetch(url, {...init, redirect, ...(upload && {body: upload.open(), duplex: 'half'})});
     };
     // After a redirect, a refused connection does not prove that nothing was sent.
-    return this.#call(request, () => redirect !== 'follow' && (upload?.replayable ?? true), init?.signal, upload);
+    const mayRedirect = redirect === 'follow';
+    return this.#call(request, {mayRepeat: () => !mayRedirect && (upload?.replayable ?? true), mayRedirect}, init?.signal, upload);
   }
 
   close() {
@@ -99,7 +100,7 @@ class View extends EventEmitter {
     return this.#closer.signal.aborted;
   }
 
-  async #call(request, mayRepeat, signal, upload) {
+  async #call(request, {mayRepeat, mayRedirect}, signal, upload) {
     if (!this.#synced) await this.#awaitSnapshot(MAX_FIRST_WAIT_MS, signal);
     /** @type {string[]} */
     const tried = [];
@@ -111,6 +112,7 @@ class View extends EventEmitter {
         attempt.returned(result);
         return result;
       } catch (error) {
+        if (mayRedirect && isConnectFailure(error) && !(await isUnreachable(choice.instance, error, signal))) throw error;
         if (!upload?.broken) attempt.threw(error);
         tried.push(choice.instance.id);
         const other = tried.length < MAX_ATTEMPTS && isConnectFailure(error) && mayRepeat(error) && this.#balancer.choose(tried);

@@ -69,6 +69,17 @@ test('call repeats a function with a plain body, unless that is forbidden', asyn
   assert.deepEqual(await besideADeadInstance(t, (view) => view.call(send, {repeat: false})), [BODY, 'failed']);
 });
 
+test('call does not repeat a POST whose redirect is refused', async (t) => {
+  let posts = 0;
+  const uri = await listen(t, (request, response) => {
+    posts++;
+    response.writeHead(303, {location: 'http://127.0.0.1:2/'}).end();
+  });
+  const view = await viewOf(t, uri, uri);
+  await assert.rejects(view.call((instance) => fetch(instance.uri, {method: 'POST', body: BODY})));
+  assert.equal(posts, 1);
+});
+
 /** Returns how a call is counted, by making it on an instance that has had four failures. */
 async function outcomeOf(t, call) {
   let onRequest;
@@ -90,6 +101,12 @@ const timedOut = () => AbortSignal.abort(new DOMException('', 'TimeoutError'));
 const outcomes = {
   failure: {
     'a timeout of fetch': (view) => view.fetch('/', {signal: AbortSignal.timeout(20)}),
+    'a truncated body': async (view, received) => {
+      received.then(({socket}) => socket.write('HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\npart'));
+      const body = (await view.fetch('/')).text();
+      (await received).socket.destroy();
+      return body;
+    },
     'a timeout of node:http': (view) => view.call(({uri}) => once(http.get(uri, {signal: AbortSignal.timeout(20)}), 'response')),
     'the cancellation that axios makes of a timeout': throwing({name: 'CanceledError', config: {signal: timedOut()}}),
     "the caller's own timeout error": throwing({message: 'Request timed out'}),
