@@ -16,6 +16,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.cycle_detection.CycleDetector;
 import com.tngtech.archunit.library.cycle_detection.Edge;
 import io.serviceregistry.client.internal.concurrent.ClientLog;
+import io.serviceregistry.client.internal.endpoint.EndpointAddress;
 import io.serviceregistry.internal.ExponentialDelay;
 import io.serviceregistry.internal.SystemErrors;
 import io.serviceregistry.internal.TrafficRule;
@@ -59,7 +60,8 @@ class ArchitectureTest {
                             "io.serviceregistry.client.balance",
                             "java..",
                             "org.jspecify..")
-                    .or(belongToAnyOf(TrafficRule.class, ExponentialDelay.class, SystemErrors.class)))
+                    .or(belongToAnyOf(
+                            TrafficRule.class, ExponentialDelay.class, SystemErrors.class, EndpointAddress.class)))
             .allowEmptyShould(true)
             .because("instances are chosen for calls of any kind");
 

@@ -79,6 +79,7 @@ public final class Balancer {
      * Sends a blocking request to a chosen instance, and reports the result. A {@linkplain ConnectFailures#isTransportFailure network
      * error or a deadline} counts as a failure of the instance, and any other exception is not counted. If the request could not connect, it
      * goes to another instance, so {@code request} must make only one call, and must not consume its body before it has a connection.
+     * A test connection of up to a second first confirms that the instance is unreachable, rather than the target of a redirect.
      *
      * @throws NoInstanceException if no instance is available
      * @throws E the failure of the last attempt
@@ -108,10 +109,17 @@ public final class Balancer {
                 choice.succeeded();
                 return response;
             } catch (Exception failure) {
+                boolean repeats = attempt < maxAttempts && ConnectFailures.wasNotSent(failure);
+                if (repeats
+                        && choice.findCalledEndpoint()
+                                .filter(EndpointProbe::acceptsConnections)
+                                .isPresent()) {
+                    throw failure; // another address has failed, such as the target of a redirect
+                }
                 if (!alreadyInterrupted && countsAgainstInstance(failure)) {
                     choice.failed();
                 }
-                if (attempt == maxAttempts || !ConnectFailures.wasNotSent(failure)) {
+                if (!repeats) {
                     throw failure;
                 }
                 try {

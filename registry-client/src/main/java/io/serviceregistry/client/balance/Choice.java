@@ -4,8 +4,10 @@ import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The instance that {@link Balancer#choose()} selected for one call. The call counts as in flight until {@link #succeeded}, {@link #failed}
@@ -22,6 +24,7 @@ public final class Choice implements AutoCloseable {
     private final Candidate candidate;
     private final Set<InstanceKey> triedBefore;
     private final AtomicBoolean ended = new AtomicBoolean();
+    private volatile @Nullable Endpoint namedEndpoint;
 
     /** Creates the choice and counts its call as in flight. */
     Choice(Balancer balancer, Candidate candidate, Set<InstanceKey> triedBefore) {
@@ -53,11 +56,18 @@ public final class Choice implements AutoCloseable {
      * @throws IllegalStateException if the instance has no such endpoint
      */
     public Endpoint endpoint(String name) {
-        return instance().spec().endpoints().stream()
+        Endpoint found = instance().spec().endpoints().stream()
                 .filter(endpoint -> endpoint.name().equals(name))
                 .findFirst()
                 .orElseThrow(
                         () -> new IllegalStateException(instance().key() + " has no endpoint named \"" + name + '"'));
+        namedEndpoint = found;
+        return found;
+    }
+
+    /** Returns the endpoint that the caller has last asked for by name, or else the primary one. */
+    Optional<Endpoint> findCalledEndpoint() {
+        return Optional.ofNullable(namedEndpoint).or(instance()::primaryEndpoint);
     }
 
     /** Reports that the instance handled the call. An application-level error also counts as success, because the instance is working. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.client.balance;
 
+import static io.serviceregistry.client.testkit.TestInstances.refusing;
 import static io.serviceregistry.client.testkit.TestInstances.snapshot;
 import static io.serviceregistry.client.testkit.TestInstances.up;
 import static io.serviceregistry.client.testkit.TestInstances.weighted;
@@ -8,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.netty.handler.timeout.ReadTimeoutException;
+import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.Warmup;
 import java.io.FileNotFoundException;
@@ -42,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BalancerDefaultsTest {
     private final AtomicLong now = new AtomicLong();
     private final List<String> called = new ArrayList<>();
-    private ServiceSnapshot snapshot = snapshot(up(3));
+    private ServiceSnapshot snapshot = snapshot(refusing(3));
     private final Balancer balancer = Balancer.over(() -> snapshot).build();
 
     @Test
@@ -72,7 +74,7 @@ class BalancerDefaultsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void aHungInstanceCostsFiveTimeoutsAndNoRequestIsRepeated(int instances) {
-        snapshot = snapshot(up(instances));
+        snapshot = snapshot(refusing(instances));
 
         assertThat(failuresOf100(balancer, new SocketTimeoutException("Read timed out")))
                 .isEqualTo(5);
@@ -181,7 +183,7 @@ class BalancerDefaultsTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 5})
     void throwsTheLastConnectFailureAfterAtMostThreeInstances(int instances) {
-        snapshot = snapshot(up(instances));
+        snapshot = snapshot(refusing(instances));
 
         assertThatThrownBy(() -> balancer.call(choice -> {
                     called.add(id(choice));
@@ -189,6 +191,24 @@ class BalancerDefaultsTest {
                 }))
                 .isInstanceOf(ConnectException.class);
         assertThat(called).hasSize(Math.min(3, instances)).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCallIsRepeatedOnlyIfItsOwnEndpointIsUnreachable(boolean unreachable) throws IOException {
+        try (ServerSocket open = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"))) {
+            String uri = "http://127.0.0.1:" + open.getLocalPort();
+            snapshot = snapshot(Stream.of("a", "b")
+                    .map(id -> up(InstanceSpec.of("payments", id, uri).withEndpoint("closed", "http://127.0.0.1:1")))
+                    .toList());
+
+            assertThatThrownBy(() -> balancer.call(choice -> {
+                        called.add((unreachable ? choice.endpoint("closed") : choice.endpoint()).uri());
+                        throw new ConnectException();
+                    }))
+                    .isInstanceOf(ConnectException.class);
+        }
+        assertThat(called).hasSize(unreachable ? 2 : 1);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.serviceregistry.client.balance;
 
+import static io.serviceregistry.client.testkit.TestInstances.refusing;
 import static io.serviceregistry.client.testkit.TestInstances.snapshot;
-import static io.serviceregistry.client.testkit.TestInstances.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.client.ServiceSnapshot;
@@ -19,7 +19,7 @@ class DocumentedExampleTest {
     private static final Path HERE =
             Path.of("src/test/java/io/serviceregistry/client/balance/DocumentedExampleTest.java");
 
-    private final View view = new View(snapshot(up("a"), up("b"), up("c")));
+    private final View view = new View(snapshot(refusing(3)));
     private final List<String> called = new ArrayList<>();
 
     // example
@@ -33,7 +33,7 @@ class DocumentedExampleTest {
     @Test
     void retriesARefusedCallOnAnotherInstance() throws IOException {
         assertThat(fetch("/orders")).isEqualTo("answer 2");
-        assertThat(called).hasSize(2).doesNotHaveDuplicates().allMatch(uri -> uri.endsWith(":80/orders"));
+        assertThat(called).hasSize(2).doesNotHaveDuplicates().allMatch(uri -> uri.endsWith("/orders"));
         assertThat(balancer.candidates()).allMatch(candidate -> candidate.outstanding() == 0);
     }
 

@@ -42,6 +42,13 @@ public final class TestInstances {
         return IntStream.range(0, count).mapToObj(i -> up("i-" + i)).toList();
     }
 
+    /** Returns instances like {@link #up(int)}, on the loopback port 1, for code that really connects. */
+    public static List<Instance> refusing(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> up(InstanceSpec.of("payments", "i-" + i, "http://127.0.0.1:1/" + i)))
+                .toList();
+    }
+
     /** Returns an UP instance in the given zone. */
     public static Instance inZone(String zone, String id) {
         return up(up(id).spec().withZone(zone));
