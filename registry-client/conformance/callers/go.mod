@@ -1,0 +1,7 @@
+module example.com/conformance-caller
+
+go 1.22
+
+require serviceregistry.io/registry v0.0.0
+
+replace serviceregistry.io/registry => ../../go
