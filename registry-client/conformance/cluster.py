@@ -119,17 +119,19 @@ class Cluster:
         try:
             connection = self._idle[node].pop()
         except IndexError:
-            connection = self._connect(node)
+            connection = self.connect(node)
         try:
-            headers = {"Authorization": f"Bearer {self.token_file.read_text()}"} if self.tls else {}
-            connection.request(method, path, json.dumps(body) if body else None, headers)
+            connection.request(method, path, json.dumps(body) if body else None, self.credentials())
             text = (response := connection.getresponse()).read().decode()
         except (OSError, HTTPException) as error:
             return 503, repr(error)
         self._idle[node].append(connection)
         return response.status, text
 
-    def _connect(self, node: str) -> HTTPConnection:
+    def credentials(self) -> dict[str, str]:
+        return {"Authorization": f"Bearer {self.token_file.read_text()}"} if self.tls else {}
+
+    def connect(self, node: str) -> HTTPConnection:
         if self.tls:
             return HTTPSConnection(self.address(node, "http"), timeout=20, context=self.tls)
         return HTTPConnection(self.address(node, "http"), timeout=20)

@@ -253,6 +253,14 @@ def retries_are_delayed_and_spread(client: Session, nodes: ScriptedNodes) -> Non
 
 
 @fast
+def a_delay_is_shortened_for_a_short_lease(client: Session, nodes: ScriptedNodes) -> None:
+    register(client, nodes, ttl=1)
+    nodes.expect("POST").reject(429, "OVERLOADED", retry_after_millis=3_600_000)
+    eventually(nodes.requests.empty, False, seconds=25)  # without a lease, the client would wait for 30 s
+    nodes.expect("POST").renew("RENEWED")
+
+
+@fast
 def events_may_be_split_at_every_byte(client: Session, nodes: ScriptedNodes) -> None:
     stream = watch(client, nodes, instance("a"))
     stream.bytewise = True
@@ -270,7 +278,7 @@ def incomplete_updates_are_discarded(client: Session, nodes: ScriptedNodes) -> N
     second = nodes.expect("GET")
     second.event("resync")
     second.event("snapshot", instances=[instance("x")])
-    second.write('event: error\ndata: {"status": 503, "reason": "STOPPING", "detail": ""}\n\n')
+    second.reject(503, "STOPPING")
     third = nodes.expect("GET")
     equal((client("instances"), client("stale"), third.headers["last-event-id"]), (["a", "b"], True, "position-1"))
     equal({first.node, second.node, third.node}, {0, 1, 2})
@@ -361,6 +369,25 @@ def a_short_lease_survives_two_hung_nodes(client: Session, nodes: ScriptedNodes)
     (renewed := nodes.expect("POST")).renew("RENEWED")
     attempts = [nodes.expect("POST") for _ in nodes.urls]
     assert attempts[-1].time - renewed.time < 6
+
+
+@slow
+def a_lease_survives_two_delays(client: Session, nodes: ScriptedNodes) -> None:
+    register(client, nodes, ttl=12)
+    (renewed := nodes.expect("POST")).renew("RENEWED")
+    for _ in range(2):
+        nodes.expect("POST").reject(429, "OVERLOADED", retry_after_millis=5000)
+    assert 7 < nodes.expect("POST").time - renewed.time < 12
+
+
+@slow
+def the_longest_delay_of_a_node_is_honored(client: Session, nodes: ScriptedNodes) -> None:
+    client.register(ttl=600)
+    request = nodes.expect("POST")
+    for _ in range(3):
+        request.reject(429, "TOO_MANY_REQUESTS_REMEMBERED", retry_after_millis=5000)
+        previous, request = request, nodes.expect("POST")
+        assert request.time - previous.time > 4.9
 
 
 @slow

@@ -10,6 +10,7 @@ import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
+from http import HTTPStatus
 from http.client import parse_headers
 from typing import Any
 
@@ -18,6 +19,15 @@ from sessions import BALANCER_ADDRESSES, BALANCERS, URI
 
 LEASE = str(2**53 + 1)  # not representable as a double
 HEADER = {"cluster_id": "c", "founding_id": "1", "node_id": "n1", "revision": "10", "registry_time_millis": "9000000"}
+RETRY_MILLIS = {"NO_LEADER": 500, "NO_QUORUM": 500, "NOT_FRESH_ENOUGH": 200, "NOT_READY": 1000, "OVERLOADED": 500}
+
+sent: list[Json] = []  # all messages, which mocks.py compares with those of a real node
+
+
+def problem(status: int, reason: str, retry_after_millis: int = 0) -> Json:
+    delay = retry_after_millis or RETRY_MILLIS.get(reason)
+    standard = {"type": "about:blank", "title": HTTPStatus(status).phrase, "status": status, "detail": "scripted"}
+    return {**standard, "reason": reason, "particulars": {"retry_after_millis": str(delay)} if delay else {}}
 
 
 def instance(name: str, weight: int = 100, uri: str = URI, zone: str = "", **fields: Any) -> Json:
@@ -61,14 +71,19 @@ class Request:
         (self.after_response or self.close)()
 
     def respond(self, **fields: Any) -> None:
-        self.send(200, json.dumps({"header": HEADER, **fields}))
+        sent.append({"response": (body := {"header": HEADER, **fields})})
+        self.send(200, json.dumps(body))
 
     def renew(self, status: str) -> None:
         equal(self.body, {"lease_ids": [LEASE]})
         self.respond(renewals=[{"lease_id": LEASE, "status": f"RENEWAL_STATUS_{status}"}])
 
-    def reject(self, status: int, reason: str, **fields: Any) -> None:
-        self.send(status, json.dumps({"status": status, "reason": reason, "detail": "scripted", **fields}))
+    def reject(self, status: int, reason: str, retry_after_millis: int = 0) -> None:
+        sent.append({"problem": (body := problem(status, reason, retry_after_millis))})
+        if self._streaming:
+            self.write(f"event: error\ndata: {json.dumps(body)}\n\n")
+        else:
+            self.send(status, json.dumps(body))
 
     def write(self, text: str) -> None:
         if not self._streaming:
@@ -78,6 +93,7 @@ class Request:
             self.connection.sendall(b"%x\r\n%s\r\n" % (len(chunk), chunk))
 
     def event(self, kind: str, position: str = "", **message: Any) -> None:
+        sent.append({kind: message})
         data = json.dumps({kind: message}, ensure_ascii=False)
         self.write(f"event: {kind}\n" + (f"id: {position}\n" if position else "") + f"data: {data}\n\n")
 

@@ -82,7 +82,7 @@ func (c *Client) Register(spec Spec) (*Registration, error) {
 	}
 	// Two hung nodes must not use up a short TTL.
 	r.retry.minTimeout = min(minTimeout, max(500*time.Millisecond, spec.TTL*2/15))
-	r.retry.maxBackoff = min(maxBackoff, spec.TTL/6)
+	r.retry.maxDelay = min(maxDelay, spec.TTL/6)
 	c.registrations[r] = true
 	c.adoptService(spec.Service)
 	go func() {

@@ -18,7 +18,8 @@ const (
 	minTimeout      = 2 * time.Second // short enough to try several nodes within a TTL
 	maxTimeout      = 30 * time.Second
 	maxBackoff      = 4 * time.Second
-	warnAfter       = 5 * time.Second // longer than a leader election
+	maxDelay        = 30 * time.Second // even if a node asks for more
+	warnAfter       = 5 * time.Second  // longer than a leader election
 	warnInterval    = time.Minute
 	maxMessageBytes = 256 << 20 // enough for a lookup of 100,000 instances
 )
@@ -27,13 +28,13 @@ var errTimeout = errors.New("timed out")
 
 // retry chooses the node, timeout and delay for the attempts of one goroutine, and logs lasting failures.
 type retry struct {
-	client                                      *Client
-	logger                                      *slog.Logger
-	route                                       *route // of the latest attempt
-	node, failures                              int
-	timeout, minTimeout, maxTimeout, maxBackoff time.Duration
-	failingSince, warnedAt                      time.Time
-	allNodesFailed                              bool // as of the last failure
+	client                                    *Client
+	logger                                    *slog.Logger
+	route                                     *route // of the latest attempt
+	node, failures                            int
+	timeout, minTimeout, maxTimeout, maxDelay time.Duration
+	failingSince, warnedAt                    time.Time
+	allNodesFailed                            bool // as of the last failure
 }
 
 // response has the fields that the library uses from all unary responses.
@@ -48,7 +49,7 @@ type response struct {
 func (c *Client) newRetry(task, name string) *retry {
 	return &retry{
 		client: c, logger: c.logs.logger().With(task, name),
-		timeout: minTimeout, minTimeout: minTimeout, maxTimeout: maxTimeout, maxBackoff: maxBackoff,
+		timeout: minTimeout, minTimeout: minTimeout, maxTimeout: maxTimeout, maxDelay: maxDelay,
 	}
 }
 
@@ -141,8 +142,8 @@ func (r *retry) failed(err *Error) time.Duration {
 	if nodeFailed && r.failures%nodes != 0 {
 		return jitter(100*time.Millisecond, 0, 1)
 	}
-	backoff := max(125*time.Millisecond<<min(r.failures/nodes, 10), err.retryAfter)
-	return jitter(min(backoff, r.maxBackoff), 1, 1.5)
+	backoff := max(min(125*time.Millisecond<<min(r.failures/nodes, 10), maxBackoff), err.retryAfter)
+	return jitter(min(backoff, r.maxDelay), 1, 1.5)
 }
 
 func jitter(d time.Duration, low, high float64) time.Duration {
@@ -184,11 +185,13 @@ func (c *Client) send(ctx context.Context, method, url string, header http.Heade
 func decodeError(status int, body []byte) error {
 	var problem struct {
 		Error
-		RetryAfter millis `json:"retry_after_millis"`
+		Particulars struct {
+			RetryAfter millis `json:"retry_after_millis"`
+		}
 	}
 	if json.Unmarshal(body, &problem) != nil || problem.Reason == "" {
 		return fmt.Errorf("HTTP %d, not a response of the registry", status)
 	}
-	problem.retryAfter = problem.RetryAfter.duration()
+	problem.retryAfter = problem.Particulars.RetryAfter.duration()
 	return &problem.Error
 }

@@ -5,7 +5,7 @@ const {randomUUID} = require('./builtins').crypto;
 const {EventEmitter} = require('./builtins').events;
 const {Condition, emitChange} = require('./condition');
 const {RegistryError, checkKeys, encodeSpec} = require('./model');
-const {MAX_BACKOFF_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, between, segment} = require('./transport');
+const {MAX_DELAY_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, between, segment} = require('./transport');
 
 const DRAIN_MS = 2000; // for callers to learn of the drain
 const MAX_DRAIN_MS = 5000; // if the registry does not confirm it
@@ -54,7 +54,7 @@ class Registration extends EventEmitter {
     this.#retry = new Retry(transport, this.#name, this.#abandon.signal);
     // Two hung nodes must not use up a short TTL.
     this.#retry.minTimeoutMs = Math.min(MIN_TIMEOUT_MS, Math.max(500, this.#encoded.lease.ttl_millis / 7.5));
-    this.#retry.maxBackoffMs = Math.min(MAX_BACKOFF_MS, this.#encoded.lease.ttl_millis / 6);
+    this.#retry.maxDelayMs = Math.min(MAX_DELAY_MS, this.#encoded.lease.ttl_millis / 6);
     this.#finished = this.#run().finally(onFinished);
   }
 

@@ -9,6 +9,7 @@ const {RegistryError} = require('./model');
 const MIN_TIMEOUT_MS = 2000; // short enough to try several nodes within a TTL
 const MAX_TIMEOUT_MS = 30_000;
 const MAX_BACKOFF_MS = 4000;
+const MAX_DELAY_MS = 30_000; // even if a node asks for more
 const MIN_OUTAGE_FAILURES = 3; // a single URL may be a load balancer with several nodes
 const WARN_AFTER_MS = 5000; // longer than a leader election
 const WARN_INTERVAL_MS = 60_000;
@@ -24,7 +25,7 @@ const segment = (name) => encodeURIComponent(/^\.\.?$/.test(name) ? `${name} ` :
 function decodeError(status, text) {
   try {
     const problem = JSON.parse(text);
-    if (problem.reason) return new RegistryError(problem.reason, problem.detail, problem.status, Number(problem.retry_after_millis ?? 0));
+    if (problem.reason) return new RegistryError(problem.reason, problem.detail, problem.status, Number(problem.particulars?.retry_after_millis) || 0);
   } catch {
     // For example, the error page of a proxy.
   }
@@ -120,7 +121,7 @@ class Retry {
   timeoutMs = MIN_TIMEOUT_MS;
   minTimeoutMs = MIN_TIMEOUT_MS;
   maxTimeoutMs = MAX_TIMEOUT_MS;
-  maxBackoffMs = MAX_BACKOFF_MS;
+  maxDelayMs = MAX_DELAY_MS;
   #transport;
   #task;
   #signal;
@@ -203,9 +204,9 @@ class Retry {
     // A single URL may be a load balancer, behind which only a new connection reaches another node.
     if (nodeFailed && nodes.length === 1) this.#transport.closeIdle();
     if (nodeFailed && this.failures % nodes.length) return between(0, 100);
-    const backoff = Math.max(125 * 2 ** Math.floor(this.failures / nodes.length), error.retryAfterMs);
-    return Math.min(backoff, this.maxBackoffMs) * between(1, 1.5);
+    const backoff = Math.max(Math.min(125 * 2 ** Math.floor(this.failures / nodes.length), MAX_BACKOFF_MS), error.retryAfterMs);
+    return Math.min(backoff, this.maxDelayMs) * between(1, 1.5);
   }
 }
 
-module.exports = {MAX_BACKOFF_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, Transport, append, between, decodeError, segment};
+module.exports = {MAX_DELAY_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, Transport, append, between, decodeError, segment};

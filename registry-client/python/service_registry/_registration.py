@@ -14,7 +14,7 @@ from . import _fork
 from ._log import flush_log, log
 from ._model import InstanceSpec, Json, RegistryError, Status, encode_spec
 from ._resource import Resource, notify
-from ._transport import MAX_BACKOFF, MAX_TIMEOUT, MIN_TIMEOUT, Retry, Transport, jitter, segment
+from ._transport import MAX_DELAY, MAX_TIMEOUT, MIN_TIMEOUT, Retry, Transport, jitter, segment
 
 RegistrationState = Literal["registering", "registered", "replaced", "rejected", "closed"]
 
@@ -56,7 +56,7 @@ class Registration(Resource):
         self._retry = Retry(transport, self._name)
         # Two hung nodes must not use up a short TTL.
         self._retry.min_timeout = min(MIN_TIMEOUT, max(0.5, spec.ttl / 7.5))
-        self._retry.max_backoff = min(MAX_BACKOFF, spec.ttl / 6)
+        self._retry.max_delay = min(MAX_DELAY, spec.ttl / 6)
         self._client_id, self._sequence = str(uuid.uuid4()), 0
         self._pending: Json | None = None  # the Register request, which must not change between attempts
         self._due = 0.0

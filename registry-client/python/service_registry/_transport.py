@@ -23,6 +23,7 @@ from ._model import Json, RegistryError
 MIN_TIMEOUT = 2.0  # short enough to try several nodes within a TTL
 MAX_TIMEOUT = 30.0
 MAX_BACKOFF = 4.0
+MAX_DELAY = 30.0  # even if a node asks for more
 MIN_OUTAGE_FAILURES = 3  # a single URL may be a load balancer with several nodes
 WARN_AFTER = 5  # longer than a leader election
 WARN_INTERVAL = 60
@@ -50,7 +51,7 @@ def read_body(response: HTTPResponse) -> bytes:
 def decode_error(node: SplitResult, status: int, body: bytes) -> RegistryError:
     try:
         problem = json.loads(body)
-        retry_after = int(problem.get("retry_after_millis", 0)) / 1000
+        retry_after = int(problem.get("particulars", {}).get("retry_after_millis", 0)) / 1000
         return RegistryError(problem["reason"], problem["detail"], problem["status"], retry_after)
     except (ValueError, LookupError, TypeError, AttributeError):
         return RegistryError("UNREACHABLE", f"{node.geturl()}: HTTP {status}, not a response of the registry")
@@ -178,7 +179,7 @@ class Retry:
         self.all_nodes_failed = False  # as of the last failure
         self.timeout = self.min_timeout = MIN_TIMEOUT
         self.max_timeout = MAX_TIMEOUT
-        self.max_backoff = MAX_BACKOFF
+        self.max_delay = MAX_DELAY
         self._transport = transport
         self._task = task
         self._index = 0
@@ -241,5 +242,5 @@ class Retry:
             self._transport.outage.begin()
         if node_failed and rest:
             return jitter.uniform(0, 0.1)
-        backoff = max(0.125 * 2.0 ** min(rounds, 10), error.retry_after)
-        return min(backoff, self.max_backoff) * jitter.uniform(1, 1.5)
+        backoff = max(min(0.125 * 2.0 ** min(rounds, 10), MAX_BACKOFF), error.retry_after)
+        return min(backoff, self.max_delay) * jitter.uniform(1, 1.5)
