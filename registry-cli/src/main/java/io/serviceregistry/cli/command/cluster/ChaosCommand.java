@@ -50,6 +50,9 @@ public final class ChaosCommand extends CliCommand {
     private static final int SEED_BOUND = 1_000_000;
     private static final int DEFAULT_FAULTS = 20;
 
+    /** Allows for several attempts, because the first request can time out on a busy machine. */
+    private static final Duration FIRST_RESPONSE_TIMEOUT = Duration.ofSeconds(30);
+
     /** How long the nodes may take to start after the fault of an earlier run has been reverted. */
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(2);
 
@@ -120,7 +123,7 @@ public final class ChaosCommand extends CliCommand {
                     session.stateDirectory().resolve("chaos"),
                     compose.containers(all.get(0)),
                     session.terminal()::notice);
-            run(plan, applicationPlan, compose, all, journal, reverted ? RESTART_TIMEOUT : Duration.ZERO);
+            run(plan, applicationPlan, compose, all, journal, reverted ? RESTART_TIMEOUT : FIRST_RESPONSE_TIMEOUT);
         }
     }
 

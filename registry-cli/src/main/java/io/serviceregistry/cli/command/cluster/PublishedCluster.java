@@ -5,7 +5,6 @@ import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.compose.ComposeException;
 import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.cli.compose.ComposeProject;
-import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.time.PollingDeadline;
@@ -85,14 +84,12 @@ final class PublishedCluster {
                 try (RegistryClient client = connect(List.of(compose.publishedAddress(first, port)))) {
                     return client.listMembers().members();
                 } catch (AccessRefusedException e) {
-                    throw new ComposeException(first.id() + " denied access: "
-                            + CliErrorReport.of(e).line());
+                    throw new ComposeException(first.id() + " denied access: " + e.getMessage());
                 } catch (RegistryException e) {
-                    errors.put(
-                            port, "port " + port + ": " + CliErrorReport.of(e).line());
+                    errors.put(port, "port " + port + ": " + e.getMessage());
                 }
             }
-        } while (deadline.pause());
+        } while (!errors.isEmpty() && deadline.pause());
         throw new CliException(
                 CliExitCode.UNAVAILABLE,
                 "NOT_HEALTHY",
