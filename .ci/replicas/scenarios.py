@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import fcntl
 import json
 import shutil
 import signal
@@ -51,10 +50,7 @@ def fail_one(fault: str, role: str, fleet: Fleet) -> str:
 
 
 def fail_all(name: str, fault: Callable[[Fleet], AbstractContextManager[None]], fleet: Fleet) -> None:
-    """The deployments take turns, because six voters that start at once on two cores stall the replicas too."""
-    with (WORK.parent / "balanced.lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        observe(name, fleet, fault(fleet), outage=True)
+    observe(name, fleet, fault(fleet), outage=True)
 
 
 def observe(name: str, fleet: Fleet, fault: AbstractContextManager[None], outage: bool = False) -> None:
