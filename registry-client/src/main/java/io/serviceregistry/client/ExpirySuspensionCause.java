@@ -12,6 +12,8 @@ public enum ExpirySuspensionCause {
     REPLICA_SHORTAGE,
     /** The voters require read replicas, and none is ready. This cause has no time limit. */
     REPLICA_OUTAGE,
+    /** A read replica has just been lost, and its clients are moving to the others. */
+    REPLICA_LOSS,
     /** The node runs a release before 1.3, which reports no cause, or it reports one that this client does not know. */
     UNKNOWN
 }

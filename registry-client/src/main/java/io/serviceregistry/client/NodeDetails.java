@@ -62,6 +62,7 @@ public final class NodeDetails<T> {
                     case EXPIRY_SUSPENSION_CAUSE_LEADER_STALL -> ExpirySuspensionCause.LEADER_STALL;
                     case EXPIRY_SUSPENSION_CAUSE_REPLICA_SHORTAGE -> ExpirySuspensionCause.REPLICA_SHORTAGE;
                     case EXPIRY_SUSPENSION_CAUSE_REPLICA_OUTAGE -> ExpirySuspensionCause.REPLICA_OUTAGE;
+                    case EXPIRY_SUSPENSION_CAUSE_REPLICA_LOSS -> ExpirySuspensionCause.REPLICA_LOSS;
                     case EXPIRY_SUSPENSION_CAUSE_UNSPECIFIED, UNRECOGNIZED -> ExpirySuspensionCause.UNKNOWN;
                 });
     }

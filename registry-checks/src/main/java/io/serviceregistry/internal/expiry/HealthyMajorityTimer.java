@@ -175,6 +175,8 @@ public final class HealthyMajorityTimer {
                         .count();
         long behind = Math.min(reportedBehind, impaired);
         // Overloaded replicas count like a minority if there is only one, or if as many others work.
-        return (claim.mayBe(Kind.MISSING_REPLICAS) && working < needed) || behind > Math.max(1, working);
+        return (claim.mayBe(Kind.MISSING_REPLICAS) && working < needed)
+                || (claim.kind() == Kind.LOST_REPLICA && working < replicas.size())
+                || behind > Math.max(1, working);
     }
 }

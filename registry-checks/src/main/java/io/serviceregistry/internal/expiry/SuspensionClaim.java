@@ -18,6 +18,7 @@ public record SuspensionClaim(Kind kind, List<String> overloadedNodes, String re
         OVERLOAD,
         LEADER_STALL,
         MISSING_REPLICAS,
+        LOST_REPLICA,
         /** The leader runs another release, and reports no cause that this one knows. Any observed cause is accepted. */
         UNKNOWN
     }

@@ -229,6 +229,7 @@ final class ChaosExpiryCheck implements AutoCloseable {
                     case MINORITY_OVERLOAD, CLUSTER_OVERLOAD -> Kind.OVERLOAD;
                     case LEADER_STALL -> Kind.LEADER_STALL;
                     case REPLICA_SHORTAGE, REPLICA_OUTAGE -> Kind.MISSING_REPLICAS;
+                    case REPLICA_LOSS -> Kind.LOST_REPLICA;
                     case UNKNOWN -> Kind.UNKNOWN;
                 })
                 .orElse(Kind.NONE);

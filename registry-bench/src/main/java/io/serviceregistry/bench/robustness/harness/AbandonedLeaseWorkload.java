@@ -149,6 +149,7 @@ public final class AbandonedLeaseWorkload implements AutoCloseable {
             case EXPIRY_SUSPENSION_CAUSE_LEADER_STALL -> Kind.LEADER_STALL;
             case EXPIRY_SUSPENSION_CAUSE_REPLICA_SHORTAGE, EXPIRY_SUSPENSION_CAUSE_REPLICA_OUTAGE ->
                 Kind.MISSING_REPLICAS;
+            case EXPIRY_SUSPENSION_CAUSE_REPLICA_LOSS -> Kind.LOST_REPLICA;
             case EXPIRY_SUSPENSION_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
                 status.getExpirySuspendedReason().isEmpty() ? Kind.NONE : Kind.UNKNOWN;
         };

@@ -99,6 +99,7 @@ class AbandonedLeaseCheckerTest {
         "OVERLOAD,         r1 r2, r1 r2",
         "MISSING_REPLICAS, '',    r1 r2",
         "MISSING_REPLICAS, '',    n1",
+        "LOST_REPLICA,     '',    r1",
         "UNKNOWN,          '',    n1",
         "UNKNOWN,          '',    n2 n3",
         "UNKNOWN,          '',    r1 r2"
@@ -117,6 +118,7 @@ class AbandonedLeaseCheckerTest {
         "OVERLOAD,         r1 r2, r1",
         "OVERLOAD,         r1,    r1 r2",
         "MISSING_REPLICAS, '',    n2 n3 r1",
+        "LOST_REPLICA,     '',    n2",
         "UNKNOWN,          '',    n2 r1",
         "NONE,             '',    n1 n2 n3 r1 r2"
     })

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A decision to suspend lease expiry, as the status of the leader reports it.
  *
- * @param overloadedNodes the voters and replicas that are behind with their clients or lost, sorted; empty unless the cause is an overload
+ * @param overloadedNodes the voters and replicas that are behind with their clients, sorted; empty unless the cause is an overload
  * @param reason the cause in words, for display only
  */
 public record Suspension(SuspensionCause cause, List<String> overloadedNodes, String reason) {

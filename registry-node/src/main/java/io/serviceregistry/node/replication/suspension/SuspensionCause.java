@@ -15,7 +15,9 @@ public enum SuspensionCause {
     CLUSTER_OVERLOAD,
     /** The leader committed nothing for a second. */
     LEADER_STALL,
-    /** Some nodes are behind with their clients, or some replicas have just been lost, while the others can take those clients. */
+    /** A read replica has just been lost, and its clients are moving to the others. */
+    REPLICA_LOSS,
+    /** Some nodes are behind with their clients, while the leader and a majority keep up. */
     MINORITY_OVERLOAD,
     /** Expiry is not suspended, or the status comes from a release that reports no cause that this one knows. */
     UNSPECIFIED;
@@ -26,12 +28,16 @@ public enum SuspensionCause {
     /** Low, because every commit of a slow disk is a stall, and the clients of a minority need only the time to move to another node. */
     private static final int MAX_GRACE_PERIODS = 3;
 
+    /** Covers three losses in quick succession. */
+    private static final int MAX_LOSS_GRACE_PERIODS = 6;
+
     /** Returns the total time for which this cause may suspend expiry. */
     public long allowanceNanos(long graceNanos) {
         return switch (this) {
             case REPLICA_OUTAGE -> Long.MAX_VALUE;
             case REPLICA_SHORTAGE, CLUSTER_OVERLOAD -> MAX_LONG_SUSPENSION.toNanos();
             case LEADER_STALL, MINORITY_OVERLOAD -> MAX_GRACE_PERIODS * graceNanos;
+            case REPLICA_LOSS -> MAX_LOSS_GRACE_PERIODS * graceNanos;
             case UNSPECIFIED -> 0;
         };
     }

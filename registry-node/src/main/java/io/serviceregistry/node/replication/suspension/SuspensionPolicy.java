@@ -26,8 +26,8 @@ public final class SuspensionPolicy {
         }
         if (evidence instanceof ReplicaLoss loss) {
             return new Suspension(
-                    SuspensionCause.MINORITY_OVERLOAD,
-                    loss.replicas(),
+                    SuspensionCause.REPLICA_LOSS,
+                    List.of(),
                     "the clients of " + String.join(", ", loss.replicas()) + " are moving to other replicas");
         }
         return new Suspension(SuspensionCause.LEADER_STALL, List.of(), "the leader has stalled");

@@ -45,9 +45,9 @@ class ReplicaDirectoryTest {
         tickAfter(Duration.ZERO, directory, 2);
         assertThat(tickAfter(ReplicaDirectory.MAX_SILENCE, directory, 1)).isEmpty();
 
-        assertThat(tickAfter(ReplicaDirectory.TICK, directory, 1)).containsExactly(SuspensionCause.MINORITY_OVERLOAD);
-        assertThat(shortages.get(0).overloadedNodes()).containsExactly("replica:r1");
-        assertThat(tickAfter(Duration.ofSeconds(2), directory, 1)).containsExactly(SuspensionCause.MINORITY_OVERLOAD);
+        assertThat(tickAfter(ReplicaDirectory.TICK, directory, 1)).containsExactly(SuspensionCause.REPLICA_LOSS);
+        assertThat(shortages.get(0).reason()).contains("replica:r1");
+        assertThat(tickAfter(Duration.ofSeconds(2), directory, 1)).containsExactly(SuspensionCause.REPLICA_LOSS);
         assertThat(directory.hasLastingShortage()).isFalse();
         assertThat(tickAfter(Duration.ofSeconds(1), directory, 1)).isEmpty();
     }

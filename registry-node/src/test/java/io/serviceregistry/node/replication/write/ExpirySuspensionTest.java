@@ -137,6 +137,15 @@ class ExpirySuspensionTest {
         assertThat(registrySeconds(5, () -> suspension.start(loss))).isZero();
     }
 
+    @Test
+    void anEarlierOverloadDoesNotShortenTheMoveToOtherReplicas() {
+        registrySeconds(20, () -> suspension.start(MINORITY));
+        Suspension loss = SuspensionPolicy.decide(new SuspensionEvidence.ReplicaLoss(List.of("replica:r1")));
+
+        assertThat(registrySeconds(24, () -> suspension.start(loss))).isZero();
+        assertThat(registrySeconds(30, () -> suspension.start(loss))).isEqualTo(24);
+    }
+
     private static Suspension because(SuspensionCause cause) {
         return new Suspension(cause, List.of(), cause.name());
     }
