@@ -27,6 +27,8 @@ ADAPTERS = {
     "fetch-call": ("node", "cancel pool stream upload"),
     "net-http": ("go", "cancel close pool stream upload replay"),
     "jdk-call": ("java", "cancel pool upload replay"),
+    "rest-client": ("spring", "pool stream"),
+    "web-client": ("spring", "cancel pool stream upload replay"),
 }
 
 
@@ -59,12 +61,13 @@ ROWS = [
     Row("an absolute redirect", "/redirect?to=http://HOST/a%252Fb/echo%3Fc%3Dd", OK, "success", FOLLOW),
     Row("a redirect without a scheme", "/redirect?to=//HOST/echo", {}, "", FOLLOW),  # httplib2 rejects it
     Row("a redirect without a path", "/redirect?to=http://HOST", OK, "success", FOLLOW),
-    Row("a relative redirect with a prefix", "/redirect?to=/v1/echo", OK, "", FOLLOW, prefix="/v1"),
-    Row("a redirect with a prefix", "/redirect?to=http://HOST/v1/echo", OK, "", FOLLOW, prefix="/v1"),
+    # Spring Cloud uses only the host and port of an instance.
+    Row("a relative redirect with a prefix", "/redirect?to=/v1/echo", OK, "", FOLLOW, prefix="/v1", skip=("spring",)),
+    Row("a redirect with a prefix", "/redirect?to=http://HOST/v1/echo", OK, "", FOLLOW, prefix="/v1", skip=("spring",)),
     Row("a redirected upload", "/redirect?to=http://HOST/echo", {"bytes": UPLOAD}, "success", FOLLOW | POST),
     Row("a redirect to a foreign host", AWAY, {"cookie": None}, "", FOLLOW),
     # The plain client of JDK 17 sends this header to any host.
-    Row("no credentials for a foreign host", AWAY, {"authorization": None}, "", FOLLOW, skip=("java",)),
+    Row("no credentials for a foreign host", AWAY, {"authorization": None}, "", FOLLOW, skip=("java", "spring")),
     Row("a POST with a refused redirect", "/redirect?to=CLOSED/&status=303", FAILS | {"posts": 1}, "", FOLLOW | POST),
     Row("a redirect that is not followed", "/redirect?to=http://HOST/echo", {"status": 307}, "success"),
     Row("a dropped connection", "/drop", FAILS, "failure", POST),

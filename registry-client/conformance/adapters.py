@@ -57,9 +57,9 @@ class Services:
         self._names: dict[tuple[object, ...], str] = {}
         self._lock = threading.Lock()
 
-    def offer(self, uris: list[str]) -> str:
+    def offer(self, uris: list[str], shared: bool) -> str:
         """Returns the name of a service with these instances."""
-        key = tuple(uris)
+        key = tuple(uris) if shared else (object(),)
         with self._lock:
             if key not in self._names:
                 self._names[key] = f"orders{len(self._names)}"
@@ -157,7 +157,8 @@ class Adapter:
                 eventually(partial(getattr, each.connection, "closed"), seconds=PATIENCE / 4)
 
     def _open(self, uris: list[str], plain: bool = False) -> contextlib.closing[Caller]:
-        service = "" if plain else self.services.offer(uris)
+        # A Spring application has one balancer for each service, so each row needs its own service.
+        service = "" if plain else self.services.offer(uris, shared=self.driver.language != "spring")
         cluster, direct = self.services.cluster, uris[0] if plain else ""
         nodes = {"urls": cluster.urls, "addresses": cluster.addresses}
         return contextlib.closing(Caller(self.driver, service=service, adapter=self.name, direct=direct, **nodes))
@@ -176,6 +177,12 @@ def build(language: str, checkout: Path) -> list[object]:
         execute("go", "build", "-o", "caller", cwd=output)
         return [output / "caller"]
     name, path = "JdkCaller", f"{libraries}/target/classes:{CHECKOUT}/registry-client/examples/target/dist/lib/*"
+    if language == "spring":
+        target = "registry-spring-boot-starter/target"
+        jars = (CHECKOUT / target / "classpath.txt").read_text().strip().split(":")
+        # As in the starter's tests, omit the libraries that it only compiles against.
+        dependencies = ":".join(jar for jar in jars if "spring-boot-health" not in jar and "-gateway-" not in jar)
+        name, path = "SpringCaller", f"{checkout}/{target}/classes:{libraries}/target/classes:{dependencies}"
     assert Path(classes := path.partition(":")[0]).is_dir(), f"{classes} has not been built"
     tools = f"{os.environ['JAVA_HOME']}/bin/" if os.environ.get("JAVA_HOME") else ""
     quick, sources = "-XX:TieredStopAtLevel=1", {CALLERS / "JdkCaller.java", CALLERS / f"{name}.java"}

@@ -110,6 +110,21 @@ class LoadBalancingClusterTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"client", "reactive"})
+    void anInstanceThatFailsAfterItsHeadersIsEjected(String client) {
+        String service = "truncated-" + client;
+        serve(spec(service, "a"));
+        serve(spec(service, "b"), exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(200, 100);
+            exchange.getResponseBody().flush();
+            throw new IOException("closes the connection");
+        });
+
+        assertThat(post(client, service, 16)).filteredOn("failed"::equals).hasSize(5);
+    }
+
+    @ParameterizedTest
     @CsvSource({"503, 5", "500, 8"})
     void onlyAStatusOfUnavailabilityEjects(int status, int failures) {
         serve(spec("status" + status, "a"));

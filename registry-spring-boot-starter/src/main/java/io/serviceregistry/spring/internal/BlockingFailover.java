@@ -1,6 +1,7 @@
 package io.serviceregistry.spring.internal;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.RequestData;
 import org.springframework.cloud.loadbalancer.blocking.client.BlockingLoadBalancerClient;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.http.client.ClientHttpResponse;
 
 /** Adds failover to {@code RestClient} and {@code RestTemplate}, with or without Spring Retry, and chooses for all blocking clients. */
 class BlockingFailover extends BlockingLoadBalancerClient {
@@ -38,9 +40,13 @@ class BlockingFailover extends BlockingLoadBalancerClient {
         }
         CallAttempts call = new CallAttempts();
         call.setChosen(first);
+        BodyOutcome body = new BodyOutcome(services);
+        if (http.get().getAttributes() instanceof HashMap<String, Object> attributes) { // others may be immutable
+            attributes.put(BodyOutcome.ATTRIBUTE, body);
+        }
         while (true) {
             try {
-                return super.execute(service, call.chosen(), request);
+                return observe(super.execute(service, call.chosen(), request), body);
             } catch (IOException | RuntimeException failure) {
                 if (!RepeatableRequestFactory.isRepeatableAfter(failure)
                         || !call.failOver(services, http.get().getHttpMethod().name(), failure)) {
@@ -53,5 +59,14 @@ class BlockingFailover extends BlockingLoadBalancerClient {
                 }
             }
         }
+    }
+
+    @SuppressWarnings("unchecked") // Spring's interceptors ask for the interface
+    private static <T> T observe(T result, BodyOutcome body) {
+        if (body.isPending() && result instanceof ClientHttpResponse response) {
+            return (T) new ObservedResponse(response, body);
+        }
+        body.succeeded();
+        return result;
     }
 }

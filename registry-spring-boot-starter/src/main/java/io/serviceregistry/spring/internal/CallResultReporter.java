@@ -48,7 +48,13 @@ final class CallResultReporter implements LoadBalancerLifecycle<Object, Object, 
             Object response = result.getClientResponse();
             boolean failed = response instanceof ClientHttpResponse
                     || (response instanceof ResponseData data && HttpFailures.isUnavailable(data.getHttpStatus()));
-            services.report(choice.getServer(), failed);
+            boolean deferred = response instanceof ResponseData data
+                    && attributes(result.getLoadBalancerRequest()).get(BodyOutcome.ATTRIBUTE)
+                            instanceof BodyOutcome body
+                    && body.defer(choice.getServer(), data);
+            if (!deferred) {
+                services.report(choice.getServer(), failed);
+            }
         } else if (ConnectFailures.isTransportFailure(result.getThrowable())) {
             services.report(choice.getServer(), true);
         }

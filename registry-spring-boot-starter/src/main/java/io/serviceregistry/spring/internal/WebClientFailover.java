@@ -2,6 +2,7 @@ package io.serviceregistry.spring.internal;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.cloud.client.loadbalancer.reactive.LoadBalancerClientRequestTransformer;
 import org.springframework.cloud.client.loadbalancer.reactive.ReactorLoadBalancerExchangeFilterFunction;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
@@ -10,10 +11,14 @@ import org.springframework.web.reactive.function.BodyInserter;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Adds failover to a load-balanced {@code WebClient}. */
 class WebClientFailover extends ReactorLoadBalancerExchangeFilterFunction {
+    /** A body that is cancelled sooner after its last progress was left by its reader, and has not timed out. */
+    private static final long MIN_STALL_NANOS = 100_000_000;
+
     private final BalancedServices services;
 
     WebClientFailover(
@@ -27,15 +32,38 @@ class WebClientFailover extends ReactorLoadBalancerExchangeFilterFunction {
     @Override
     public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
         BodyInserter<?, ClientHttpRequest> body = failIfConsumed(request.body());
-        return ReactiveFailover.call(
-                services,
-                request.method().name(),
-                call -> super.filter(
-                        ClientRequest.from(request)
-                                .attribute(CallAttempts.ATTRIBUTE, call)
-                                .body(body)
-                                .build(),
-                        next));
+        return ReactiveFailover.call(services, request.method().name(), call -> {
+            BodyOutcome outcome = new BodyOutcome(services);
+            ClientRequest attempt = ClientRequest.from(request)
+                    .attribute(CallAttempts.ATTRIBUTE, call)
+                    .attribute(BodyOutcome.ATTRIBUTE, outcome)
+                    .body(body)
+                    .build();
+            return super.filter(attempt, next)
+                    .map(response -> outcome.isPending()
+                            ? response.mutate()
+                                    .body(parts -> observe(parts, outcome))
+                                    .build()
+                            : response);
+        });
+    }
+
+    private static <T> Flux<T> observe(Flux<T> body, BodyOutcome outcome) {
+        AtomicLong progressNanos = new AtomicLong(System.nanoTime());
+        return body.doOnRequest(count -> progressNanos.set(System.nanoTime()))
+                .doOnNext(part -> {
+                    progressNanos.set(System.nanoTime());
+                    outcome.received();
+                })
+                .doOnComplete(outcome::succeeded)
+                .doOnError(outcome::failed)
+                .doOnCancel(() -> {
+                    if (System.nanoTime() - progressNanos.get() < MIN_STALL_NANOS) {
+                        outcome.succeeded();
+                    } else {
+                        outcome.cancelled();
+                    }
+                });
     }
 
     /**
