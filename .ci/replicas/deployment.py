@@ -58,7 +58,7 @@ class Deployment(Cluster):
     def await_balanced(self) -> None:
         concurrently(lambda name: eventually(lambda: self._used_nodes(name), set(self.serving)), self.balancers)
 
-    def connect(self, name: str = NAME) -> HTTPSConnection:
+    def connect_to_balancer(self, name: str = NAME) -> HTTPSConnection:
         return HTTPSConnection(name, HTTP_PORT, timeout=10, context=self.tls)
 
     def request(self, connection: HTTPSConnection, method: str, path: str, body: Json | None = None) -> tuple[int, str]:

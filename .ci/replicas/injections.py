@@ -61,7 +61,7 @@ def restart_voters(fleet: Fleet) -> Iterator[None]:
     deployment = fleet.deployment
 
     def stale_read_works() -> bool:
-        with contextlib.closing(deployment.connect()) as connection:
+        with contextlib.closing(deployment.connect_to_balancer()) as connection:
             status, text = deployment.request(connection, "GET", f"{STOCK}?read.consistency=local")
             return status == 200 and "stock-" in text
 

@@ -31,7 +31,7 @@ def without_failed_requests(deployment: Deployment, clients: list[Client]) -> It
     started = threading.Barrier(len(REQUESTS) + 1)
 
     def repeat(method: str, path: str, body: Json | None, keep_alive: bool) -> None:
-        with contextlib.closing(deployment.connect()) as connection:
+        with contextlib.closing(deployment.connect_to_balancer()) as connection:
             deployment.request(connection, method, path, body)
             started.wait()
             while not done.wait(PAUSE_SECONDS):
