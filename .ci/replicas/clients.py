@@ -66,7 +66,10 @@ class Library(Client):
         self._session("watch", service="stock")
 
     def sees(self, port: int) -> bool:
-        return bool(self._session("instances") == [f"stock-{port}"])
+        return self.instances() == [f"stock-{port}"]
+
+    def instances(self) -> list[str]:
+        return list(self._session("instances"))
 
     def look_up(self) -> None:
         self._session("lookup", service="stock", selector="")

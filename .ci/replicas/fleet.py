@@ -7,7 +7,7 @@ import time
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from clients import BACKEND_PORTS, Client
+from clients import BACKEND_PORTS, Client, Library
 from deployment import CLIENT_PORTS, Deployment
 from harness import Json, concurrently, equal, eventually
 from network import BALANCER_IPS, CONTROLLER, GRPC_PORT, HTTP_PORT
@@ -37,6 +37,7 @@ class Fleet:
         self.deployment, self.clients = deployment, clients
         self._ports = iter(BACKEND_PORTS)
         self._port = 0
+        self.restored = False
         self._renewals: dict[Client, tuple[str, float]] = {}
         deployment.grant_clients()
         self.change()
@@ -54,6 +55,10 @@ class Fleet:
         endpoints = [{"uri": f"http://{CONTROLLER}:{self._port}"}]
         spec = {"key": {"instance_id": f"stock-{self._port}"}, "endpoints": endpoints, "lease": {"no_ttl": True}}
         self.deployment.api("POST", STOCK, instance=spec)
+        if self.restored:
+            # A view retains an instance that is missing from its first snapshot of a restored cluster.
+            libraries = [each for each in self.clients if isinstance(each, Library)]
+            eventually(lambda: [each.name for each in libraries if f"stock-{self._port}" not in each.instances()], [])
         self.deployment.api("DELETE", f"{STOCK}/stock-{previous}")
 
     def await_current(self) -> None:

@@ -91,6 +91,7 @@ def restore(fleet: Fleet) -> Iterator[None]:
     deployment.kill_voters()
     concurrently(lambda node: execute(*deployment.command(node), "--recover", backup), deployment.voters)
     deployment.start()
+    fleet.restored = True
     yield
 
 
