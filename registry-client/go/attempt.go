@@ -79,11 +79,23 @@ func (a *attempt) waitsForCaller() bool { return a.body != nil && a.body.stalled
 // mayRepeat reports whether the request may go to another instance. A base transport that retries or follows redirects can
 // fail to connect after it has sent the request. That is harmless only for a read, which net/http itself resends if a
 // pooled connection breaks.
-func (a *attempt) mayRepeat(err error) bool {
+func (a *attempt) mayRepeat(err error, base http.RoundTripper) bool {
 	var network *net.OpError
 	method := a.request.Method
 	readOnly := method == "" || method == http.MethodGet || method == http.MethodHead
-	return errors.As(err, &network) && network.Op == "dial" && (readOnly || !a.sent.Load())
+	return errors.As(err, &network) && network.Op == "dial" && (readOnly || !a.sent.Load() || resendsOnlyUnprocessed(base, a.request))
+}
+
+// resendsOnlyUnprocessed reports whether a transport dials again only if the server cannot have processed the request, as
+// after the GOAWAY of a stopping HTTP/2 server. That is true of net/http, unless it considers the request idempotent.
+func resendsOnlyUnprocessed(transport http.RoundTripper, req *http.Request) bool {
+	if combined, ok := transport.(*balancedTransport); ok {
+		return resendsOnlyUnprocessed(combined.base, req)
+	}
+	_, plain := transport.(*http.Transport)
+	_, key := req.Header["Idempotency-Key"]
+	_, legacyKey := req.Header["X-Idempotency-Key"]
+	return plain && !key && !legacyKey && req.Method != http.MethodOptions && req.Method != http.MethodTrace
 }
 
 // isLocal recognizes a lack of sockets, and a body that differs from its declared length, for which net/http has no type.

@@ -58,7 +58,7 @@ func (t *balancedTransport) RoundTrip(req *http.Request) (*http.Response, error)
 	for tried := []string{choice.ID}; ; tried = append(tried, choice.ID) {
 		attempt := newAttempt(req, body)
 		resp, err := t.send(req, attempt, choice)
-		repeat := attempt.mayRepeat(err) && len(tried) < maxAttempts && req.Context().Err() == nil
+		repeat := attempt.mayRepeat(err, t.base) && len(tried) < maxAttempts && req.Context().Err() == nil
 		if repeat {
 			choice, repeat = t.view.balancer.choose(tried)
 		}
