@@ -17,6 +17,8 @@ const NETWORK_CODES = [
 
 /** The errors of requests whose body may have been consumed. */
 const consumed = new WeakSet();
+/** The origin of the request behind each error of undici. A connect timeout has no address, and includes the TLS handshake. */
+const origins = new WeakMap();
 
 // Only node:http and undici know the request behind an error. Nearly every HTTP client is built on one of them.
 diagnostics.subscribe('http.client.request.error', (/** @type {any} */ {request, error}) => {
@@ -24,6 +26,7 @@ diagnostics.subscribe('http.client.request.error', (/** @type {any} */ {request,
   if (piped || !request.writableEnded || request.chunkedEncoding || isMultipart(request.getHeader('content-type'))) consumed.add(Object(error));
 });
 diagnostics.subscribe('undici:request:error', (/** @type {any} */ {request, error}) => {
+  origins.set(Object(error), String(request.origin));
   // fetch turns every body into a stream. If it has a declared length, undici refuses to send fewer bytes.
   const streamed = request.body && !Buffer.isBuffer(request.body) && request.contentLength === null;
   if (streamed || isMultipart(request.contentType)) consumed.add(Object(error));
@@ -51,7 +54,8 @@ function isConnectFailure(error, depth = 0) {
  * the error names an endpoint of the instance, this takes a test connection.
  */
 async function isUnreachable(instance, error, signal) {
-  const isNamed = (address) => address && causes(error).some((cause) => cause.address === address.host && cause.port === address.port);
+  const failed = causes(error).flatMap((cause) => [{host: cause.address, port: cause.port}, addressOf(origins.get(cause))]);
+  const isNamed = (address) => address && failed.some((each) => each?.host === address.host && each?.port === address.port);
   if (instance.endpoints.map(({uri}) => addressOf(uri)).some(isNamed)) return true;
   const address = addressOf(instance.uri);
   if (!address) return false;

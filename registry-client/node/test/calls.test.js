@@ -4,6 +4,7 @@ const assert = require('node:assert/strict');
 const {once} = require('node:events');
 const {createReadStream} = require('node:fs');
 const http = require('node:http');
+const net = require('node:net');
 const {Readable} = require('node:stream');
 const {text} = require('node:stream/consumers');
 const {test} = require('node:test');
@@ -78,6 +79,19 @@ test('call does not repeat a POST whose redirect is refused', async (t) => {
   const view = await viewOf(t, uri, uri);
   await assert.rejects(view.call((instance) => fetch(instance.uri, {method: 'POST', body: BODY})));
   assert.equal(posts, 1);
+});
+
+test('call fails over from an instance that accepts connections, but hangs in the TLS handshake', async (t) => {
+  const frozen = net.createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
+  t.after(() => frozen.close());
+  await once(frozen, 'listening');
+  const live = await listen(t, (request, response) => response.end(BODY));
+  await (await fetch(live)).text(); // loads undici, whose Agent Node.js does not export
+  const {constructor: Agent} = globalThis[Symbol.for('undici.globalDispatcher.2')] ?? globalThis[Symbol.for('undici.globalDispatcher.1')];
+  const impatient = {dispatcher: new Agent({connect: {timeout: 20}})};
+  const view = await viewOf(t, `https://127.0.0.1:${frozen.address().port}`, live);
+  const get = async ({uri}) => (await fetch(uri, uri === live ? {} : impatient)).text();
+  assert.deepEqual([await view.call(get), await view.call(get)], [BODY, BODY]);
 });
 
 /** Returns how a call is counted, by making it on an instance that has had four failures. */
