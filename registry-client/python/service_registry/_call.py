@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import socket
 import sys
 import time
@@ -47,12 +48,27 @@ class Call:
     def had_stream(self, error: BaseException) -> bool:
         return any(map(had_stream, causes(error, self._outer)))
 
-    def is_ambiguous(self, error: BaseException) -> bool:
+    def failed_elsewhere(self, error: BaseException) -> bool:
+        """Returns true if a test connection shows that a connect failure does not concern the instance."""
+        try:
+            return self._is_ambiguous(error) and self._accepts_connections()
+        except BaseException:  # a short deadline must not keep a silent host from being ejected
+            self.raised(error)
+            raise
+
+    async def afailed_elsewhere(self, error: BaseException) -> bool:
+        try:
+            return self._is_ambiguous(error) and await asyncio.to_thread(self._accepts_connections)
+        except BaseException:
+            self.raised(error)
+            raise
+
+    def _is_ambiguous(self, error: BaseException) -> bool:
         """Returns true for a connect failure that may concern another address, such as the target of a redirect."""
         chain = causes(error, self._outer)
         return isinstance(error, Exception) and is_unsent(chain) and not is_one_known_request(chain)
 
-    def accepts_connections(self) -> bool:
+    def _accepts_connections(self) -> bool:
         """Makes a test connection to the chosen instance. May block for a second."""
         try:
             socket.create_connection(address(urlsplit(self.choice.instance.uri)), CONFIRM_TIMEOUT).close()

@@ -112,7 +112,7 @@ class View(Resource):
             try:
                 result = request(call.choice.instance)
             except BaseException as error:
-                if call.is_ambiguous(error) and call.accepts_connections():
+                if call.failed_elsewhere(error):
                     raise
                 call.raised(error)
                 if not repeat or call.had_stream(error) or not call.fail_over(error):
@@ -128,7 +128,7 @@ class View(Resource):
             try:
                 result = await request(call.choice.instance)
             except BaseException as error:
-                if call.is_ambiguous(error) and await asyncio.to_thread(call.accepts_connections):
+                if await call.afailed_elsewhere(error):
                     raise
                 call.raised(error)
                 if not repeat or call.had_stream(error) or not call.fail_over(error):

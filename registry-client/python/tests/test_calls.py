@@ -8,7 +8,7 @@ import ssl
 import time
 from contextlib import closing
 from http.client import HTTPConnection
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 from urllib.parse import urlsplit
 from urllib.request import urlopen
 
@@ -228,6 +228,17 @@ class OutcomeTest(RegistryTest):
             transport_in_the_body=lambda view: client(view).get(f"{SERVICE}/stall", timeout=0.1),
             wait_for_in_the_body=with_wait_for("/stall"),
         )
+
+    def test_a_connect_failure_counts_if_a_deadline_ends_the_test_connection(self):
+        async def refused(_):
+            asyncio.current_task().cancel()  # takes effect in the next wait
+            raise ConnectionRefusedError
+
+        def interrupted(view):
+            with patch("socket.create_connection", side_effect=RuntimeError("the alarm of a framework")):
+                view.call(Mock(side_effect=ConnectionRefusedError))
+
+        self.assert_outcomes("failure", cancelled=lambda view: asyncio.run(view.acall(refused)), alarm=interrupted)
 
     def test_an_error_of_the_caller_is_not_counted(self):
         def with_a_full_pool(view):
