@@ -381,6 +381,25 @@ def a_lease_survives_two_delays(client: Session, nodes: ScriptedNodes) -> None:
 
 
 @slow
+def delays_shrink_before_a_lease_expires(client: Session, nodes: ScriptedNodes) -> None:
+    register(client, nodes, ttl=30)
+    granted = time.monotonic()
+    for _ in range(5):
+        nodes.expect("POST").reject(429, "OVERLOADED", retry_after_millis=5000)
+    assert nodes.expect("POST").time - granted < 30
+
+
+@slow
+def delays_shrink_for_a_drain_and_a_deregistration(client: Session, nodes: ScriptedNodes) -> None:
+    register(client, nodes, ttl=600)
+    closed = client.start("close")
+    for method in "PATCH", "DELETE":
+        nodes.expect(method).reject(429, "TOO_MANY_REQUESTS_REMEMBERED", retry_after_millis=5000)
+        nodes.expect(method).respond()
+    closed.result(PATIENCE)
+
+
+@slow
 def the_longest_delay_of_a_node_is_honored(client: Session, nodes: ScriptedNodes) -> None:
     client.register(ttl=600)
     request = nodes.expect("POST")

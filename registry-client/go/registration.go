@@ -12,10 +12,11 @@ import (
 )
 
 const (
-	drainTime       = 2 * time.Second // for callers to learn of the drain
-	maxDrainTime    = 5 * time.Second // if the registry does not confirm it
-	maxCloseTime    = 5 * time.Second
-	reclaimInterval = 5 * time.Second
+	drainTime        = 2 * time.Second // for callers to learn of the drain
+	maxDrainTime     = 5 * time.Second // if the registry does not confirm it
+	maxCloseTime     = 5 * time.Second
+	maxStoppingDelay = time.Second
+	reclaimInterval  = 5 * time.Second
 )
 
 // State is the state of a registration.
@@ -60,6 +61,7 @@ type Registration struct {
 	sequence int
 	pending  object // the Register request, which must not change between attempts
 	due      time.Time
+	expiry   time.Time
 }
 
 // Register starts to keep an instance registered, and returns at once.
@@ -242,6 +244,7 @@ func (r *Registration) failed(ctx context.Context, err *Error) {
 		r.retry.logger.Error("the registration was rejected", "error", err)
 		r.mu.change(func() { r.state, r.err = StateRejected, err })
 	default:
+		err.retryAfter = min(err.retryAfter, r.maxRequestedDelay())
 		deadline := time.Now().Add(r.retry.failed(err))
 		r.mu.change(func() { r.err = err })
 		r.mu.Lock()
@@ -249,6 +252,20 @@ func (r *Registration) failed(ctx context.Context, err *Error) {
 		closing := r.closing
 		r.mu.awaitUntil(ctx, deadline, func() bool { return r.closing != closing })
 	}
+}
+
+// maxRequestedDelay limits the delay that a node asks for, so that a renewal, a drain or a deregistration is retried in time.
+func (r *Registration) maxRequestedDelay() time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	limit := maxDelay
+	if r.closing || time.Now().Before(r.drainedAt) {
+		limit = maxStoppingDelay
+	}
+	if left := time.Until(r.expiry); left > 0 {
+		return min(limit, left/3)
+	}
+	return limit
 }
 
 func (r *Registration) register(ctx context.Context) *Error {
@@ -308,6 +325,7 @@ func (r *Registration) renew(ctx context.Context) *Error {
 
 func (r *Registration) scheduleRenewal(sent time.Time) {
 	now := time.Now()
+	r.expiry = sent.Add(r.ttl)
 	r.due = now.Add(renewalDelay(jitter(r.ttl/3, 0.8, 1)-now.Sub(sent), now))
 }
 

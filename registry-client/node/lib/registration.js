@@ -10,6 +10,7 @@ const {MAX_DELAY_MS, MAX_TIMEOUT_MS, MIN_TIMEOUT_MS, Retry, between, segment} = 
 const DRAIN_MS = 2000; // for callers to learn of the drain
 const MAX_DRAIN_MS = 5000; // if the registry does not confirm it
 const MAX_CLOSE_MS = 5000;
+const MAX_STOPPING_DELAY_MS = 1000;
 const RECLAIM_INTERVAL_MS = 5000;
 const WORKER_HINT = cluster.isWorker ? ' (cluster workers share an id only with serve)' : '';
 
@@ -36,6 +37,7 @@ class Registration extends EventEmitter {
   #pending; // the Register request, which must not change between attempts
   #unconfirmed; // the updated fields; replaced, never modified
   #due = 0;
+  #expiresAt = 0;
   #drainedAt = Infinity;
   #closing = false;
   #finished;
@@ -157,8 +159,17 @@ class Registration extends EventEmitter {
       this.error = error;
       this.#changed.notify();
       const closing = this.#closing;
-      await this.#changed.until(() => this.#closing !== closing || this.#abandon.signal.aborted, this.#retry.failed(error));
+      const delayMs = this.#retry.failed(error, this.#maxRequestedDelayMs());
+      await this.#changed.until(() => this.#closing !== closing || this.#abandon.signal.aborted, delayMs);
     }
+  }
+
+  /** Limits the delay that a node asks for, so that a renewal, a drain or a deregistration is retried in time. */
+  #maxRequestedDelayMs() {
+    const now = performance.now();
+    const stopping = this.#closing || (now < this.#drainedAt && this.#drainedAt < Infinity);
+    const limit = stopping ? MAX_STOPPING_DELAY_MS : MAX_DELAY_MS;
+    return now < this.#expiresAt ? Math.min(limit, (this.#expiresAt - now) / 3) : limit;
   }
 
   async #register() {
@@ -197,6 +208,7 @@ class Registration extends EventEmitter {
   }
 
   #scheduleRenewal(sent) {
+    this.#expiresAt = sent + this.#encoded.lease.ttl_millis;
     const delay = sent + (this.#encoded.lease.ttl_millis / 3) * between(0.8, 1) - performance.now();
     this.#due = performance.now() + renewalDelay(delay, Date.now());
   }

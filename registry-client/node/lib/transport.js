@@ -188,7 +188,7 @@ class Retry {
   }
 
   /** Returns the delay before the next attempt, which is short until every node has been tried. */
-  failed(error) {
+  failed(error, maxRequestedMs = MAX_DELAY_MS) {
     const {nodes, logger} = this.#transport;
     const now = performance.now();
     if (this.failures++ === 0) this.#failingSince = now;
@@ -204,7 +204,7 @@ class Retry {
     // A single URL may be a load balancer, behind which only a new connection reaches another node.
     if (nodeFailed && nodes.length === 1) this.#transport.closeIdle();
     if (nodeFailed && this.failures % nodes.length) return between(0, 100);
-    const backoff = Math.max(Math.min(125 * 2 ** Math.floor(this.failures / nodes.length), MAX_BACKOFF_MS), error.retryAfterMs);
+    const backoff = Math.max(Math.min(125 * 2 ** Math.floor(this.failures / nodes.length), MAX_BACKOFF_MS), Math.min(error.retryAfterMs, maxRequestedMs));
     return Math.min(backoff, this.maxDelayMs) * between(1, 1.5);
   }
 }

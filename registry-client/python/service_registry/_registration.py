@@ -21,6 +21,7 @@ RegistrationState = Literal["registering", "registered", "replaced", "rejected",
 DRAIN_TIME = 2  # for callers to learn of the drain
 MAX_DRAIN_TIME = 5  # if the registry does not confirm it
 MAX_CLOSE_TIME = 5
+MAX_STOPPING_DELAY = 1
 RECLAIM_INTERVAL = 5
 
 
@@ -59,7 +60,7 @@ class Registration(Resource):
         self._retry.max_delay = min(MAX_DELAY, spec.ttl / 6)
         self._client_id, self._sequence = str(uuid.uuid4()), 0
         self._pending: Json | None = None  # the Register request, which must not change between attempts
-        self._due = 0.0
+        self._due = self._expires_at = 0.0
         self._thread = threading.Thread(target=self._run, name="registry-registration", daemon=True)
         _fork.tracked.add(self)
         self._thread.start()
@@ -174,11 +175,18 @@ class Registration(Resource):
             self.error = error
             self._transition("rejected")
         else:
-            delay = self._retry.failed(error)
+            delay = self._retry.failed(error, self._max_requested_delay())
             with self._changed:
                 self.error, close_by = error, self._close_by
                 self._changed.notify_all()
                 self._changed.wait_for(lambda: self._close_by != close_by, delay)
+
+    def _max_requested_delay(self) -> float:
+        """Limits the delay that a node asks for, so that a renewal, a drain or a deregistration is retried in time."""
+        now = time.monotonic()
+        stopping = self._close_by < math.inf or now < self._drained_at < math.inf
+        limit = MAX_STOPPING_DELAY if stopping else MAX_DELAY
+        return min(limit, (self._expires_at - now) / 3) if now < self._expires_at else limit
 
     def _register(self) -> None:
         if not self._pending:
@@ -219,6 +227,7 @@ class Registration(Resource):
         self._schedule_renewal(sent)
 
     def _schedule_renewal(self, sent: float) -> None:
+        self._expires_at = sent + self.spec.ttl
         delay = sent + self.spec.ttl / 3 * jitter.uniform(0.8, 1) - time.monotonic()
         self._due = time.monotonic() + renewal_delay(delay, time.time())
 

@@ -221,7 +221,7 @@ class Retry:
             log.info("%s has recovered", self._task)
         self.failures, self._warned_at = 0, -math.inf
 
-    def failed(self, error: RegistryError) -> float:
+    def failed(self, error: RegistryError, max_requested: float = MAX_DELAY) -> float:
         """Returns the delay before the next attempt, which is short until every node has been tried."""
         now = time.monotonic()
         if not self.failures:
@@ -242,5 +242,5 @@ class Retry:
             self._transport.outage.begin()
         if node_failed and rest:
             return jitter.uniform(0, 0.1)
-        backoff = max(min(0.125 * 2.0 ** min(rounds, 10), MAX_BACKOFF), error.retry_after)
+        backoff = max(min(0.125 * 2.0 ** min(rounds, 10), MAX_BACKOFF), min(error.retry_after, max_requested))
         return min(backoff, self.max_delay) * jitter.uniform(1, 1.5)
