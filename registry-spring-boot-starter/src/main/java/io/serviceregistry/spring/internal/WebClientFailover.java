@@ -13,6 +13,7 @@ import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
 
 /** Adds failover to a load-balanced {@code WebClient}. */
 class WebClientFailover extends ReactorLoadBalancerExchangeFilterFunction {
@@ -50,15 +51,20 @@ class WebClientFailover extends ReactorLoadBalancerExchangeFilterFunction {
 
     private static <T> Flux<T> observe(Flux<T> body, BodyOutcome outcome) {
         AtomicLong progressNanos = new AtomicLong(System.nanoTime());
-        return body.doOnRequest(count -> progressNanos.set(System.nanoTime()))
+        AtomicLong demand = new AtomicLong(); // without demand, the reader is slow, and not the instance
+        return body.doOnRequest(count -> {
+                    demand.accumulateAndGet(count, Operators::addCap);
+                    progressNanos.set(System.nanoTime());
+                })
                 .doOnNext(part -> {
+                    demand.decrementAndGet();
                     progressNanos.set(System.nanoTime());
                     outcome.received();
                 })
                 .doOnComplete(outcome::succeeded)
                 .doOnError(outcome::failed)
                 .doOnCancel(() -> {
-                    if (System.nanoTime() - progressNanos.get() < MIN_STALL_NANOS) {
+                    if (demand.get() == 0 || System.nanoTime() - progressNanos.get() < MIN_STALL_NANOS) {
                         outcome.succeeded();
                     } else {
                         outcome.cancelled();
