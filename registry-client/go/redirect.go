@@ -14,9 +14,13 @@ func relocate(header http.Header, instance, service *url.URL) {
 	if err != nil || location.User != nil || location.Host == "" && !strings.HasPrefix(location.Path, "/") {
 		return
 	}
+	relative := location.Host == ""
 	location = instance.ResolveReference(location)
 	path, inside := strings.CutPrefix(location.EscapedPath(), instance.EscapedPath())
 	if origin(location) != origin(instance) || !inside || path != "" && path[0] != '/' {
+		if relative { // a request to the service would get the instance's path again
+			header.Set("Location", location.String())
+		}
 		return
 	}
 	if strings.HasPrefix(path, "//") { // would be read as a host

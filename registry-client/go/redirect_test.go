@@ -12,8 +12,9 @@ func TestOnlyALocationOfTheInstanceIsRewritten(t *testing.T) {
 	instance, service := &url.URL{Scheme: "https", Host: "a:443", Path: "/v1"}, &url.URL{Scheme: "http", Host: "orders"}
 	rewritten := map[string]string{
 		"https://A/v1/b%2Fc?d#e": "/b%2Fc?d#e", "//a:443/v1": "/", "/v1/b": "/b", "https://a/v1//b": "http://orders//b",
+		"/v10?b": "https://a:443/v10?b",
 	}
-	for _, other := range []string{"b", "?b", "/v10", "http://a:443/v1/", "https://a:4430/v1/", "https://a@b/v1/", "https://a/v1/../b", "://"} {
+	for _, other := range []string{"b", "?b", "http://a:443/v1/", "https://a:4430/v1/", "https://a@b/v1/", "https://a/v1/../b", "://"} {
 		rewritten[other] = other
 	}
 	for location, expected := range rewritten {

@@ -17,6 +17,7 @@ import requests
 import urllib3
 from fixtures import RegistryTest, free_port
 from service_registry import NoInstanceError
+from service_registry._redirect import relocate
 from service_registry.httpx import AsyncTransport, Transport
 from service_registry.requests import Adapter
 
@@ -109,6 +110,10 @@ class FailoverTest(RegistryTest):
         }.items():
             with self.subTest(name):
                 self.assert_redirect_is_final(calling(request))
+
+    def test_a_redirect_may_leave_the_path_of_the_instance(self):
+        for location, expected in {"/api/e": "http://orders/e", "/login?a": "http://a:1/login?a", "e": "e"}.items():
+            self.assertEqual(relocate(location, "http://a:1/api", "http", "orders"), expected)
 
     def test_an_unknown_client_is_repeated_only_if_the_instance_is_unreachable(self):
         def post(uri):
