@@ -221,7 +221,7 @@ limits:
   # open files also applies.
   max-connections: 0  # 0 to 10000000
   # The maximum number of connections from one IP address, capped at 90% of the total limit. Behind a proxy, all clients
-  # share one address.
+  # share one address, unless the proxy uses the PROXY protocol.
   max-connections-per-address: 100000  # 1 to 10000000
 
 # TLS. These settings apply to all ports but DNS. See Security (docs/operations/security.md). All files are in PEM
