@@ -79,7 +79,7 @@ public final class Balancer {
      * Sends a blocking request to a chosen instance, and reports the result. A {@linkplain ConnectFailures#isTransportFailure network
      * error or a deadline} counts as a failure of the instance, and any other exception is not counted. If the request could not connect, it
      * goes to another instance, so {@code request} must make only one call, and must not consume its body before it has a connection.
-     * A test connection of up to a second first confirms that the instance is unreachable, rather than the target of a redirect.
+     * A test connection first confirms that the instance is unreachable, rather than the target of a redirect.
      *
      * @throws NoInstanceException if no instance is available
      * @throws E the failure of the last attempt
