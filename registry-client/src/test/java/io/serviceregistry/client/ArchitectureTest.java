@@ -59,6 +59,7 @@ class ArchitectureTest {
                             "io.serviceregistry.client",
                             "io.serviceregistry.client.balance",
                             "java..",
+                            "javax.net.ssl",
                             "org.jspecify..")
                     .or(belongToAnyOf(
                             TrafficRule.class, ExponentialDelay.class, SystemErrors.class, EndpointAddress.class)))
