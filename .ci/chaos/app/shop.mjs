@@ -12,6 +12,7 @@ const call = () => stock.fetch('/', within(1000));
 let address;
 let list = {instances: [], expires: 0};
 let leakedPermits = 0;
+const failedLeases = new Map();
 const mistakes = {
   'cached-address': async () => fetch(address ??= anyOf(await registry.lookup('stock')).uri, within(1000)),
   'no-timeout': () => stock.fetch('/'),
@@ -28,6 +29,14 @@ const mistakes = {
     if (leakedPermits >= 3) throw new Error('too many concurrent calls');
     return call().catch((error) => {
       leakedPermits++;
+      throw error;
+    });
+  },
+  'dead-connection': async () => {
+    const {id, uri, leaseId} = anyOf(stock.instances.filter((instance) => failedLeases.get(instance.id) !== instance.leaseId));
+    if (failedLeases.has(id)) throw new Error('the pooled connection is closed');
+    return fetch(uri, within(1000)).catch((error) => {
+      failedLeases.set(id, leaseId);
       throw error;
     });
   },

@@ -332,18 +332,19 @@ public final class ApplicationObserver implements AutoCloseable {
 
     /** Waits for the recovery, and collects what happened until then. */
     private FaultEvidence awaitEvidence(InjectedFault ended) throws InterruptedException {
+        long deadlineNanos = clock.monotonicNanos() + plan.thresholds().recovery().toNanos();
         boolean inTime =
                 await(() -> census.areLeasesSettled() && census.shortfalls().isEmpty() && callsSucceed());
-        if (!inTime) {
+        boolean callsRecovered;
+        if (inTime) {
+            callsRecovered = ended.containers().isEmpty() || awaitCallsToReturnedInstance(deadlineNanos);
+        } else {
             // A lease that is longer than the recovery time still looks healthy, even if its renewals have stopped.
             progress.accept("  waiting until every lease has been renewed or has expired");
             PollingDeadline.of(clock, MAX_LEASE_WAIT, POLL_INTERVAL).await(census::areLeasesSettled);
-        } else if (!ended.containers().isEmpty()) {
-            // The first calls to a returned instance belong to this fault.
-            clock.sleep(Collections.max(List.of(STABLE, timeToCallEachReplica())));
+            callsRecovered = callsSucceed();
         }
         List<String> shortfalls = inTime ? List.of() : census.shortfalls();
-        boolean callsRecovered = inTime || callsSucceed();
         ProbePeriod calls = endPeriod();
         List<ComposeContainer> crashed = crashes.check(idsOf(ended.interrupted()));
         recovered = shortfalls.isEmpty() && callsRecovered && crashed.stream().allMatch(ComposeContainer::isRunning);
@@ -360,6 +361,27 @@ public final class ApplicationObserver implements AutoCloseable {
                 callsRecovered,
                 plan.probe() == null ? 0 : plan.probe().timeout().toMillis(),
                 calls);
+    }
+
+    /**
+     * Waits for a period without a failed call, because the successes before an instance returned say nothing about the calls to it.
+     * Returns false if a period that starts after the deadline still has one.
+     */
+    private boolean awaitCallsToReturnedInstance(long deadlineNanos) throws InterruptedException {
+        Duration first = Collections.max(List.of(STABLE, timeToCallEachReplica()));
+        // The later periods are longer, so that repeating them does not produce a success by chance.
+        for (Duration period = first; ; period = first.multipliedBy(2)) {
+            boolean isLast = clock.monotonicNanos() - deadlineNanos >= 0;
+            long fromMillis = time.unixMillis();
+            clock.sleep(period);
+            if (probe == null || !probe.hasFailedSince(fromMillis)) {
+                return true;
+            }
+            if (isLast) {
+                return false;
+            }
+            progress.accept("  waiting: calls fail although the instance has returned");
+        }
     }
 
     /** Returns when the last instance that a fault hit left discovery, or null if one stayed. */

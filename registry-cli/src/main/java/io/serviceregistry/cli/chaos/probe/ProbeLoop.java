@@ -68,6 +68,12 @@ public final class ProbeLoop implements AutoCloseable {
         return consecutiveSuccesses >= time.toSeconds() * settings.rate();
     }
 
+    /** Waits for the calls in flight, and returns true if a call of the current period that started at or after this time has failed. */
+    public synchronized boolean hasFailedSince(long startMillis) throws InterruptedException {
+        awaitCallsInFlight();
+        return finished.stream().anyMatch(call -> call.failed() && call.startMillis() >= startMillis);
+    }
+
     /** Summarizes the calls of the current period that have finished. */
     public synchronized ProbeSummary soFar() {
         return ProbeSummary.of(finished, periodStartMillis, clock.unixMillis());
@@ -75,10 +81,7 @@ public final class ProbeLoop implements AutoCloseable {
 
     /** Ends the current period now, waits for its calls, and returns them. Every call belongs to exactly one period. */
     public synchronized ProbePeriod endPeriod() throws InterruptedException {
-        long endMillis = clock.unixMillis();
-        while (!inFlightSince.isEmpty() && inFlightSince.get(0) < endMillis && !callers.isShutdown()) {
-            wait();
-        }
+        long endMillis = awaitCallsInFlight();
         List<ProbeCall> calls =
                 finished.stream().filter(call -> call.startMillis() < endMillis).toList();
         finished.removeIf(call -> call.startMillis() < endMillis);
@@ -101,6 +104,15 @@ public final class ProbeLoop implements AutoCloseable {
         timer.shutdownNow();
         callers.shutdownNow();
         notifyAll();
+    }
+
+    /** Waits for the calls that have started before now, and returns that time. */
+    private synchronized long awaitCallsInFlight() throws InterruptedException {
+        long nowMillis = clock.unixMillis();
+        while (!inFlightSince.isEmpty() && inFlightSince.get(0) < nowMillis && !callers.isShutdown()) {
+            wait();
+        }
+        return nowMillis;
     }
 
     private synchronized void startCall() {
