@@ -16,6 +16,7 @@ const failedLeases = new Map();
 const mistakes = {
   'cached-address': async () => fetch(address ??= anyOf(await registry.lookup('stock')).uri, within(1000)),
   'no-timeout': () => stock.fetch('/'),
+  'first-instance': () => fetch(stock.instances[0].uri),
   'long-timeout': () => stock.fetch('/', within(15_000)),
   'lookup-per-call': async () => fetch(anyOf(await registry.lookup('stock', within(1000))).uri, within(1000)),
   'slow-refresh': async () => {

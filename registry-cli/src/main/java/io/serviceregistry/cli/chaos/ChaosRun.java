@@ -57,13 +57,13 @@ public final class ChaosRun implements AutoCloseable {
     private final Map<ContainerFault, Long> injected = new EnumMap<>(ContainerFault.class);
     private final ApplicationObserver application;
     private final GroupFaults groupFaults;
+    private final List<FaultSchedule.Entry> scheduled = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
     private final ActiveFault activeFault = new ActiveFault();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CrashDetector nodeCrashes;
     private final long startNanos;
     private volatile boolean closing;
-    private int scheduledFaults;
 
     /**
      * Creates a chaos run, which {@link #run} starts.
@@ -133,14 +133,8 @@ public final class ChaosRun implements AutoCloseable {
         logProgress(plan.leases() + " leases are being renewed; writing to and reading from all nodes");
         expiry.onLeaderSeen(application::leaderSeen);
         application.start(this::logProgress);
-        List<FaultSchedule.Entry> schedule = application.canContinue() ? schedule(kinds) : List.of();
-        scheduledFaults = schedule.size();
-        nodeCrashes.reset();
-        for (int number = 1; number <= scheduledFaults && isClean() && application.canContinue(); number++) {
-            injectFault(number, schedule.get(number - 1));
-            if (!closing) { // otherwise the fault was cut short, and its verdict means nothing
-                checkpoint.accept(report());
-            }
+        if (application.canContinue()) {
+            injectFaults(kinds, checkpoint);
         }
         application.finish();
         if (isClean()) {
@@ -153,12 +147,27 @@ public final class ChaosRun implements AutoCloseable {
         return report();
     }
 
-    private List<FaultSchedule.Entry> schedule(List<ContainerFault> kinds) {
+    private void injectFaults(List<ContainerFault> kinds, Consumer<ChaosReport> checkpoint)
+            throws InterruptedException {
         ApplicationContainers containers = application.containers();
         FaultSchedule schedule = new FaultSchedule(
                 kinds, application.plan().scopes(), application.plan().meanwhile(), containers::groups, random);
         Integer count = plan.faults();
-        return count == null ? schedule.cover(containers.byRegisteredService().values()) : schedule.draw(count);
+        var services = containers.byRegisteredService().values();
+        scheduled.addAll(count == null ? schedule.cover(services) : schedule.draw(count));
+        nodeCrashes.reset();
+        for (int done = 0; done < scheduled.size() && isClean() && application.canContinue(); done++) {
+            int number = done + 1;
+            injectFault(number, scheduled.get(done));
+            if (!closing) { // otherwise the fault was cut short, and its verdict means nothing
+                checkpoint.accept(report());
+            }
+            // The repetition comes next, because another fault could move the caller to a replica that has had its
+            // turn.
+            if (count == null && application.wasLastFaultUnnoticed()) {
+                schedule.findRepetition(scheduled.get(done), services).ifPresent(next -> scheduled.add(number, next));
+            }
+        }
     }
 
     private List<ContainerFault> supportedKinds() {
@@ -250,7 +259,7 @@ public final class ChaosRun implements AutoCloseable {
                 Locale.ROOT,
                 "%d of %d: %s for %.1f s",
                 fault.number(),
-                scheduledFaults,
+                scheduled.size(),
                 fault.description(),
                 duration.toMillis() / 1e3));
         application.faultStarts(fault);

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -25,6 +26,9 @@ final class FaultSchedule {
     /** The kinds for the containers that no other fault hits, with the shortest first. */
     private static final List<ContainerFault> COVERING_KINDS = List.of(
             ContainerFault.APP_STOP, ContainerFault.APP_KILL, ContainerFault.APP_PAUSE, ContainerFault.APP_ISOLATE);
+
+    /** The kinds that end an instance without warning. A pause comes first, because it also exposes a missing timeout. */
+    private static final List<ContainerFault> CRASHES = List.of(ContainerFault.APP_PAUSE, ContainerFault.APP_KILL);
 
     /** One fault. The nodes that it hits are chosen later, because the leader changes. */
     record Entry(ContainerFault kind, OutageEvent meanwhile, ApplicationContainers.Group group) {}
@@ -79,8 +83,7 @@ final class FaultSchedule {
         if (covering.isEmpty()) {
             return List.copyOf(entries);
         }
-        List<ApplicationContainers.Group> targets =
-                groups.apply(scopes.contains(FaultScope.REPLICA) ? FaultScope.REPLICA : FaultScope.ZONE);
+        List<ApplicationContainers.Group> targets = smallestGroups();
         for (List<ComposeContainer> service : services) {
             Predicate<ApplicationContainers.Group> ofService =
                     group -> !Collections.disjoint(group.containers(), service);
@@ -99,6 +102,36 @@ final class FaultSchedule {
             }
         }
         return List.copyOf(entries);
+    }
+
+    /**
+     * Schedules a crash that no call has noticed for another container of the same service, because a caller may send all calls to one
+     * replica. Returns empty if the fault is of another kind, or if that kind hits all of those containers already.
+     *
+     * @param services the containers of each service
+     */
+    Optional<Entry> findRepetition(Entry unnoticed, Collection<List<ComposeContainer>> services) {
+        if (!CRASHES.stream().filter(kinds::contains).findFirst().equals(Optional.of(unnoticed.kind()))) {
+            return Optional.empty();
+        }
+        List<ComposeContainer> spared = services.stream()
+                .filter(service ->
+                        !Collections.disjoint(service, unnoticed.group().containers()))
+                .flatMap(List::stream)
+                .filter(container -> entries.stream()
+                        .noneMatch(entry -> entry.kind() == unnoticed.kind()
+                                && entry.group().containers().contains(container)))
+                .toList();
+        Optional<Entry> repetition = smallestGroups().stream()
+                .filter(group -> !Collections.disjoint(group.containers(), spared))
+                .findFirst()
+                .map(group -> new Entry(unnoticed.kind(), OutageEvent.NOTHING, group));
+        repetition.ifPresent(entries::add);
+        return repetition;
+    }
+
+    private List<ApplicationContainers.Group> smallestGroups() {
+        return groups.apply(scopes.contains(FaultScope.REPLICA) ? FaultScope.REPLICA : FaultScope.ZONE);
     }
 
     /** Returns how often each kind must occur for every requested scope and outage event to be used. */

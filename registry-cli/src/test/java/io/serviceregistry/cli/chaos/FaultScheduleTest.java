@@ -7,6 +7,7 @@ import io.serviceregistry.cli.chaos.application.FaultScope;
 import io.serviceregistry.cli.chaos.application.OutageEvent;
 import io.serviceregistry.cli.compose.ComposeContainer;
 import io.serviceregistry.cli.compose.ContainerFault;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -53,6 +54,30 @@ class FaultScheduleTest {
                     .containsAll(KINDS.stream()
                             .filter(ContainerFault::hitsApplication)
                             .toList());
+        }
+    }
+
+    @Test
+    void aPauseThatNoCallNoticesReachesEveryReplicaOfItsServiceOnce() {
+        List<ComposeContainer> stock = containers("stock", 5);
+        List<ComposeContainer> payments = containers("payments", 2);
+        List<ComposeContainer> all =
+                Stream.concat(payments.stream(), stock.stream()).toList();
+        List<List<ComposeContainer>> services = List.of(payments, stock);
+        for (int seed = 0; seed < 200; seed++) {
+            FaultSchedule schedule = schedule(all, seed);
+            List<FaultSchedule.Entry> faults = new ArrayList<>(schedule.cover(services));
+            faults.removeIf(entry -> !entry.group().name().startsWith("stock"));
+            int planned = faults.size();
+            for (int i = 0; i < faults.size(); i++) {
+                schedule.findRepetition(faults.get(i), services).ifPresent(faults::add);
+            }
+            assertThat(faults)
+                    .as("seed %d", seed)
+                    .hasSize(planned + 4)
+                    .filteredOn(entry -> entry.kind() == ContainerFault.APP_PAUSE)
+                    .flatMap(entry -> entry.group().containers())
+                    .containsExactlyInAnyOrderElementsOf(stock);
         }
     }
 

@@ -159,6 +159,11 @@ public final class ApplicationObserver implements AutoCloseable {
         return recovered && baselineProblems.isEmpty();
     }
 
+    /** Returns true if the probe ran during the last fault, and none of its calls failed or was slow. */
+    public boolean wasLastFaultUnnoticed() {
+        return !outcomes.isEmpty() && outcomes.get(outcomes.size() - 1).probe().isUnaffected();
+    }
+
     public void leaderSeen(String node) {
         if (endMillis == null) {
             timeline.leaderSeen(node, time.unixMillis());
@@ -332,7 +337,8 @@ public final class ApplicationObserver implements AutoCloseable {
 
     /** Waits for the recovery, and collects what happened until then. */
     private FaultEvidence awaitEvidence(InjectedFault ended) throws InterruptedException {
-        long deadlineNanos = clock.monotonicNanos() + plan.thresholds().recovery().toNanos();
+        long deadlineNanos =
+                clock.monotonicNanos() + plan.thresholds().recovery().toNanos();
         boolean inTime =
                 await(() -> census.areLeasesSettled() && census.shortfalls().isEmpty() && callsSucceed());
         boolean callsRecovered;

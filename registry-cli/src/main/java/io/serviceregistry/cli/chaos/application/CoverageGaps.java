@@ -63,7 +63,6 @@ public record CoverageGaps(List<String> containers, List<String> kinds, List<Str
     }
 
     private static boolean areUnaffected(List<ProbeSummary> periods) {
-        return !periods.isEmpty()
-                && periods.stream().allMatch(calls -> calls.calls() > 0 && calls.failed() + calls.slow() == 0);
+        return !periods.isEmpty() && periods.stream().allMatch(ProbeSummary::isUnaffected);
     }
 }

@@ -38,6 +38,11 @@ public record ProbeSummary(int calls, int failed, int slow, long longestGapMilli
                 failures.stream().limit(MAX_FAILURES).toList());
     }
 
+    /** Returns true if there were calls, and none failed or was slow. */
+    public boolean isUnaffected() {
+        return calls > 0 && failed + slow == 0;
+    }
+
     public String describe() {
         return calls + " calls, " + failed + " failed, " + slow + " slow";
     }
