@@ -148,8 +148,9 @@ public final class ApplicationContainers {
 
     /** Returns the name of the container that runs an instance, or the empty string unless exactly one matches. */
     String containerOf(InstanceSpec instance) {
-        List<ComposeContainer> matches =
-                project.stream().filter(container -> runs(container, instance)).toList();
+        List<ComposeContainer> matches = project.stream()
+                .filter(container -> !isNode(container) && runs(container, instance))
+                .toList();
         return matches.size() == 1 ? matches.get(0).name() : "";
     }
 

@@ -175,6 +175,7 @@ public final class ApplicationObserver implements AutoCloseable {
         faultStartMillis = time.unixMillis();
         eventMillis = null;
         failedStarts = List.of();
+        timeline.identifyContainers(instances);
         census.doubtLeases();
     }
 

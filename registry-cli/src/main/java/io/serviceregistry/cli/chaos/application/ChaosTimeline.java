@@ -91,6 +91,18 @@ public final class ChaosTimeline {
         return news;
     }
 
+    /** Finds the containers of the healthy instances again, because containers that restart together may exchange their addresses. */
+    synchronized void identifyContainers(List<Instance> instances) {
+        for (Instance instance : instances) {
+            String container = instance.healthy() ? containerOf.apply(instance.spec()) : "";
+            if (!container.isEmpty()) {
+                registered.computeIfPresent(
+                        instance.key(),
+                        (key, last) -> new Change(key, container, last.atMillis(), last.status(), last.discoverable()));
+            }
+        }
+    }
+
     /** Returns the absences that began at or after the given time. */
     synchronized List<Absence> absencesSince(long fromMillis) {
         Map<InstanceKey, Boolean> discoverable = new HashMap<>();

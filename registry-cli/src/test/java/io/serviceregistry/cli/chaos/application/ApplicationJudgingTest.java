@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -147,6 +148,20 @@ class ApplicationJudgingTest {
                         + (gone.returned() == null ? "never" : gone.returned().atMillis()))
                 .containsExactly("DRAINING 10 40", "REMOVED 10 30", "REMOVED 10 never");
         assertThat(timeline.absencesSince(11)).isEmpty();
+    }
+
+    @Test
+    void anAbsenceNamesTheContainerThatHadTheAddressWhenTheFaultStarted() {
+        AtomicReference<String> owner = new AtomicReference<>("stock_2");
+        ChaosTimeline timeline = new ChaosTimeline(instance -> owner.get());
+        timeline.update(List.of(up("a", 0)), 0);
+        owner.set("stock_3");
+        timeline.identifyContainers(List.of(up("a", 0)));
+        owner.set("db_5");
+        timeline.update(List.of(instance("a", EffectiveStatus.LAPSED, 0)), 10);
+        assertThat(timeline.absencesSince(5))
+                .extracting(ChaosTimeline.Absence::container)
+                .containsExactly("stock_3");
     }
 
     @Test
