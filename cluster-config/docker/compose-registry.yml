@@ -47,21 +47,21 @@ services:
     environment: { <<: *environment, REGISTRY_NODE_ID: n1 }
     healthcheck: { <<: *healthcheck, test: [CMD, /opt/registry/bin/ready, "7501"] }
     ports: ["127.0.0.1:${SERVICE_REGISTRY_PORTS:-7}401:7401", "127.0.0.1:${SERVICE_REGISTRY_PORTS:-7}501:7501"]
-    volumes: ["./three.yaml:/etc/registry/node.yaml:ro,z", "n1:/var/lib/registry"]
+    volumes: ["./${SERVICE_REGISTRY_CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z", "n1:/var/lib/registry"]
 
   n2:
     <<: *node
     environment: { <<: *environment, REGISTRY_NODE_ID: n2 }
     healthcheck: { <<: *healthcheck, test: [CMD, /opt/registry/bin/ready, "7502"] }
     ports: ["127.0.0.1:${SERVICE_REGISTRY_PORTS:-7}402:7402", "127.0.0.1:${SERVICE_REGISTRY_PORTS:-7}502:7502"]
-    volumes: ["./three.yaml:/etc/registry/node.yaml:ro,z", "n2:/var/lib/registry"]
+    volumes: ["./${SERVICE_REGISTRY_CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z", "n2:/var/lib/registry"]
 
   n3:
     <<: *node
     environment: { <<: *environment, REGISTRY_NODE_ID: n3 }
     healthcheck: { <<: *healthcheck, test: [CMD, /opt/registry/bin/ready, "7503"] }
     ports: ["127.0.0.1:${SERVICE_REGISTRY_PORTS:-7}403:7403", "127.0.0.1:${SERVICE_REGISTRY_PORTS:-7}503:7503"]
-    volumes: ["./three.yaml:/etc/registry/node.yaml:ro,z", "n3:/var/lib/registry"]
+    volumes: ["./${SERVICE_REGISTRY_CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro,z", "n3:/var/lib/registry"]
 
 volumes:
   n1:

@@ -105,8 +105,8 @@ class ComposeFileTest {
     void theIncludedFileHasTheSameNodesWithPrefixedVariables(String id) {
         Map<String, Object> prefixed = new Yaml(new SafeConstructor(new LoaderOptions()))
                 .load(DeploymentFiles.text("docker-compose.yml")
-                        .replaceAll("\\{(PORTS|IMAGE_TAG)", "{SERVICE_REGISTRY_$1")
-                        .replace("cluster-config/docker/${CLUSTER:-three}", "three"));
+                        .replaceAll("\\{(PORTS|IMAGE_TAG|CLUSTER)", "{SERVICE_REGISTRY_$1")
+                        .replace("cluster-config/docker/${", "${"));
         Map<String, Object> expected = section(section(prefixed, "services"), id);
         expected.remove("build");
 
