@@ -325,7 +325,7 @@ public final class ApplicationObserver implements AutoCloseable {
         baseline = endPeriod().summary();
         if (!works && baseline.failed() > 0) {
             baselineProblems.add(baseline.failed() + " of " + baseline.calls() + " calls failed, such as with: "
-                    + baseline.failures().get(baseline.failures().size() - 1).error());
+                    + lastErrorOf(baseline));
             return;
         }
         progress.accept("measuring the baseline for " + HumanDuration.format(plan.baseline()));
@@ -431,9 +431,13 @@ public final class ApplicationObserver implements AutoCloseable {
     private String describeWait() {
         ProbeSummary calls = probe == null ? ProbeSummary.NONE : probe.soFar();
         if (!callsSucceed() && calls.failed() > 0) {
-            return calls.describe() + ": " + calls.failures().get(0).error();
+            return calls.describe() + ": " + lastErrorOf(calls);
         }
         return census.shortfalls().stream().findFirst().orElse("not every lease has been renewed");
+    }
+
+    private static @Nullable String lastErrorOf(ProbeSummary calls) {
+        return calls.failures().get(calls.failures().size() - 1).error();
     }
 
     private boolean callsSucceed() {
