@@ -90,8 +90,6 @@ public final class RatisNode implements ConsensusControl {
     private final RatisConsensusView consensus;
     private final RatisDiskStatus disk;
     private final ElectionEligibility eligibility;
-    private final RatisStateMachine stateMachine;
-    private final CandidacyDelay candidacyDelay;
     private final FastElectionTrigger election;
     private final ScheduledExecutorService timer;
     private final RatisAdminRequests requests;
@@ -138,8 +136,8 @@ public final class RatisNode implements ConsensusControl {
         this.repairs = recovered.repairs();
         AppendVoteOrderGuard order = AppendVoteOrderGuard.findIn(interceptors);
         RaftGroupId groupId = RaftGroupId.valueOf(RaftPaths.groupUuid(settings.clusterId()));
-        this.candidacyDelay = new CandidacyDelay(settings.electionTimeoutMax());
-        this.stateMachine = new RatisStateMachine(settings.clusterId(), deps, snapshots, recovered, transformer, order);
+        RatisStateMachine stateMachine =
+                new RatisStateMachine(settings.clusterId(), deps, snapshots, recovered, transformer, order);
         this.names = new MemberResolverProvider(deps.movedTo());
         RaftIdentityGuard identity = new RaftIdentityGuard(settings.nodeId(), deps.identity());
         Parameters parameters =
@@ -290,7 +288,7 @@ public final class RatisNode implements ConsensusControl {
     }
 
     private boolean requestsNoVotes() {
-        return stalled || fence.isActive() || candidacyDelay.isActive(replay, stateMachine.hasSeenLeader());
+        return stalled || fence.isActive();
     }
 
     /** Returns whether committed entries wait for the apply thread. False while that thread loads a snapshot, which may take long. */

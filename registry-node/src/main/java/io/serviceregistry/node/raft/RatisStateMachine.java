@@ -84,7 +84,6 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
     private volatile @Nullable TermAndVoteFile votes;
     private volatile long configurationTerm;
     private volatile long readyTerm;
-    private volatile boolean hasSeenLeader;
 
     RatisStateMachine(
             String clusterId,
@@ -321,9 +320,6 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
         if (self.getPeerId().equals(leaderId)) {
             requireElection();
         }
-        if (leaderId != null) {
-            hasSeenLeader = true;
-        }
         applier.listener().onLeaderChange(leaderId == null ? "" : RaftPeerMapper.nodeId(leaderId));
     }
 
@@ -375,11 +371,6 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
     @Nullable
     TermAndVoteFile votes() {
         return votes;
-    }
-
-    /** Returns whether this node has known a leader since it started. */
-    boolean hasSeenLeader() {
-        return hasSeenLeader;
     }
 
     /** Returns the last term in which this node became ready as the leader. */

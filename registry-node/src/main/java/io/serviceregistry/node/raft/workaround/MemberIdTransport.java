@@ -206,8 +206,7 @@ public final class MemberIdTransport implements GrpcServices {
 
     private RequestVoteReplyProto requestVoteOnce(RequestVoteRequestProto request) throws IOException {
         if (isFenced.getAsBoolean()) {
-            throw new IOException(
-                    "vote request not sent: this node is repairing or replaying its log, or has a stalled thread");
+            throw new IOException("vote request not sent: this node is repairing its log, or has a stalled thread");
         }
         Optional<String> missing = identity.findMissingCommit(request);
         if (missing.isPresent()) {
