@@ -8,7 +8,6 @@ import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
-import io.serviceregistry.node.raft.reflect.RatisInternals;
 import io.serviceregistry.node.raft.storage.AcknowledgedIndexFile;
 import io.serviceregistry.node.raft.storage.RaftConfigurationFile;
 import io.serviceregistry.node.raft.storage.RaftFileSync;
@@ -20,7 +19,6 @@ import io.serviceregistry.node.raft.storage.TermAndVoteFile;
 import io.serviceregistry.node.raft.storage.VoteBlockAfterLogLoss;
 import io.serviceregistry.node.raft.workaround.ConflictingLogTruncation;
 import io.serviceregistry.node.raft.workaround.LogReadFailureListener;
-import io.serviceregistry.node.raft.workaround.LogSegmentSizer;
 import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import io.serviceregistry.node.raft.workaround.election.CandidacyPeriod;
 import io.serviceregistry.node.raft.workaround.election.ElectionBackoff;
@@ -30,7 +28,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -41,7 +38,6 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -76,7 +72,6 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
     private final VoteBlockAfterLogLoss fence;
     private final RaftConfigurationFile configurationFile;
     private @Nullable SnapshotInstaller install;
-    private @Nullable LogSegmentSizer segments;
     private final LogEntryTransformer transformer;
     private final AppendVoteOrderGuard order;
     private final CommittedEntryReader entries = new CommittedEntryReader();
@@ -127,9 +122,6 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
         SnapshotInstaller ours =
                 SnapshotInstaller.in(raftStorage.getStorageDir().getRoot().toPath());
         install = ours;
-        segments = new LogSegmentSizer(
-                RaftServerConfigKeys.Log.segmentSizeMax(server.getProperties()).getSize(),
-                bytes -> RatisInternals.resolve().setSegmentLimit(division.getRaftLog(), bytes));
         storage.init(raftStorage);
         snapshots.start(storage, ours);
         load();
@@ -267,7 +259,6 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
             snapshots.onBacklog();
         }
         snapshots.onApplied(image, entry.commands().size(), data.size());
-        Objects.requireNonNull(segments).onEntry(logged.getSerializedSize());
     }
 
     /**

@@ -33,7 +33,6 @@ public final class RatisInternals {
     private final Field appenderStreams = field(GrpcLogAppender.class, "appendLogRequestObserver", Object.class);
     private final Field entryStream = field(appenderStreams.getType(), "appendLog", CallStreamObserver.class);
     private final Field cacheEviction = field(SegmentedRaftLog.class, "cacheEviction", AwaitToRun.class);
-    private final Field segmentLimit = field(SegmentedRaftLog.class, "segmentMaxSize", long.class);
     private final Field logWriter = field(SegmentedRaftLog.class, "fileLogWorker", Object.class);
     private final Constructor<?> segmentList =
             constructor("org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogCache$TruncationSegments", 3);
@@ -74,15 +73,6 @@ public final class RatisInternals {
             timeouts.set(division, replacement);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException("failed to set " + timeouts, e);
-        }
-    }
-
-    /** Sets the size at which the log starts a new segment. A concurrent append may still use the previous limit. */
-    public void setSegmentLimit(RaftLog log, long bytes) {
-        try {
-            segmentLimit.setLong(log, bytes);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException("failed to set " + segmentLimit, e);
         }
     }
 
