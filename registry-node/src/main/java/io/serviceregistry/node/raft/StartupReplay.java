@@ -30,14 +30,6 @@ final class StartupReplay {
         this.startNanos = clock.monotonicNanos();
     }
 
-    long remainingEntries() {
-        return Math.max(0, Math.min(entries, lastIndex - appliedIndex.getAsLong()));
-    }
-
-    Duration elapsed() {
-        return Duration.ofNanos(clock.monotonicNanos() - startNanos);
-    }
-
     /** Describes the progress for operators, or returns empty if the replay has finished. */
     Optional<String> progress() {
         long remaining = remainingEntries();
@@ -56,16 +48,20 @@ final class StartupReplay {
 
     private void poll(ScheduledExecutorService timer, long loggedAtNanos) {
         long remaining = remainingEntries();
+        long nowNanos = clock.monotonicNanos();
         if (remaining == 0) {
-            LOG.info("Replayed {} log entries in {} ms", entries, elapsed().toMillis());
+            LOG.info("Replayed {} log entries in {} ms", entries, TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos));
             return;
         }
-        long nowNanos = clock.monotonicNanos();
         boolean isDue = nowNanos - loggedAtNanos >= LOG_EVERY_NANOS;
         if (isDue) {
             LOG.info("Replaying the log: {} of {} entries", entries - remaining, entries);
         }
         var unused =
                 timer.schedule(() -> poll(timer, isDue ? nowNanos : loggedAtNanos), POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private long remainingEntries() {
+        return Math.max(0, Math.min(entries, lastIndex - appliedIndex.getAsLong()));
     }
 }
