@@ -31,6 +31,15 @@ public final class ChaosReportFiles {
         return Stream.of(html, junit).filter(Objects::nonNull).toList();
     }
 
+    /** Empties the reports of an earlier run, so that none is taken for the result of a run that could not start. */
+    public void clear() throws IOException {
+        for (Path file : reports()) {
+            if (Files.isRegularFile(file)) {
+                replace(file, "", false);
+            }
+        }
+    }
+
     /** Keeps the evidence of a fault for the next {@link #write}. */
     public void record(FaultEvidence evidence) {
         if (recording != null) {

@@ -108,6 +108,7 @@ public final class ChaosCommand extends CliCommand {
 
     @Override
     protected void execute() throws IOException, InterruptedException {
+        application.newReportFiles().clear();
         ApplicationPlan applicationPlan = application.toPlan(kinds);
         List<ContainerFault> chosen = kinds.isEmpty() ? applicationPlan.defaultKinds() : kinds;
         ChaosPlan plan = new ChaosPlan(

@@ -99,6 +99,9 @@ class ChaosResultTest {
                 .contains("PASSED:", "stopped or paused: shop-stock-2")
                 .doesNotContain("Incomplete:");
         assertThat(junit).isSymbolicLink().content().contains("errors=\"0\"");
+
+        files.clear();
+        assertThat(List.of(html, junit)).allSatisfy(file -> assertThat(file).isEmptyFile());
     }
 
     private static String select(String xml, String path) throws XPathExpressionException {
