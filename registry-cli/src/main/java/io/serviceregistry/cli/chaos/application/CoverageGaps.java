@@ -46,10 +46,10 @@ public record CoverageGaps(List<String> containers, List<String> kinds, List<Str
             lines.add("containers that were never killed, stopped or paused: " + String.join(", ", containers));
         }
         if (!kinds.isEmpty()) {
-            lines.add("kinds of fault that were not injected: " + String.join(", ", kinds));
+            lines.add("kinds of fault that were skipped or not completed: " + String.join(", ", kinds));
         }
         if (!services.isEmpty()) {
-            lines.add("services on which the probe may not depend, because their faults affected no call: "
+            lines.add("services whose faults affected no call, so check that the probe depends on them: "
                     + String.join(", ", services));
         }
         return lines;

@@ -162,7 +162,7 @@ public final class ChaosCommand extends CliCommand {
                         session.clock(),
                         line -> printProgress(line, applicationPlan.observed()))) {
             // Undo the injected faults even if the command is interrupted.
-            Thread shutdownHook = new Thread(run::close, "interrupt");
+            Thread shutdownHook = new Thread(() -> interrupt(run, files), "interrupt");
             Runtime.getRuntime().addShutdownHook(shutdownHook);
             ChaosReport report = run.run(soFar -> writeCheckpoint(files, resultOf(plan, soFar, observer, false)));
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
@@ -170,8 +170,18 @@ public final class ChaosCommand extends CliCommand {
             session.print(ChaosResultJson.of(result), () -> ChaosResultText.print(result, session.terminal()));
             exitWith(result.exitCode().number());
             files.write(result);
-            files.reports().forEach(file -> session.terminal().notice("The report is in " + file.toAbsolutePath()));
+            printLocations(files);
         }
+    }
+
+    private void interrupt(ChaosRun run, ChaosReportFiles files) {
+        run.close();
+        session.terminal().notice("The run was interrupted, and has no verdict. No fault is active.");
+        printLocations(files);
+    }
+
+    private void printLocations(ChaosReportFiles files) {
+        files.reports().forEach(file -> session.terminal().notice("The report is in " + file.toAbsolutePath()));
     }
 
     private ChaosResult resultOf(ChaosPlan plan, ChaosReport report, ApplicationObserver observer, boolean complete) {
