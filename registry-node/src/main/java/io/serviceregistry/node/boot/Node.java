@@ -78,6 +78,7 @@ public final class Node {
             for (ProtocolServer server : components.role.newServers(components)) {
                 open(server);
             }
+            components.hooks.beforeClientPorts();
             clientServers().startAll(this::open);
         } finally {
             member.exceptionally(failure -> null).join(); // Ratis must not be closed while it is starting.

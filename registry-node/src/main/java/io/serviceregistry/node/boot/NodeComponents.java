@@ -70,6 +70,7 @@ final class NodeComponents {
     final ClusterTopology roster;
     final PeerGrpcClient peers;
     final RegistryEngine engine;
+    final NodeTestHooks hooks;
     final ReadinessPolicy readiness;
     final NodeStatusProvider self;
     final ClusterEventLog eventLog;
@@ -98,6 +99,7 @@ final class NodeComponents {
         this.clock = resources.clock;
         this.quotas = resources.quotas;
         this.federation = resources.federation;
+        this.hooks = resources.hooks;
         this.mirrors = federation.mirrors();
         ViewPublisher views = engine.state().views();
         RoleConditions log = role.conditions();
@@ -130,6 +132,12 @@ final class NodeComponents {
                 log::remoteFailures,
                 clock);
         quotas.clients().backlog().attach(threads.forClientCalls(), readiness::isStarting);
+        // The ports of a follower do not count, because its clients can renew on the leader.
+        quotas.clients()
+                .backlog()
+                .countClosedPorts(() -> !readiness.isListening()
+                        && consensus.isLeaderReady()
+                        && !views.current().image().leases().isEmpty());
         this.eventLog = new ClusterEventLog(self::status, this::peerIds, log::isInContact, peers, clock);
         this.balancer = new BalancerProbe(config, clock);
         quotas.clients()

@@ -38,6 +38,9 @@ interface NodeTestHooks {
         return record.bootstrapHash();
     }
 
+    /** Called at startup before the node opens its client ports, while Raft starts on another thread. */
+    default void beforeClientPorts() {}
+
     /** Called whenever an API operation requests admission for an action. */
     default void onAdmission(ApiCaller caller, ApiRequestKind action) {}
 

@@ -79,6 +79,11 @@ public final class ReadinessPolicy implements NodeReadiness {
         listening = true;
     }
 
+    /** Returns true once {@link #onListening} has been called. */
+    public boolean isListening() {
+        return listening;
+    }
+
     /** Records that the node is about to stop. It still serves requests, but the status is not ready. */
     public void onStopping() {
         stopping = true;

@@ -23,16 +23,21 @@ public final class ClientBacklog {
     /** The number of ticks for which work must have waited. Counting ticks ignores a pause of the whole process. */
     static final int BEHIND_TICKS = 3;
 
+    /** An ordinary start opens the ports sooner after the election, and the grace period of a new leader lasts longer. */
+    private static final int CLOSED_PORTS_TICKS = 6;
+
     private final ConcurrentMap<ScheduledExecutorService, HandshakePacer> pacers = new ConcurrentHashMap<>();
 
     private final List<Executor> pools = new CopyOnWriteArrayList<>();
     private final Clock clock;
     private volatile BooleanSupplier starting = () -> false;
+    private volatile BooleanSupplier blocksRenewals = () -> false;
     private volatile boolean behind;
 
     // Confined to the thread that calls tick.
     private CompletableFuture<?> probe = CompletableFuture.completedFuture(true);
     private int probeTicks;
+    private int closedPortsTicks;
 
     public ClientBacklog(Clock clock) {
         this.clock = clock;
@@ -47,6 +52,15 @@ public final class ClientBacklog {
     public void attach(List<Executor> callPools, BooleanSupplier isStarting) {
         pools.addAll(callPools);
         starting = isStarting;
+    }
+
+    /**
+     * Counts the clients that cannot connect yet, which wait in no queue of this node.
+     *
+     * @param blocksRenewals returns true while leases may depend on client ports that the node has not opened
+     */
+    public void countClosedPorts(BooleanSupplier blocksRenewals) {
+        this.blocksRenewals = blocksRenewals;
     }
 
     /** Adds a pool through which the calls of an optional protocol pass. */
@@ -74,10 +88,11 @@ public final class ClientBacklog {
         for (HandshakePacer pacer : pacers.values()) {
             waitedTicks = Math.max(waitedTicks, pacer.tick());
         }
-        behind = waitedTicks >= BEHIND_TICKS;
+        closedPortsTicks = blocksRenewals.getAsBoolean() ? closedPortsTicks + 1 : 0;
+        behind = waitedTicks >= BEHIND_TICKS || closedPortsTicks >= CLOSED_PORTS_TICKS;
     }
 
-    /** Returns true if a new connection, or a task of an event loop or pool, has been waiting for over a second. */
+    /** Returns true if a new connection, or a task of an event loop or pool, has been waiting for over a second, or if the ports are late. */
     public boolean isBehind() {
         return behind;
     }

@@ -49,6 +49,28 @@ class OverloadReporterTest {
     }
 
     @Test
+    void closedPortsSuspendExpiryAfterThreeSecondsUntilTheyOpen() {
+        backlog.countClosedPorts(() -> starting);
+        consensus.becomeLeader(1);
+        starting = true;
+        tickWithoutBacklog(5);
+        assertThat(reports).isEmpty();
+
+        tickWithoutBacklog(2);
+        starting = false;
+        tickWithoutBacklog(2);
+
+        assertThat(reports).containsExactly("suspend for n1", "suspend for n1");
+    }
+
+    private void tickWithoutBacklog(int ticks) {
+        for (int i = 0; i < ticks; i++) {
+            tick(ClientBacklog.TICK);
+            pool.remove().run();
+        }
+    }
+
+    @Test
     void aFollowerKeepsReportingToWhicheverNodeLeads() {
         consensus.becomeFollower("n2", 1);
         tick(Duration.ofSeconds(2));
