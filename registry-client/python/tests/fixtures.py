@@ -99,6 +99,8 @@ class Registry(Server):
         super().__init__(RegistryHandler)
         self.uris = []
         self.watch_delay = 0
+        self.accepts_watches = threading.Event()
+        self.accepts_watches.set()
         self.instances = {}  # by lease id
         self.events = []
         self.renewal = "RENEWED"
@@ -113,6 +115,7 @@ class Registry(Server):
 
 class RegistryHandler(Handler):
     def do_GET(self):
+        self.server.accepts_watches.wait()
         self.server.closed.wait(self.server.watch_delay)
         self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n")
         sent = None

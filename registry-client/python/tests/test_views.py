@@ -29,10 +29,12 @@ class ViewTest(RegistryTest):
         registration = self.client.register(InstanceSpec("orders", OLD))
         self.addCleanup(registration._abandon)
         registration.wait()
+        self.registry.accepts_watches.clear()  # reading `stale` starts a new watch, which must not sync first
         # To the library, a changed process id looks like the child of a fork in C. Its old thread must end too.
         with patch("os.getpid", return_value=os.getpid() + 1):
             self.assertTrue(view.stale)
             self.assertEqual(registration.state, "closed")
+            self.registry.accepts_watches.set()
             self.registry.uris = [NEW]
             eventually(lambda: uris(view), [NEW])
 
