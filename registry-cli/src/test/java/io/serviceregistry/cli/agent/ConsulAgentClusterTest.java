@@ -28,7 +28,9 @@ import io.serviceregistry.testkit.TcpProxy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,6 +171,29 @@ class ConsulAgentClusterTest {
     }
 
     @Test
+    void aRepeatedRegistrationNeitherHidesAHangNorChangesAnIndex() throws Exception {
+        // The socket accepts connections and never responds.
+        try (ServerSocket hung = new ServerSocket(0, 200, InetAddress.getLoopbackAddress())) {
+            String service = "{'Name': 'hung', 'Checks': [{'TTL': '1h', 'Status': 'passing'}, {'Status': 'passing',"
+                    + " 'HTTP': 'http://127.0.0.1:%d/', 'Interval': '1s', 'Timeout': '2s'}]}"
+                            .formatted(hung.getLocalPort());
+            eventually().untilAsserted(() -> {
+                register(service);
+                assertThat(checks("hung")).contains("service:hung:2=critical");
+            });
+            // A report that the agent repeats after an election also changes the index.
+            eventually().untilAsserted(() -> {
+                String before = direct("GET", "health/checks/hung", "");
+                register(service);
+                assertThat(direct("GET", "health/checks/hung", ""))
+                        .contains("ModifyIndex")
+                        .isEqualTo(before);
+            });
+            put("/v1/agent/service/deregister/hung", "");
+        }
+    }
+
+    @Test
     void servesTheIndexPageAndTreatsUnknownIdsAsTheNodesDo() throws Exception {
         assertThat(call("GET /", "")).startsWith("200").endsWith("Consul Agent");
         assertThat(call("PUT /v1/agent/check/register", "{'Name': 'x', 'TTL': '1h', 'ServiceID': 'none'}"))
@@ -265,6 +290,7 @@ class ConsulAgentClusterTest {
     void servicesAreCriticalWhileTheAgentIsDeadAndReturnWithIt() throws Exception {
         register("{'Name': 'kept', 'Check': {'TTL': '1h', 'Status': 'passing'}}");
         register("{'Name': 'paused'}");
+        register("{'Name': 'role', 'Tags': ['writer'], 'EnableTagOverride': true}");
         put("/v1/agent/service/maintenance/paused?enable=true", "");
         try (RegistryClient client =
                 RegistryClient.builder().addresses("127.0.0.1:" + ports.get(8)).build()) {
@@ -288,12 +314,20 @@ class ConsulAgentClusterTest {
                         "PUT",
                         "catalog/register",
                         "{'Node': 'host-1', 'SkipNodeUpdate': true, 'Service': {'Service': 'stray'}}");
+                direct(
+                        "PUT",
+                        "catalog/register",
+                        "{'Node': 'host-1', 'SkipNodeUpdate': true, 'Service': {'Service': 'role', 'Tags': ['reader']}}");
             });
             startAgent();
 
             awaitChecks("kept", "disk=passing serfHealth=passing service:kept=passing");
             awaitChecks("paused", "_service_maintenance:paused=critical disk=passing serfHealth=passing");
             awaitChecks("stray", "");
+            // The agent has written the service once it has the flag again.
+            eventually()
+                    .untilAsserted(() -> assertThat(direct("GET", "catalog/service/role", ""))
+                            .contains("\"ServiceEnableTagOverride\":true", "\"ServiceTags\":[\"reader\"]"));
             assertThat(client.getInstance(foreign).instance().healthy()).isTrue();
         }
     }

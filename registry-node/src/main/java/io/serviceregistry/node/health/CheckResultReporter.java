@@ -2,6 +2,7 @@ package io.serviceregistry.node.health;
 
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.node.api.error.CommandRejectedException;
+import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.replication.ViewPublisher;
@@ -10,6 +11,7 @@ import io.serviceregistry.node.replication.write.CommandSubmitter;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,16 +50,26 @@ final class CheckResultReporter implements CheckStatusReconciler.ClusterAccess {
 
     @Override
     public CompletableFuture<ProbeResult> confirm(HealthCheckDefinition check, ProbeResult own, boolean urgent) {
-        return peerCheckers.confirm(check, own, urgent);
+        return check.findLeaseId(views.current())
+                .map(leaseId -> peerCheckers.confirm(check, check.fingerprint(leaseId), own, urgent))
+                .orElseGet(CheckResultReporter::removed);
     }
 
     @Override
     public CompletableFuture<?> report(HealthCheckDefinition check, ProbeResult checkResult) {
+        return check.findLeaseId(views.current())
+                .map(leaseId -> submit(check.report(leaseId, checkResult)))
+                .orElseGet(CheckResultReporter::removed);
+    }
+
+    @Override
+    public void retryLater(CheckStatusReconciler check) {
+        toRetry.add(check);
+    }
+
+    private CompletableFuture<?> submit(ReportCheck report) {
         long notAfterMillis = views.current().image().timeMillis() + STALE_AFTER.toMillis();
-        return writes.submit(
-                        WritePriority.REGISTRATION,
-                        new LoggedCommand(null, notAfterMillis, check.report(checkResult)),
-                        WRITE_TIMEOUT)
+        return writes.submit(WritePriority.REGISTRATION, new LoggedCommand(null, notAfterMillis, report), WRITE_TIMEOUT)
                 .whenCompleteAsync(
                         (result, failure) -> {
                             if (result != null && result.outcome() instanceof CommandOutcome.Rejected rejected) {
@@ -68,8 +80,7 @@ final class CheckResultReporter implements CheckStatusReconciler.ClusterAccess {
                         thread);
     }
 
-    @Override
-    public void retryLater(CheckStatusReconciler check) {
-        toRetry.add(check);
+    private static <T> CompletableFuture<T> removed() {
+        return CompletableFuture.failedFuture(new NoSuchElementException("the instance no longer has the check"));
     }
 }

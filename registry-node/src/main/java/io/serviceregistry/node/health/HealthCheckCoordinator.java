@@ -93,8 +93,15 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
 
     @Override
     public void onChanges(List<ChangeSet> changes, CatalogView view) {
-        Stream<InstanceChange> all = changes.stream().flatMap(set -> set.changes().stream());
-        refresh(all.filter(HealthCheckIndex::isAffectedBy).map(InstanceChange::key), view);
+        List<InstanceChange> relevant = changes.stream()
+                .flatMap(set -> set.changes().stream())
+                .filter(HealthCheckIndex::isAffectedBy)
+                .toList();
+        // An instance that was removed and is already back has lost its results, so its first probe must not wait.
+        relevant.stream()
+                .filter(change -> change.after() == null)
+                .forEach(change -> index.remove(change.key(), this::assign));
+        refresh(relevant.stream().map(InstanceChange::key), view);
     }
 
     @Override

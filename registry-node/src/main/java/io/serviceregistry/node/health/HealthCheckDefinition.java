@@ -14,6 +14,7 @@ import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.common.Fingerprint;
@@ -26,11 +27,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The definition of a health check that has a probe, without its result. The check keeps running as long as its definition stays equal.
+ * The definition of a health check that has a probe, without its result. The check keeps running as long as its definition stays equal,
+ * also if its instance registers again and gets a new lease.
  *
  * @param uri the address of the probed endpoint; empty if the instance no longer has that endpoint
  */
-record HealthCheckDefinition(InstanceKey key, long leaseId, String name, ProbeSpec probe, String uri) {
+record HealthCheckDefinition(InstanceKey key, String name, ProbeSpec probe, String uri) {
     private static final Set<String> TLS_SCHEMES = Set.of("https", "grpcs", "wss");
 
     /** Returns the health checks of an instance that have a probe. */
@@ -42,14 +44,14 @@ record HealthCheckDefinition(InstanceKey key, long leaseId, String name, ProbeSp
                 String uri = probe.findTarget(instance.spec().endpoints())
                         .map(Endpoint::uri)
                         .orElse("");
-                probed.add(new HealthCheckDefinition(instance.key(), instance.leaseId(), check.name(), probe, uri));
+                probed.add(new HealthCheckDefinition(instance.key(), check.name(), probe, uri));
             }
         }
         return probed;
     }
 
-    /** Returns a hash that identifies this health check in requests to other nodes. */
-    long fingerprint() {
+    /** Returns a hash that identifies this health check of one registration in requests to other nodes. It is the same in every release. */
+    long fingerprint(long leaseId) {
         return new Fingerprint(0).add(leaseId).add(name).add(probe).add(uri).value();
     }
 
@@ -88,8 +90,16 @@ record HealthCheckDefinition(InstanceKey key, long leaseId, String name, ProbeSp
                 .map(check -> new ProbeResult(ProbeStatus.valueOf(check.status().name()), check.output()));
     }
 
+    /** Returns the current lease of the instance, or empty if the instance no longer has this health check. */
+    Optional<Long> findLeaseId(CatalogView view) {
+        return view.find(key)
+                .map(InstanceView::instance)
+                .filter(instance -> of(instance).contains(this))
+                .map(Instance::leaseId);
+    }
+
     /** Returns the command that reports a check result. It takes effect only if the lease and probe are unchanged. */
-    ReportCheck report(ProbeResult result) {
+    ReportCheck report(long leaseId, ProbeResult result) {
         return new ReportCheck(
                 key, leaseId, name, CheckStatus.valueOf(result.health().name()), result.output(), probe);
     }

@@ -48,6 +48,15 @@ final class HealthCheckIndex {
                 .filter(HealthCheckIndex::hasChecks)
                 .map(InstanceView::instance)
                 .orElse(null);
+        replace(key, now, onAddedOrRemoved);
+    }
+
+    /** Removes an instance, so that its checks start anew if the next {@link #refresh} finds that it has returned. */
+    void remove(InstanceKey key, Consumer<HealthCheckDefinition> onRemoved) {
+        replace(key, null, onRemoved);
+    }
+
+    private void replace(InstanceKey key, @Nullable Instance now, Consumer<HealthCheckDefinition> onAddedOrRemoved) {
         List<HealthCheckDefinition> before = count(now == null ? checked.remove(key) : checked.put(key, now), -1);
         List<HealthCheckDefinition> after = count(now, 1);
         for (HealthCheckDefinition check : before) {
@@ -68,8 +77,8 @@ final class HealthCheckIndex {
 
     Optional<HealthCheckDefinition> find(InstanceKey key, long fingerprint) {
         return Stream.ofNullable(checked.get(key))
-                .flatMap(instance -> HealthCheckDefinition.of(instance).stream())
-                .filter(check -> check.fingerprint() == fingerprint)
+                .flatMap(instance -> HealthCheckDefinition.of(instance).stream()
+                        .filter(check -> check.fingerprint(instance.leaseId()) == fingerprint))
                 .findFirst();
     }
 

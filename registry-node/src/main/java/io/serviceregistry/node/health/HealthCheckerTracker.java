@@ -95,13 +95,14 @@ final class HealthCheckerTracker {
     }
 
     /** Requests another node to confirm a failed health check. Only a single-node cluster accepts its own result instead. */
-    CompletableFuture<ProbeResult> confirm(HealthCheckDefinition check, ProbeResult own, boolean urgent) {
+    CompletableFuture<ProbeResult> confirm(
+            HealthCheckDefinition check, long fingerprint, ProbeResult own, boolean urgent) {
         if (cluster.members().stream().allMatch(member -> member.id().equals(self))) {
             return CompletableFuture.completedFuture(own);
         }
         return assignment
                 .findConfirmingNode(self, check)
-                .flatMap(confirmer -> requestProbe(confirmer, check, urgent))
+                .flatMap(confirmer -> requestProbe(confirmer, check, fingerprint, urgent))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new RejectedExecutionException("no node is available to confirm the result")))
                 .whenComplete((second, failure) ->
@@ -109,14 +110,14 @@ final class HealthCheckerTracker {
     }
 
     private Optional<CompletableFuture<ProbeResult>> requestProbe(
-            String confirmer, HealthCheckDefinition check, boolean urgent) {
+            String confirmer, HealthCheckDefinition check, long fingerprint, boolean urgent) {
         OpenConfirmations open = requests.computeIfAbsent(confirmer, first -> new OpenConfirmations());
         ServiceKey service = check.key().service();
         if (!open.hasRoom(service, urgent)) {
             return Optional.empty();
         }
         Duration timeout = check.schedule().timeout().plus(QUEUE_ALLOWANCE);
-        CompletableFuture<ProbeResult> request = peers.confirm(confirmer, check.key(), check.fingerprint(), timeout);
+        CompletableFuture<ProbeResult> request = peers.confirm(confirmer, check.key(), fingerprint, timeout);
         open.add(service, request);
         return Optional.of(request.whenCompleteAsync((second, failure) -> open.remove(service, request), thread));
     }

@@ -13,6 +13,7 @@ import io.serviceregistry.node.metrics.MetricSamples;
 import io.serviceregistry.node.testkit.NodeTlsFiles;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import io.serviceregistry.proto.v1.CheckStatus;
+import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.Instance;
@@ -22,7 +23,9 @@ import io.serviceregistry.proto.v1.Probe;
 import io.serviceregistry.proto.v1.ProbeKind;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,6 +135,30 @@ class HealthChecksClusterTest {
 
     @Test
     @Order(3)
+    void aServiceThatHangsGoesDownWhileItRepeatsItsRegistration() throws Exception {
+        // The socket accepts connections and never responds. Each registration comes long before the probe times out.
+        try (ServerSocket hung = new ServerSocket(0, 200, InetAddress.getLoopbackAddress())) {
+            RegisterRequest.Builder request =
+                    probed("hung", "h", hung.getLocalPort(), Duration.ofSeconds(2)).toBuilder();
+            request.getInstanceBuilder().getChecksBuilder(0).setStatus(CheckStatus.CHECK_STATUS_PASSING);
+            await().atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(400))
+                    .ignoreException(StatusRuntimeException.class)
+                    .untilAsserted(() -> {
+                        nodes.registration(contactNode).register(request.build());
+                        assertThat(instances("hung"))
+                                .extracting(Instance::getStatus)
+                                .containsExactly(EffectiveStatus.EFFECTIVE_STATUS_DOWN);
+                    });
+            eventually(() -> nodes.registration(contactNode)
+                    .deregister(DeregisterRequest.newBuilder()
+                            .setKey(request.getInstance().getKey())
+                            .build()));
+        }
+    }
+
+    @Test
+    @Order(4)
     void aPausedNginxGoesDownAndUpAfterItsCheckerStops() throws Exception {
         ProxiesClusterTest.requireInstalled("nginx", "-v");
         List<Long> before = revisionsOfTheFleet();

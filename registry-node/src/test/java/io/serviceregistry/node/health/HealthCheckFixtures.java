@@ -14,6 +14,6 @@ final class HealthCheckFixtures {
     private HealthCheckFixtures() {}
 
     static HealthCheckDefinition check(int number) {
-        return new HealthCheckDefinition(Fixtures.key("web/w" + number), number, "port", PROBE, "http://web");
+        return new HealthCheckDefinition(Fixtures.key("web/w" + number), "port", PROBE, "http://web");
     }
 }

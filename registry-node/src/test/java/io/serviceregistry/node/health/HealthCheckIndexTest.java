@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -33,13 +37,56 @@ class HealthCheckIndexTest {
         registerProbed("web/w1");
         markChanges();
         HealthCheckDefinition check = refreshIndex().get(0);
-        registry.apply(check.report(ProbeResult.passing("connected")));
+        registry.apply(check.report(leaseId(check), ProbeResult.passing("connected")));
         markChanges();
         assertThat(refreshIndex()).isEmpty();
         assertThat(counts.checks(CheckStatus.PASSING)).hasValue(1);
         assertThat(counts.checks(CheckStatus.CRITICAL)).hasValue(0);
-        assertThat(index.find(check.key(), check.fingerprint())).contains(check);
-        assertThat(index.find(check.key(), check.fingerprint() + 1)).isEmpty();
+        assertThat(index.find(check.key(), check.fingerprint(leaseId(check)))).contains(check);
+        assertThat(index.find(check.key(), check.fingerprint(leaseId(check)) + 1))
+                .isEmpty();
+    }
+
+    @Test
+    void aCheckKeepsRunningIfItsInstanceRegistersAgainAndReportsWithTheNewLease() {
+        registerProbed("web/w1");
+        markChanges();
+        HealthCheckDefinition check = refreshIndex().get(0);
+        long firstLease = leaseId(check);
+        InstanceSpec spec = new CatalogView(registry.image())
+                .find(check.key())
+                .orElseThrow()
+                .instance()
+                .spec();
+
+        registry.apply(new RegisterInstance(spec, Condition.NONE, 0));
+        markChanges();
+        assertThat(refreshIndex()).isEmpty();
+        assertThat(leaseId(check)).isNotEqualTo(firstLease);
+        assertThat(index.find(check.key(), check.fingerprint(leaseId(check)))).contains(check);
+        registry.apply(check.report(leaseId(check), ProbeResult.passing("connected")));
+        assertThat(check.findReplicated(new CatalogView(registry.image()))).contains(ProbeResult.passing("connected"));
+
+        List<Endpoint> moved = List.of(new Endpoint("", "http://elsewhere"));
+        registry.apply(new RegisterInstance(spec.toBuilder().endpoints(moved).build(), Condition.NONE, 0));
+        markChanges();
+        assertThat(refreshIndex()).hasSize(2);
+        assertThat(check.findLeaseId(new CatalogView(registry.image()))).isEmpty();
+    }
+
+    @Test
+    void aCheckStartsAnewIfItsInstanceWasRemovedInBetween() {
+        registerProbed("web/w1");
+        markChanges();
+        HealthCheckDefinition check = refreshIndex().get(0);
+        List<HealthCheckDefinition> removed = new ArrayList<>();
+
+        index.remove(check.key(), removed::add);
+        changed.add(check.key());
+
+        assertThat(removed).containsExactly(check);
+        assertThat(refreshIndex()).containsExactly(check);
+        assertThat(counts.checks(CheckStatus.CRITICAL)).hasValue(1);
     }
 
     @Test
@@ -59,6 +106,10 @@ class HealthCheckIndexTest {
         registry.register(path);
         registry.apply(Fixtures.updateChecks(
                 path, new HealthCheck("port", CheckStatus.CRITICAL, "", HealthCheckFixtures.PROBE, 0, 0)));
+    }
+
+    private long leaseId(HealthCheckDefinition check) {
+        return check.findLeaseId(new CatalogView(registry.image())).orElseThrow();
     }
 
     private boolean markChanges() {

@@ -101,6 +101,7 @@ public final class ConsulAgent {
             apply(config);
             stateFile.restore(state, options.remoteScripts() || config.remoteScripts(), log);
             writes.define(config); // a check in a file may belong to a restored service
+            antiEntropy.onLoaded();
             stateFile.save(state);
         } catch (IOException e) {
             throw new IOException(

@@ -49,6 +49,8 @@ final class ConsulAntiEntropy {
     private final Map<String, ObjectNode> services = new HashMap<>();
     private final Map<String, AgentCheckDefinition> checks = new HashMap<>();
     private final Map<String, Reported> reported = new HashMap<>();
+    /** The services with which the agent has started, until the first comparison or until they are registered again. */
+    private final Set<String> fromLastRun = new HashSet<>();
     /** The ids of the services in maintenance, and an empty string for the node. */
     private final Set<String> inMaintenance = new HashSet<>();
 
@@ -82,6 +84,11 @@ final class ConsulAntiEntropy {
         this.pausedUntilNanos = clock.monotonicNanos();
     }
 
+    /** Notes that the local state has been loaded. The catalog may have newer tags for these services. */
+    void onLoaded() {
+        state.services().forEach(service -> fromLastRun.add(service.id()));
+    }
+
     void requestComparison() {
         comparisonRequested.set(true);
     }
@@ -96,14 +103,22 @@ final class ConsulAntiEntropy {
 
     /** Notes that the catalog has a service with exactly these checks. Their status there may be an earlier one. */
     void onRegistered(LocalConsulService service, Collection<LocalConsulCheck> ofService) {
-        services.put(service.id(), service.json());
         ofService.forEach(this::onRegistered);
+        services.put(service.id(), service.json());
+        fromLastRun.remove(service.id());
         rejected.remove("service " + service.id());
     }
 
+    /** Notes that the catalog has a check. If it already had the check, it keeps the result, which need not be reported again. */
     void onRegistered(LocalConsulCheck check) {
+        String serviceId = check.definition.serviceId();
+        boolean repeated = (serviceId.isEmpty() || hasService(serviceId))
+                && state.findCheck(check.definition.id()).isPresent()
+                && isRegistered(check);
+        if (!repeated) {
+            reported.remove(check.definition.id());
+        }
         checks.put(check.definition.id(), check.definition);
-        reported.remove(check.definition.id());
         rejected.remove("check " + check.definition.id());
     }
 
@@ -119,6 +134,7 @@ final class ConsulAntiEntropy {
     /** Forgets that the catalog has a service, so that it is written again if the local state has it. */
     void forgetService(String id) {
         services.remove(id);
+        fromLastRun.remove(id);
         inMaintenance.remove(id);
     }
 
@@ -129,7 +145,9 @@ final class ConsulAntiEntropy {
         }
         if (comparisonRequested.getAndSet(false) || clock.monotonicNanos() - comparedNanos >= compareIntervalNanos) {
             comparedNanos = clock.monotonicNanos();
-            compare();
+            if (!compare() && !fromLastRun.isEmpty()) {
+                return; // a write could replace tags that the agent has yet to adopt
+            }
         }
         // Results come first, so that a registration that keeps failing does not delay them.
         for (LocalConsulCheck check : state.checks()) {
@@ -250,8 +268,11 @@ final class ConsulAntiEntropy {
         return reply.isOk();
     }
 
-    /** Reads the node's entries in the catalog, forgets those that differ from the local state, and removes those that it lacks. */
-    private void compare() {
+    /**
+     * Reads the node's entries in the catalog, forgets those that differ from the local state, and removes those that it lacks. Returns
+     * false if the catalog could not be read.
+     */
+    private boolean compare() {
         CatalogEntries found = new CatalogEntries();
         found.read(ConsulCredential.AGENT);
         formerOwners.forEach(found::read);
@@ -263,10 +284,12 @@ final class ConsulAntiEntropy {
         if (found.incomplete) {
             pausedUntilNanos = clock.monotonicNanos() + RETRY_PAUSE_NANOS;
             requestComparison();
-            return;
+            return false;
         }
         rejected.clear();
         failed = null;
+        state.services().forEach(service -> adoptTags(service, found.services.get(service.id())));
+        fromLastRun.clear();
         services.keySet().removeIf(id -> !matches(state.findService(id).orElse(null), found.services.get(id)));
         checks.keySet()
                 .removeIf(id ->
@@ -284,6 +307,7 @@ final class ConsulAntiEntropy {
         if (catalog.isAvailable()) {
             formerOwners.clear();
         }
+        return true;
     }
 
     /** Disables the node's maintenance mode if the agent did not enable it. A status override never appears as that of a node. */
@@ -300,18 +324,24 @@ final class ConsulAntiEntropy {
         }
     }
 
-    private boolean matches(@Nullable LocalConsulService local, @Nullable JsonNode remote) {
-        if (local == null || remote == null) {
-            return false;
-        }
+    /** Takes the catalog's tags for a service with {@code EnableTagOverride}, unless a newer local definition is waiting to be written. */
+    private void adoptTags(LocalConsulService local, @Nullable JsonNode remote) {
         ObjectNode json = local.json();
-        boolean sameTags = json.path("Tags").equals(remote.path("Tags"));
-        if (!sameTags && json.path("EnableTagOverride").asBoolean() && json.equals(services.get(local.id()))) {
+        if (remote != null
+                && json.path("EnableTagOverride").asBoolean()
+                && (fromLastRun.contains(local.id()) || json.equals(services.get(local.id())))
+                && local.name().equals(remote.path("Service").asText())
+                && !json.path("Tags").equals(remote.path("Tags"))) {
             state.put(local.withTags(remote.path("Tags")));
         }
-        return sameTags
+    }
+
+    private static boolean matches(@Nullable LocalConsulService local, @Nullable JsonNode remote) {
+        return local != null
+                && remote != null
+                && local.json().path("Tags").equals(remote.path("Tags"))
                 && local.name().equals(remote.path("Service").asText())
-                && json.path("Port").equals(remote.path("Port"));
+                && local.json().path("Port").equals(remote.path("Port"));
     }
 
     private void removeUnknown(CatalogEntries found) {

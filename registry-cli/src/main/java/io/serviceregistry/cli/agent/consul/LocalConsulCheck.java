@@ -9,8 +9,6 @@ import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.CheckStatus;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** A health check of the agent's Consul node with its current result. Thread-safe. */
 final class LocalConsulCheck {
@@ -40,7 +38,6 @@ final class LocalConsulCheck {
     private long criticalSinceNanos;
     private int successes;
     private int failures;
-    private Runnable stopAction = () -> {};
     private ConsulCredential reporter;
 
     LocalConsulCheck(AgentCheckDefinition definition, ConsulCredential owner, boolean fromFile, CliClock clock) {
@@ -58,19 +55,28 @@ final class LocalConsulCheck {
         this.failures = definition.thresholds().failuresBeforeCritical();
     }
 
-    /** Starts the probes. The argument takes the listener for their results, and returns the action that stops them. */
-    synchronized void start(Function<Consumer<ProbeResult>, Runnable> probes) {
-        stopAction = probes.apply(this::onProbe);
-    }
-
-    synchronized void stop() {
-        stopAction.run();
+    /** Returns true if both checks send the same probes and judge them alike. An alias check reads with the credential of its owner. */
+    boolean probesLike(LocalConsulCheck other) {
+        return definition.kind().equals(other.definition.kind())
+                && definition.serviceId().equals(other.definition.serviceId())
+                && definition.schedule().equals(other.definition.schedule())
+                && definition.thresholds().equals(other.definition.thresholds())
+                && (owner.equals(other.owner) || !(definition.kind() instanceof CheckKind.ConsulAlias));
     }
 
     /** Continues with the result of the check that this one replaces, as Consul does when a service registers again. */
     synchronized void inherit(LocalConsulCheck previous) {
         if (previous.isKnown() && previous.definition.type().equals(definition.type())) {
             set(previous.result());
+        }
+    }
+
+    /** Continues with the latest result and the counts of a check that {@linkplain #probesLike probes like} this one. */
+    synchronized void continueCounting(LocalConsulCheck previous) {
+        inherit(previous);
+        synchronized (previous) {
+            successes = previous.successes;
+            failures = previous.failures;
         }
     }
 

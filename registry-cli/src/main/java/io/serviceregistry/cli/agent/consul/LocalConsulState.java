@@ -2,6 +2,7 @@ package io.serviceregistry.cli.agent.consul;
 
 import io.serviceregistry.checks.HealthProber;
 import io.serviceregistry.checks.ProbeGroup;
+import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeSchedule;
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
 import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
@@ -13,11 +14,13 @@ import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.CheckStatus;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,7 @@ final class LocalConsulState {
 
     private final Map<String, LocalConsulService> services = new ConcurrentSkipListMap<>();
     private final Map<String, LocalConsulCheck> checks = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Map<String, RunningProbes> probes = new HashMap<>(); // confined to the sync thread
     private final AgentCheckRunner runner;
     private final ConsulUpstream upstream;
     private final String node;
@@ -100,11 +104,28 @@ final class LocalConsulState {
         services.put(service.id(), service);
     }
 
+    /** Adds or replaces a check. If its probes are unchanged, they keep their timer and their counts. */
     void put(LocalConsulCheck check) {
-        LocalConsulCheck previous = checks.put(check.definition.id(), check);
-        if (previous != null) {
-            previous.stop();
+        String id = check.definition.id();
+        RunningProbes running = probes.get(id);
+        if (running == null || !running.handOver(check)) {
+            stopProbes(id);
+            probes.put(id, new RunningProbes(check, listener -> startProbes(check, listener)));
         }
+        checks.put(id, check);
+    }
+
+    void removeService(String id) {
+        checksOf(id).forEach(this::remove);
+        services.remove(id);
+    }
+
+    void remove(LocalConsulCheck check) {
+        checks.remove(check.definition.id());
+        stopProbes(check.definition.id());
+    }
+
+    private Runnable startProbes(LocalConsulCheck check, Consumer<ProbeResult> listener) {
         AgentCheckDefinition definition = check.definition;
         ProbeGroup group = new ProbeGroup("", definition.serviceId());
         if (definition.kind() instanceof CheckKind.ConsulAlias alias) {
@@ -115,25 +136,20 @@ final class LocalConsulState {
                     definition.id(),
                     check.owner);
             // The request times out first, so that an outage of the registry is not a failed probe.
-            check.start(listener -> runner.start(
-                    prober, group, new ProbeSchedule(ALIAS_INTERVAL, Duration.ofMinutes(5), 1, 1), listener));
-        } else {
-            check.start(listener -> runner.start(
-                    new CheckDefinition(
-                            definition.id(), definition.kind(), definition.schedule(), CheckStatus.CRITICAL),
-                    group,
-                    CheckStatus.CRITICAL,
-                    listener));
+            return runner.start(
+                    prober, group, new ProbeSchedule(ALIAS_INTERVAL, Duration.ofMinutes(5), 1, 1), listener);
         }
+        return runner.start(
+                new CheckDefinition(definition.id(), definition.kind(), definition.schedule(), CheckStatus.CRITICAL),
+                group,
+                CheckStatus.CRITICAL,
+                listener);
     }
 
-    void removeService(String id) {
-        checksOf(id).forEach(this::remove);
-        services.remove(id);
-    }
-
-    void remove(LocalConsulCheck check) {
-        checks.remove(check.definition.id());
-        check.stop();
+    private void stopProbes(String checkId) {
+        RunningProbes running = probes.remove(checkId);
+        if (running != null) {
+            running.stop();
+        }
     }
 }

@@ -9,6 +9,9 @@ import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.client.CheckStatus;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class LocalConsulCheckTest {
@@ -26,6 +29,27 @@ class LocalConsulCheckTest {
         }
 
         assertThat(statuses).hasToString("ppppwccccp");
+    }
+
+    @Test
+    void anUnchangedCheckTakesOverTheRunningProbesAndTheirCounts() {
+        String fields = "'TCP': 'db:1', 'Interval': '1s', 'FailuresBeforeCritical': 2";
+        List<Consumer<ProbeResult>> listeners = new ArrayList<>();
+        RunningProbes probes = new RunningProbes(check(fields), listener -> {
+            listeners.add(listener);
+            return listeners::clear;
+        });
+        listeners.get(0).accept(ProbeResult.passing(""));
+        listeners.get(0).accept(ProbeResult.critical(""));
+
+        LocalConsulCheck repeated = check("'Notes': 'new', " + fields);
+        assertThat(probes.handOver(repeated)).isTrue();
+        assertThat(repeated.result().status()).isEqualTo(CheckStatus.PASSING);
+        listeners.get(0).accept(ProbeResult.critical(""));
+
+        assertThat(repeated.result().status()).isEqualTo(CheckStatus.CRITICAL);
+        assertThat(probes.handOver(check(fields.replace("db:1", "db:2")))).isFalse();
+        assertThat(probes.handOver(check(fields.replace("1s", "2s")))).isFalse();
     }
 
     @Test

@@ -5,12 +5,17 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.ProxyProtocolSources;
 import io.serviceregistry.node.config.value.TrustedProxies;
+import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.common.RateLimitedLog;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
@@ -22,6 +27,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.RepeatedRegistration;
 import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -141,12 +147,17 @@ public record ConsulRegistrationHandler(
                         .ignoringEchoedWeights(old, catalog.weights(old)))
                 .orElseGet(() ->
                         given.with(new ConsulInstanceData.Maintenance("", nodeMaintenanceReason(node, authorized))));
-        ConsulInstanceData.Node data = catalog.findStoredNode(node)
+        ConsulInstanceData.Node data = nodeOf(given, catalog);
+        return put(call, authorized, registration.withNode(data.asGuest(!authorized.mayClaim(call, node))))
+                .thenCompose(done -> ConsulWriteRetrier.sequentially(renamed.stream(), old -> remove(call, old)));
+    }
+
+    /** Returns the node of a registration. An agent may advertise another address than the one from which it connects. */
+    private static ConsulInstanceData.Node nodeOf(ConsulRegistration given, ConsulCatalog catalog) {
+        return catalog.findStoredNode(given.node().name())
                 .filter(StoredConsulNode::isDefined)
                 .map(stored -> given.node().withAddress(stored.data().address()))
                 .orElse(given.node());
-        return put(call, authorized, registration.withNode(data.asGuest(!authorized.mayClaim(call, node))))
-                .thenCompose(done -> ConsulWriteRetrier.sequentially(renamed.stream(), old -> remove(call, old)));
     }
 
     /**
@@ -165,16 +176,17 @@ public record ConsulRegistrationHandler(
      * services, and all of them receive status 200.
      */
     private void warnIfHostChanged(ConsulRequest call, AuthorizedConsulCatalog before, ConsulRegistration given) {
+        String newHost = given.withNode(nodeOf(given, before.catalog())).host();
         before.writable(before.catalog()
                         .withId(given.node().name(), given.service().id()))
                 .filter(old -> old.isConsulRegistered() && !old.document().copied())
                 .map(old -> old.document().host())
-                .filter(host -> !host.equals(given.host()))
+                .filter(host -> !host.equals(newHost))
                 .forEach(host -> log.warn(REPLACED_WARNING.formatted(
                         MessageEscaper.quote(given.service().id()),
                         MessageEscaper.quote(given.node().name()),
                         MessageEscaper.quote(host),
-                        MessageEscaper.quote(given.host()),
+                        MessageEscaper.quote(newHost),
                         call.caller().address())));
     }
 
@@ -234,11 +246,29 @@ public record ConsulRegistrationHandler(
                 registration.node(),
                 catalog.storedNodes().get(registration.node().name())));
         try {
-            return replace(registrations, call.caller(), catalog, onNode.toDraft(catalog.namespace(), false));
+            InstanceSpec.Builder draft = onNode.toDraft(catalog.namespace(), false);
+            Instance stored =
+                    catalog.view().find(draft.key()).map(InstanceView::instance).orElse(null);
+            return stored != null
+                            && RepeatedRegistration.changesNothing(stored, InstanceValidator.spec("instance", draft))
+                    ? renew(call.caller(), stored)
+                    : replace(registrations, call.caller(), catalog, draft);
         } catch (FieldValidationException e) {
             throw ConsulFieldErrors.of(
                     e, registration, call.route().startsWith("catalog/") ? CATALOG_NAME_FIELD : "Name");
         }
+    }
+
+    /** Authorizes a repeated registration like any other, and restarts the TTL as a new lease would. */
+    private CompletableFuture<?> renew(ApiCaller caller, Instance stored) {
+        return registrations.forward(
+                caller,
+                "register " + stored.key() + " (unchanged)",
+                () -> stored.spec().ttlMillis() == InstanceSpec.NO_TTL
+                        ? completedFuture(true)
+                        : ConditionalWrites.renew(registrations, caller, stored.leaseId())
+                                .thenApply(renewed -> true),
+                RequiredPermission.of(AccessVerb.REGISTER, stored.key().service()));
     }
 
     /** Registers an instance on condition that it has not changed since the catalog was read. */

@@ -120,7 +120,7 @@ public record ConsulCheckDefinition(
                 .map(Endpoint::uri)
                 .orElse("");
         return new ConsulCheckDefinition(
-                label,
+                label.withTimer(0, 0),
                 result.status(),
                 result.output(),
                 probe,

@@ -15,6 +15,7 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import java.net.URLEncoder;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -189,16 +190,21 @@ public record ConsulRegistration(
 
     /**
      * Returns this registration merged with the checks of the previous one. A redefined check keeps its result; any other previous check is
-     * retained if it matches {@code retain}.
+     * retained if it matches {@code retain}. The checks keep their order, because their names in the registry depend on it.
      */
     public ConsulRegistration mergeChecks(
             List<ConsulCheckDefinition> previous, Predicate<ConsulCheckDefinition> retain) {
+        List<String> order = previous.stream().map(old -> old.label().id()).toList();
         Set<String> ids = checks.stream().map(check -> check.label().id()).collect(Collectors.toSet());
         return with(Stream.concat(
                         previous.stream()
                                 .filter(retain)
                                 .filter(old -> !ids.contains(old.label().id())),
                         checks.stream().map(check -> check.withStatusFrom(previous)))
+                .sorted(Comparator.comparingInt(
+                        check -> order.contains(check.label().id())
+                                ? order.indexOf(check.label().id())
+                                : order.size()))
                 .toList());
     }
 

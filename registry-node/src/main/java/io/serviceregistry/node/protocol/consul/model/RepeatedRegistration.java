@@ -1,0 +1,47 @@
+package io.serviceregistry.node.protocol.consul.model;
+
+import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
+import java.util.List;
+
+/**
+ * Recognizes a Consul registration that needs no write. Sidecars repeat theirs every few seconds, and as in Consul, that must neither change
+ * an index nor wake a blocking query.
+ */
+public final class RepeatedRegistration {
+    private RepeatedRegistration() {}
+
+    /**
+     * Returns true if storing a validated spec would only renew the lease of the instance. A registration also restarts the delay of
+     * {@code DeregisterCriticalServiceAfter}, which needs a write: a restarted service would otherwise be removed before its first probe.
+     */
+    public static boolean changesNothing(Instance stored, InstanceSpec requested) {
+        InstanceSpec current = stored.declaredSpec();
+        return !stored.expired()
+                && current.origin().protocol().equals(ConsulInstanceData.PROTOCOL)
+                && current.checks().stream().noneMatch(HealthCheck::isPendingRemoval)
+                && commonFields(current).equals(commonFields(requested))
+                && consulFields(current).equals(consulFields(requested));
+    }
+
+    private static InstanceSpec commonFields(InstanceSpec spec) {
+        return spec.toBuilder()
+                .checks(spec.checks().stream()
+                        .map(check -> check.withSince(HealthCheck.NO_TIMESTAMP))
+                        .toList())
+                .origin(ProtocolSpecificData.NONE)
+                .build();
+    }
+
+    /** Returns the Consul fields without the heartbeat counts. */
+    private static ConsulInstanceData consulFields(InstanceSpec spec) {
+        ConsulInstanceData data = ConsulInstanceData.of(spec);
+        List<ConsulInstanceData.CheckLabel> labels = data.checks().stream()
+                .map(label -> label.withTimer(label.ttlMillis(), 0))
+                .toList();
+        return new ConsulInstanceData(
+                data.node(), data.service(), labels, data.maintenance(), data.copied(), data.extraMeta());
+    }
+}
