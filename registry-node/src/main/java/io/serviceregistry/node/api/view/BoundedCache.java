@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BoundedCache<K, V> implements CacheSweeper.Sweepable {
 
+    /** A full cache for scans admits one in this many new keys, so that it still follows a change of the data that is read. */
+    private static final int SCAN_ADMISSION_INTERVAL = 16;
+
     private static final class Entry<V> extends CacheSweeper.ExpiringEntry {
         final V value;
         final @Nullable Object version;
@@ -45,12 +48,15 @@ public final class BoundedCache<K, V> implements CacheSweeper.Sweepable {
     private final Map<K, Entry<V>> entries = new ConcurrentHashMap<>();
     private final Queue<K> evictionOrder = new ArrayDeque<>();
     private final Duration maxIdle;
+    private final int admissionInterval;
     private long weight;
+    private long newKeysWhileFull;
 
-    private BoundedCache(long maxWeight, ToLongBiFunction<K, V> weigher, Duration maxIdle) {
+    private BoundedCache(long maxWeight, ToLongBiFunction<K, V> weigher, Duration maxIdle, int admissionInterval) {
         this.maxWeight = maxWeight;
         this.weigher = weigher;
         this.maxIdle = maxIdle;
+        this.admissionInterval = admissionInterval;
     }
 
     /**
@@ -64,14 +70,25 @@ public final class BoundedCache<K, V> implements CacheSweeper.Sweepable {
     /** Creates a cache from which {@code sweeper} removes the entries that are unused for {@code maxIdle}. */
     public static <K, V> BoundedCache<K, V> expiring(
             CacheSweeper sweeper, Duration maxIdle, long maxWeight, ToLongBiFunction<K, V> weigher) {
-        BoundedCache<K, V> cache = new BoundedCache<>(maxWeight, weigher, maxIdle);
+        BoundedCache<K, V> cache = new BoundedCache<>(maxWeight, weigher, maxIdle, 1);
         sweeper.register(cache);
+        return cache;
+    }
+
+    /**
+     * Creates an expiring cache whose keys are read one after another, again and again. Once it is full, it admits few new keys. Otherwise a
+     * scan that exceeds the limit would evict every entry before its next use.
+     */
+    public static <K, V> BoundedCache<K, V> forScans(long maxWeight, ToLongBiFunction<K, V> weigher) {
+        BoundedCache<K, V> cache =
+                new BoundedCache<>(maxWeight, weigher, CacheSweeper.MAX_IDLE, SCAN_ADMISSION_INTERVAL);
+        CacheSweeper.SHARED.register(cache);
         return cache;
     }
 
     /** Creates a cache that is not swept, for values that cannot be derived again. */
     public static <K, V> BoundedCache<K, V> withoutExpiry(long maxWeight, ToLongBiFunction<K, V> weigher) {
-        return new BoundedCache<>(maxWeight, weigher, Duration.ofNanos(Long.MAX_VALUE));
+        return new BoundedCache<>(maxWeight, weigher, Duration.ofNanos(Long.MAX_VALUE), 1);
     }
 
     /** Returns the cached value if it satisfies {@code isCurrent}. Otherwise loads and caches a value, without holding a lock. */
@@ -135,6 +152,11 @@ public final class BoundedCache<K, V> implements CacheSweeper.Sweepable {
     }
 
     private synchronized void add(K key, Entry<V> entry) {
+        if (weight + entry.weight > maxWeight
+                && !entries.containsKey(key)
+                && ++newKeysWhileFull % admissionInterval != 0) {
+            return;
+        }
         Entry<V> replaced = entries.put(key, entry);
         if (replaced == null) {
             evictionOrder.add(key);

@@ -48,7 +48,7 @@ public final class InstanceEncodingCache<K, V> {
     private BoundedCache<K, Entry<V>> cache() {
         BoundedCache<K, Entry<V>> cache = entries.get();
         if (cache == null) {
-            cache = BoundedCache.expiring(
+            cache = BoundedCache.forScans(
                     maxBytes, (key, entry) -> (long) bytes.applyAsInt(entry.value()) + ENTRY_BYTES);
             entries = new SoftReference<>(cache);
         }

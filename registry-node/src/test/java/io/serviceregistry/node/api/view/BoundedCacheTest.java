@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.time.CacheSweeper;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -99,6 +100,29 @@ class BoundedCacheTest {
         assertThat(cache.get("large", any -> true, () -> 11)).isEqualTo(11);
         assertThat(cache.find("large")).isEmpty();
         assertThat(cache.find("a")).isPresent();
+    }
+
+    @Test
+    void aScanThatExceedsTheLimitStillFindsMostEntries() {
+        BoundedCache<Integer, Integer> scanned = BoundedCache.forScans(1_000, (key, value) -> 1);
+        IntStream.range(0, 10).forEach(round -> misses(scanned, 0, 1_200));
+
+        assertThat(misses(scanned, 0, 1_200)).isBetween(200, 260);
+    }
+
+    @Test
+    void aFullCacheForScansFollowsAChangeOfTheKeys() {
+        BoundedCache<Integer, Integer> scanned = BoundedCache.forScans(1_000, (key, value) -> 1);
+        misses(scanned, 0, 1_000);
+        IntStream.range(0, 100).forEach(round -> misses(scanned, 1_000, 1_100));
+
+        assertThat(misses(scanned, 1_000, 1_100)).isZero();
+    }
+
+    private static int misses(BoundedCache<Integer, Integer> scanned, int from, int to) {
+        AtomicInteger loads = new AtomicInteger();
+        IntStream.range(from, to).forEach(key -> scanned.get(key, any -> true, loads::incrementAndGet));
+        return loads.get();
     }
 
     private void advanceSeconds(int seconds) {
