@@ -21,7 +21,6 @@ import io.serviceregistry.node.protocol.http.HttpRoutes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -31,6 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -134,8 +134,17 @@ public final class ConsulApiServer implements ProtocolServer {
                 index,
                 node.clock(),
                 this::registryMillis);
-        BlockingQueryNotifier notifier =
-                new BlockingQueryNotifier(catalogs, waiters, updater::update, index, node.clock());
+        ConsulServers servers = new ConsulServers(node.cluster());
+        AtomicReference<String> members = new AtomicReference<>(servers.version());
+        Runnable afterUpdate = () -> {
+            // The members are not in the catalog, so no revision shows their changes.
+            String current = servers.version();
+            if (!current.equals(members.getAndSet(current))) {
+                waiters.wakeNodeLists();
+            }
+            updater.update();
+        };
+        BlockingQueryNotifier notifier = new BlockingQueryNotifier(catalogs, waiters, afterUpdate, index, node.clock());
         catalogs.start(() -> {
             notifier.onChange();
             datacenters.onLocalChange();
@@ -197,17 +206,15 @@ public final class ConsulApiServer implements ProtocolServer {
         ConsulJsonBuilder jsonBuilder = new ConsulJsonBuilder(config.datacenter());
         ConsulResponses lookups = newResponseThread("consul-answers", maxWaiting);
         // Separate threads, so that lookups never wait behind full lists, and Spring's health indicator behind neither.
-        Map<BlockingQueryTopic, ConsulResponses> dedicated = Map.of(
-                BlockingQueryTopic.EVERYTHING,
-                newResponseThread("consul-lists", maxWaiting),
-                BlockingQueryTopic.NAMES,
-                newResponseThread("consul-names", maxWaiting));
+        ConsulResponses lists = newResponseThread("consul-lists", maxWaiting);
+        ConsulResponses names = newResponseThread("consul-names", maxWaiting);
         ConsulBlockingQueries queries = new ConsulBlockingQueries(
                 catalogs,
                 waiters,
-                topic -> dedicated.getOrDefault(topic, lookups),
+                topic -> topic.isWholeCatalog() ? lists : topic.equals(BlockingQueryTopic.NAMES) ? names : lookups,
                 () -> node.consensus().leaderId().isPresent(),
                 new ConsulServers(node.cluster()),
+                new ConsulListPacer(node.clock()),
                 node.random());
         ConsulJsonRowCache rows = new ConsulJsonRowCache();
         BiFunction<String, CatalogRead, ConsulOperation> catalog = (path, read) -> ConsulOperation.read(

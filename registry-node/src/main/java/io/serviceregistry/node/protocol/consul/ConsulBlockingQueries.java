@@ -38,6 +38,7 @@ import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.StreamSupport;
 
@@ -51,6 +52,7 @@ record ConsulBlockingQueries(
         Function<BlockingQueryTopic, ConsulResponses> responses,
         BooleanSupplier hasLeader,
         ConsulServers servers,
+        ConsulListPacer pacer,
         RandomGenerator random) {
     private static final Duration NAMES_READ_TIMEOUT = Duration.ofSeconds(1);
     private static final List<String> FILTER_PARAMETERS = List.of("tag", "passing", "node-meta", "filter", "peer");
@@ -64,7 +66,7 @@ record ConsulBlockingQueries(
     /** Returns the same queries on the catalog of a datacenter. */
     ConsulBlockingQueries in(ConsulDatacenters.Datacenter datacenter) {
         return new ConsulBlockingQueries(
-                datacenter.catalogs(), datacenter.waiters(), responses, hasLeader, servers, random);
+                datacenter.catalogs(), datacenter.waiters(), responses, hasLeader, servers, pacer, random);
     }
 
     /**
@@ -76,25 +78,26 @@ record ConsulBlockingQueries(
             BlockingQueryTopic topic,
             Function<AuthorizedConsulCatalog, Object> query,
             RequiredPermission... needs) {
-        return await(call, topic, needs)
-                .thenCompose(authorized -> responses
-                        .apply(topic)
-                        .shared(
-                                call,
-                                cacheKey(call, authorized),
-                                topic.unchangedSince(authorized.catalog()),
-                                topic.estimateInstances(authorized.catalog()),
-                                () -> {
-                                    AuthorizedConsulCatalog newest = catalogs.newest(authorized);
-                                    return new SharedResponseCache.Content(
-                                            topic.index(newest.catalog()),
-                                            ResponseHeaders.of(HttpStatus.OK),
-                                            ConsulResponses.body(requireReliable(newest, query.apply(newest))));
-                                })
-                        .thenCompose(shared -> MemoryLimitedResponses.sendShared(
-                                call.context(),
-                                jsonHeaders(call, topic, authorized, shared.version()),
-                                shared.body())));
+        return await(call, topic, needs).thenCompose(authorized -> {
+            String key = cacheKey(call, authorized);
+            Supplier<SharedResponseCache.Content> content = () -> {
+                AuthorizedConsulCatalog newest = catalogs.newest(authorized);
+                return new SharedResponseCache.Content(
+                        topic.index(newest.catalog()),
+                        ResponseHeaders.of(HttpStatus.OK),
+                        ConsulResponses.body(requireReliable(newest, query.apply(newest))));
+            };
+            return responses
+                    .apply(topic)
+                    .shared(
+                            call,
+                            key,
+                            topic.seenBy(authorized).unchangedSince(authorized.catalog()),
+                            topic.estimateInstances(authorized.catalog()),
+                            topic.isWholeCatalog() ? () -> pacer.timed(key, content) : content)
+                    .thenCompose(shared -> MemoryLimitedResponses.sendShared(
+                            call.context(), jsonHeaders(call, topic, authorized, shared.version()), shared.body()));
+        });
     }
 
     /** Runs a read like {@link #respond}, but does not share the response with other callers. */
@@ -153,14 +156,16 @@ record ConsulBlockingQueries(
                     long index = BlockingQueryTopic.fromHeader(requestedIndex, authorized);
                     // An index that is still ahead of the state comes from another cluster. Respond at once: clients
                     // reset when they receive a lower index.
+                    BlockingQueryTopic seen = topic.seenBy(authorized);
+                    long pauseMillis = pauseMillis(call, topic, options, authorized);
                     if (index > topic.index(authorized.catalog())
-                            || topic.unchangedSince(authorized.catalog()) > index) {
+                            || (pauseMillis == 0 && seen.unchangedSince(authorized.catalog()) > index)) {
                         return completedFuture(authorized);
                     }
                     CompletableFuture<Void> change =
-                            waiters.add(call.caller().address(), topic, index, catalogs::findCurrent);
+                            waiters.add(call.caller().address(), seen, index, catalogs::findCurrent);
                     ConsulConsumers.recordWatch(call, topic, authorized, change);
-                    return call.awaitWithTimeout(options.jitteredWaitMillis(random), change)
+                    return awaitChange(call, change, pauseMillis, options.jitteredWaitMillis(random))
                             .thenCompose(woken -> readAfterWait(call, topic, needs));
                 });
     }
@@ -173,22 +178,49 @@ record ConsulBlockingQueries(
             MirrorQueryIndex known = MirrorQueryIndex.fromHeader(options.index(), catalog);
             boolean ahead = known.index()
                     > BlockingQueryTopic.indexOf(authorized.readView().state().revision());
+            BlockingQueryTopic seen = topic.seenBy(authorized);
+            long pauseMillis = pauseMillis(call, topic, options, authorized);
             if (!ahead
-                    && (topic.unchangedSince(catalog) > known.index()
+                    && ((pauseMillis == 0 && seen.unchangedSince(catalog) > known.index())
                             || !known.equals(MirrorQueryIndex.of(known.index(), topic, authorized)))) {
                 return completedFuture(authorized);
             }
             CompletableFuture<Void> change = waiters.add(
                     call.caller().address(),
-                    topic,
+                    seen,
                     known.index(),
                     catalog.build().number(),
                     catalogs::findCurrent);
             ConsulConsumers.recordWatch(call, topic, authorized, change);
             long waitMillis = options.jitteredWaitMillis(random);
-            return call.awaitWithTimeout(ahead ? Math.min(waitMillis, MIRROR_AHEAD_WAIT_MILLIS) : waitMillis, change)
+            return awaitChange(
+                            call,
+                            change,
+                            pauseMillis,
+                            ahead ? Math.min(waitMillis, MIRROR_AHEAD_WAIT_MILLIS) : waitMillis)
                     .thenCompose(woken -> read(call, topic, needs));
         });
+    }
+
+    /** Returns how long a query must wait even if its result changes. Only a blocking query of the whole catalog is paced. */
+    private long pauseMillis(
+            ConsulRequest call,
+            BlockingQueryTopic topic,
+            ConsulReadOptions options,
+            AuthorizedConsulCatalog authorized) {
+        return topic.isWholeCatalog() && options.index() > 0 ? pacer.remainingMillis(cacheKey(call, authorized)) : 0;
+    }
+
+    /** Waits for both the change and the end of the pause, but at most for {@code waitMillis}. */
+    private static CompletableFuture<Void> awaitChange(
+            ConsulRequest call, CompletableFuture<Void> change, long pauseMillis, long waitMillis) {
+        if (pauseMillis == 0) {
+            return call.awaitWithTimeout(waitMillis, change);
+        }
+        // The longer wait comes last, because each sets the timeout of the request.
+        CompletableFuture<Void> pause =
+                call.awaitWithTimeout(Math.min(pauseMillis, waitMillis), new CompletableFuture<>());
+        return call.awaitWithTimeout(waitMillis, change).thenCompose(woken -> pause);
     }
 
     ResponseHeadersBuilder headers(
@@ -276,6 +308,7 @@ record ConsulBlockingQueries(
                 ConsulResponses.bytes(List.of(
                         authorized.catalog().build().number(),
                         servers.version(),
+                        authorized.readView().isAgeUnknown(),
                         call.route(),
                         call.name(),
                         FILTER_PARAMETERS.stream().map(call.query()::getAll).toList(),

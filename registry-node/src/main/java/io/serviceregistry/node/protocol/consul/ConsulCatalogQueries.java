@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
-import io.serviceregistry.internal.TrafficRule;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.view.InstanceRows;
 import io.serviceregistry.node.api.view.TrafficGroup;
@@ -27,7 +26,6 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.consul.model.ConsulServiceNames;
-import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -122,21 +120,13 @@ public record ConsulCatalogQueries(
         Set<CheckStatus> states = EnumSet.allOf(CheckStatus.class);
         states.removeIf(status -> !call.name().equals("any") && !call.name().equals(ConsulInstance.statusName(status)));
         Predicate<Row> filter = filter(call, ConsulFilterParser.CHECK_SELECTORS);
-        return list(call, BlockingQueryTopic.EVERYTHING, authorized -> {
-            Stream<InstanceView> nodes = authorized.catalog().storedNodes().values().stream()
-                    .map(StoredConsulNode::listing)
-                    .filter(record -> authorized.may(AccessVerb.DISCOVER, record))
-                    .map(ConsulInstance::view);
-            Stream<InstanceView> services = Stream.concat(
-                    queries.servers().instances(authorized),
-                    authorized
-                            .catalog()
-                            .view()
-                            .serviceKeys(namespace)
-                            .flatMap(key ->
-                                    withTrafficRule(authorized.catalog().view().instancesOf(key)))
-                            .filter(authorized::mayDiscover));
-            return new ConsulResponses.Rows(rows(call, authorized, Stream.concat(nodes, services), RowType.CHECKS)
+        BlockingQueryTopic topic = BlockingQueryTopic.ofChecks(call.name());
+        return list(call, topic, authorized -> {
+            ConsulCheckOwners owners =
+                    new ConsulCheckOwners(authorized, queries.servers().instances(authorized));
+            Stream<InstanceView> instances =
+                    topic.equals(BlockingQueryTopic.EVERYTHING) ? owners.all() : owners.failing(call.name());
+            return new ConsulResponses.Rows(checkRows(call, authorized, instances)
                     .filter(row -> states.contains(row.status()) && filter.test(row))
                     .map(Row::json));
         });
@@ -145,16 +135,14 @@ public record ConsulCatalogQueries(
     CompletableFuture<HttpResponse> nodes(ConsulRequest call) {
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.NODE_SELECTORS);
         BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
-        return list(call, BlockingQueryTopic.EVERYTHING, authorized -> {
+        return list(call, BlockingQueryTopic.NODES, authorized -> {
             List<ConsulInstance> servers = servers(authorized).toList();
             Set<String> names =
                     new TreeSet<>(authorized.catalog().indexes().byNode().keys());
             names.addAll(authorized.catalog().storedNodes().keySet());
             servers.forEach(server -> names.add(server.node()));
-            Stream<ConsulInstance> described = names.stream()
-                    .map(node -> authorized.discoverableOnNode(node, servers))
-                    .filter(listings -> !listings.isEmpty())
-                    .map(listings -> listings.get(listings.size() - 1));
+            Stream<ConsulInstance> described =
+                    names.stream().flatMap(node -> authorized.findMostTrusted(node, servers).stream());
             return ConsulResponses.Rows.of(described
                     .filter(listing -> selection.test(List.of(), listing.nodeData()))
                     .map(jsonBuilder::node)
@@ -197,14 +185,6 @@ public record ConsulCatalogQueries(
                     "Services",
                     collect.apply(services));
         });
-    }
-
-    private static Stream<InstanceView> withTrafficRule(List<InstanceView> service) {
-        List<InstanceView> healthy =
-                service.stream().filter(InstanceView::isOffered).toList();
-        return TrafficRule.excludesPreserved(healthy, InstanceView::preserved)
-                ? service.stream().map(TrafficGroup::expiredIfPreserved)
-                : service.stream();
     }
 
     private List<ConsulInstance> onNode(AuthorizedConsulCatalog authorized, String node) {
@@ -264,13 +244,13 @@ public record ConsulCatalogQueries(
         return Stream.concat(servers, registered).mapMulti(List::forEach);
     }
 
-    /** Returns the JSON rows of the instances that match the request. Each check of a Consul node appears only once. */
-    private Stream<Row> rows(
-            ConsulRequest call, AuthorizedConsulCatalog authorized, Stream<InstanceView> instances, RowType shape) {
+    /** Returns the checks of the instances that match the request. Each check of a Consul node appears only once. */
+    private Stream<Row> checkRows(
+            ConsulRequest call, AuthorizedConsulCatalog authorized, Stream<InstanceView> instances) {
         BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
         Set<List<String>> nodeChecks = new HashSet<>();
         return instances
-                .map(instance -> rowCache.of(jsonBuilder, authorized.catalog(), instance, shape))
+                .map(instance -> rowCache.checksOf(jsonBuilder, authorized.catalog(), instance))
                 .filter(instance -> selection.test(instance.tags(), instance.node()))
                 .mapMulti((instance, rows) -> instance.rows().forEach(row -> {
                     if (row.nodeCheckId() == null

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * instance. Also caches the instances that each query of a service selects. Thread-safe.
  */
 final class ConsulJsonRowCache {
-    /** Each of the two large caches may use the heap size divided by this: about 24,000 instances with a 512 MiB heap. */
+    /** Each of the two large caches may use the heap size divided by this. With a 512 MiB heap, the checks of about 38,000 instances fit. */
     private static final int HEAP_DIVISOR = 16;
 
     private static final long MAX_BYTES =
@@ -106,7 +106,11 @@ final class ConsulJsonRowCache {
     private record ClusterService(String remoteName, ServiceKey service) {}
 
     private final InstanceEncodingCache<Key, EncodedInstance> cache =
+            new InstanceEncodingCache<>(MAX_BYTES / 2, EncodedInstance::bytes);
+    /** Separate from {@link #cache}, because load balancers alternate between all checks and each service. */
+    private final InstanceEncodingCache<Key, EncodedInstance> checks =
             new InstanceEncodingCache<>(MAX_BYTES, EncodedInstance::bytes);
+
     private final InstanceRowCache<QueryKey, List<Row>> selections = new InstanceRowCache<>(MAX_BYTES, QueryKey::bytes);
     private final InstanceRowCache<ClusterService, InstanceView> healthy =
             new InstanceRowCache<>(MAX_BYTES / 2, key -> 0);
@@ -150,6 +154,19 @@ final class ConsulJsonRowCache {
                 new Key(jsonBuilder, key, type, catalog.weightUnit(key.service()), instance.preserved()),
                 instance,
                 changed -> encode(jsonBuilder, catalog, catalog.listing(changed), type));
+    }
+
+    /** Returns the rows of an instance or a node record for a list of the checks of the whole catalog, which does not select by tag. */
+    EncodedInstance checksOf(ConsulJsonBuilder jsonBuilder, ConsulCatalog catalog, InstanceView instance) {
+        Function<InstanceView, EncodedInstance> withoutTags = changed -> {
+            EncodedInstance encoded = encode(jsonBuilder, catalog, catalog.listing(changed), RowType.CHECKS);
+            return new EncodedInstance(encoded.node(), List.of(), encoded.rows());
+        };
+        InstanceKey key = instance.instance().key();
+        // The rows include the checks of the stored node. An unsynced instance has not changed with them yet.
+        return catalog.unsynced().contains(key)
+                ? withoutTags.apply(instance)
+                : checks.get(new Key(jsonBuilder, key, RowType.CHECKS, 0, instance.preserved()), instance, withoutTags);
     }
 
     private static EncodedInstance encode(

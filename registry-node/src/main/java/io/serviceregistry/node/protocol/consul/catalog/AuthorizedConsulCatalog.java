@@ -81,6 +81,15 @@ public record AuthorizedConsulCatalog(ConsulCatalog catalog, AuthorizedReadView 
         return listings;
     }
 
+    /** Returns the last of {@link #discoverableOnNode}, or empty if the caller does not see the node. */
+    public Optional<ConsulInstance> findMostTrusted(String node, List<ConsulInstance> servers) {
+        return catalog.findStoredNode(node)
+                .filter(StoredConsulNode::isDefined)
+                .map(StoredConsulNode::listing)
+                .filter(record -> may(AccessVerb.DISCOVER, record))
+                .or(() -> discoverableOnNode(node, servers).stream().reduce((less, more) -> more));
+    }
+
     public Stream<ConsulInstance> discoverable(Stream<ConsulInstance> listings) {
         return listings.filter(listing -> mayDiscover(listing.view()));
     }

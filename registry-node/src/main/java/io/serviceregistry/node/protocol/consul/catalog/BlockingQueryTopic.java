@@ -9,6 +9,7 @@ package io.serviceregistry.node.protocol.consul.catalog;
  */
 public record BlockingQueryTopic(Kind kind, String name) {
     public static final BlockingQueryTopic NAMES = new BlockingQueryTopic(Kind.NAMES, "");
+    public static final BlockingQueryTopic NODES = new BlockingQueryTopic(Kind.NODES, "");
     public static final BlockingQueryTopic EVERYTHING = new BlockingQueryTopic(Kind.EVERYTHING, "");
     public static final BlockingQueryTopic NOTHING = new BlockingQueryTopic(Kind.NOTHING, "");
 
@@ -16,8 +17,37 @@ public record BlockingQueryTopic(Kind kind, String name) {
         SERVICE,
         NODE,
         NAMES,
+        /** The list of all Consul nodes. */
+        NODES,
+        /** The list of Consul nodes for a caller that may discover only some services, and so sees only their nodes. */
+        NODES_OF_SERVICES,
+        /** The checks in the named state, which is not {@code passing} or {@code any}. */
+        FAILING_CHECKS,
         EVERYTHING,
         NOTHING
+    }
+
+    /** Returns the topic of the checks in a state. */
+    public static BlockingQueryTopic ofChecks(String state) {
+        return state.equals("any") || state.equals("passing")
+                ? EVERYTHING
+                : new BlockingQueryTopic(Kind.FAILING_CHECKS, state);
+    }
+
+    /** Returns the topic whose changes can alter what one caller sees of this one. */
+    public BlockingQueryTopic seenBy(AuthorizedConsulCatalog authorized) {
+        return kind == Kind.NODES && !authorized.mayDiscoverAll()
+                ? new BlockingQueryTopic(Kind.NODES_OF_SERVICES, "")
+                : this;
+    }
+
+    /** Returns true if a response may have an entry for each instance or Consul node. */
+    public boolean isWholeCatalog() {
+        return listsNodes() || kind == Kind.FAILING_CHECKS || kind == Kind.EVERYTHING;
+    }
+
+    public boolean listsNodes() {
+        return kind == Kind.NODES || kind == Kind.NODES_OF_SERVICES;
     }
 
     /** Returns true if a local catalog cannot serve this topic, because the home of its namespace is a remote cluster. */
@@ -61,7 +91,14 @@ public record BlockingQueryTopic(Kind kind, String name) {
                         .mapToInt(service -> catalog.view().sizeOf(catalog.key(service)))
                         .sum();
             case NODE -> catalog.indexes().byNode().get(name).size();
-            case EVERYTHING -> catalog.view().size();
+            case NODES -> catalog.changeRevisions().nodes().size();
+            case FAILING_CHECKS -> {
+                FailingChecks.InState failing = catalog.failingChecks().in(name);
+                yield failing.instances().size()
+                        + failing.nodes().size()
+                        + catalog.failingChecks().preserved().size();
+            }
+            case NODES_OF_SERVICES, EVERYTHING -> catalog.view().size();
             case NAMES, NOTHING -> 16;
         };
     }
@@ -71,7 +108,7 @@ public record BlockingQueryTopic(Kind kind, String name) {
      * than {@link #index}.
      */
     public long unchangedSince(ConsulCatalog catalog) {
-        ConsulCatalog.ChangeRevisions revisions = catalog.changeRevisions();
+        ChangeRevisions revisions = catalog.changeRevisions();
         // The revision of the local grants is not comparable with those of a mirror; see MirrorQueryIndex.
         long grantsRevision = catalog.build().mirrored() ? 0 : catalog.view().permissionsRevision();
         return indexOf(
@@ -84,8 +121,14 @@ public record BlockingQueryTopic(Kind kind, String name) {
                                                 ? 0
                                                 : Math.max(grantsRevision, revisions.emptied()),
                                         Math::max);
-                    case NODE -> Math.max(grantsRevision, revisions.nodes().getOrDefault(name, revisions.emptied()));
+                    case NODE -> Math.max(grantsRevision, revisions.ofNode(name));
                     case NAMES -> Math.max(grantsRevision, revisions.names());
+                    case NODES -> Math.max(grantsRevision, revisions.nodeList());
+                    case NODES_OF_SERVICES ->
+                        Math.max(grantsRevision, Math.max(revisions.nodeList(), revisions.placements()));
+                    case FAILING_CHECKS ->
+                        Math.max(
+                                grantsRevision, catalog.failingChecks().in(name).revision());
                     case EVERYTHING -> Math.max(grantsRevision, revisions.anyInstance());
                     case NOTHING -> 0;
                 });

@@ -90,6 +90,11 @@ public final class BlockingQueryWaiters {
         waiting.keys().forEach(this::complete);
     }
 
+    /** Wakes the queries of the list of Consul nodes, which includes the cluster's members. */
+    public void wakeNodeLists() {
+        waiting.keys().stream().filter(wait -> wait.topic().listsNodes()).forEach(this::complete);
+    }
+
     public void stop() {
         stopped = true;
         wakeAll();

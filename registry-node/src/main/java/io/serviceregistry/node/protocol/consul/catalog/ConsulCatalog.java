@@ -43,6 +43,7 @@ public record ConsulCatalog(
         CatalogView view,
         ConsulCatalogIndexes indexes,
         ChangeRevisions changeRevisions,
+        FailingChecks failingChecks,
         TreePMap<String, StoredConsulNode> storedNodes,
         TreePSet<InstanceKey> unsynced,
         TreePMap<String, Long> maintenanceEnds) {
@@ -52,26 +53,6 @@ public record ConsulCatalog(
 
     /** The end of the maintenance mode of a node that has lost its last service. */
     private static final long ENDED = 0;
-    /**
-     * Upper bounds for the revisions at which parts of the catalog last changed. The replicated state does not store them, so each node
-     * tracks its own, and overestimates them if it has not seen the changes. They decide whether a blocking query waits, and are never sent
-     * to clients.
-     *
-     * @param anyInstance the last change of any instance
-     * @param names the last registration or removal of an instance
-     * @param emptied the last time that a service or a Consul node lost its last instance
-     * @param nodes the last change of any instance, per Consul node
-     */
-    public record ChangeRevisions(long anyInstance, long names, long emptied, TreePMap<String, Long> nodes) {
-
-        private ChangeRevisions ofNode(String node, boolean nodeIsGone, boolean serviceIsGone, long revision) {
-            return new ChangeRevisions(
-                    revision,
-                    names,
-                    nodeIsGone || serviceIsGone ? revision : emptied,
-                    nodeIsGone ? nodes.minus(node) : nodes.plus(node, revision));
-        }
-    }
 
     /**
      * The full build from which a catalog is derived. The revisions of different builds need not be comparable.
@@ -93,7 +74,8 @@ public record ConsulCatalog(
                 build,
                 view,
                 ConsulCatalogIndexes.EMPTY,
-                new ChangeRevisions(now, now, now, TreePMap.empty()),
+                ChangeRevisions.allAt(now),
+                FailingChecks.noneAt(now),
                 TreePMap.empty(),
                 TreePSet.empty(),
                 TreePMap.empty());
@@ -111,7 +93,15 @@ public record ConsulCatalog(
      */
     ConsulCatalog withChanges(List<ChangeSet> sets, CatalogView later) {
         ConsulCatalog catalog = new ConsulCatalog(
-                namespace, build, later, indexes, changeRevisions, storedNodes, unsynced, maintenanceEnds);
+                namespace,
+                build,
+                later,
+                indexes,
+                changeRevisions,
+                failingChecks,
+                storedNodes,
+                unsynced,
+                maintenanceEnds);
         for (ChangeSet set : sets) {
             for (InstanceChange change : set.changes()) {
                 catalog = catalog.apply(change.before(), change.after(), set.revision());
@@ -232,26 +222,27 @@ public record ConsulCatalog(
     private ConsulCatalog apply(@Nullable InstanceView before, @Nullable InstanceView after, long revision) {
         ConsulInstance removed = parse(before);
         ConsulInstance added = parse(after);
-        // Add the new version before removing the old one, so that a service or node that has both never seems to be
-        // empty.
-        ConsulCatalog next = add(added, 1, revision).add(removed, -1, revision);
         ConsulInstance changed = added == null ? removed : added;
         if (changed == null) {
             return this;
         }
+        // Add the new version before removing the old one, so that a service or node that has both never seems to be
+        // empty.
+        boolean moved = added == null
+                || removed == null
+                || ChangeRevisions.description(added) != ChangeRevisions.description(removed);
+        ConsulCatalog next = add(added, 1, moved, revision).add(removed, -1, moved, revision);
         if (changed.isNodeRecord()) {
             return next.withStoredNode(changed.node(), added == null ? null : added.storedNode(), revision);
         }
         boolean registered = added == null || removed == null || added.leaseId() != removed.leaseId();
-        ChangeRevisions revisions = next.changeRevisions;
         return new ConsulCatalog(
                 namespace,
                 build,
                 view,
                 next.indexes,
-                registered
-                        ? new ChangeRevisions(revision, revision, revisions.emptied(), revisions.nodes())
-                        : revisions,
+                registered ? next.changeRevisions.withRegistration(revision) : next.changeRevisions,
+                failingChecks.withInstance(changed.key(), removed, added, revision),
                 storedNodes,
                 added == null || isSynced(added, storedNodes.get(added.node()))
                         ? unsynced.minus(changed.key())
@@ -296,7 +287,8 @@ public record ConsulCatalog(
                 build,
                 view,
                 indexes,
-                changeRevisions.ofNode(name, gone, false, revision),
+                changeRevisions.withRecord(name, gone, revision),
+                failingChecks.withNode(name, node, indexes.byNode().get(name), revision),
                 node == null ? storedNodes.minus(name) : storedNodes.plus(name, node),
                 pending,
                 node != null && isEmptyAndInMaintenance(node)
@@ -322,16 +314,28 @@ public record ConsulCatalog(
                         && NodeHealthCheck.isApplied(service));
     }
 
-    private ConsulCatalog add(@Nullable ConsulInstance listing, int delta, long revision) {
+    /** Adds or removes one version of an instance. {@code moved} is false if the other version describes the same node in the same way. */
+    private ConsulCatalog add(@Nullable ConsulInstance listing, int delta, boolean moved, long revision) {
         if (listing == null) {
             return this;
         }
         ConsulCatalogIndexes next = indexes.add(listing, delta);
         String node = listing.node();
-        boolean nodeIsGone = next.byNode().get(node).isEmpty() && !storedNodes.containsKey(node);
-        ChangeRevisions revisions = listing.isNodeRecord()
-                ? changeRevisions
-                : changeRevisions.ofNode(node, nodeIsGone, !next.hasService(listing.name()), revision);
-        return new ConsulCatalog(namespace, build, view, next, revisions, storedNodes, unsynced, maintenanceEnds);
+        StoredConsulNode stored = storedNodes.get(node);
+        ChangeRevisions revisions = changeRevisions;
+        if (!listing.isNodeRecord()) {
+            if (moved) {
+                revisions = revisions.withPlacement(
+                        node,
+                        ChangeRevisions.description(listing),
+                        delta,
+                        stored != null && stored.isDefined(),
+                        revision);
+            }
+            boolean nodeIsGone = next.byNode().get(node).isEmpty() && stored == null;
+            revisions = revisions.withChange(node, nodeIsGone, !next.hasService(listing.name()), revision);
+        }
+        return new ConsulCatalog(
+                namespace, build, view, next, revisions, failingChecks, storedNodes, unsynced, maintenanceEnds);
     }
 }

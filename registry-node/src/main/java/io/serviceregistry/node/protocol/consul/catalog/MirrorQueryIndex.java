@@ -15,8 +15,9 @@ public record MirrorQueryIndex(long index, long variant) {
 
     public static MirrorQueryIndex of(long index, BlockingQueryTopic topic, AuthorizedConsulCatalog authorized) {
         ConsulCatalog catalog = authorized.catalog();
-        int instances =
-                topic.equals(BlockingQueryTopic.NAMES) ? catalog.view().size() : topic.estimateInstances(catalog);
+        int instances = topic.equals(BlockingQueryTopic.NAMES)
+                ? catalog.view().size()
+                : topic.seenBy(authorized).estimateInstances(catalog);
         // A removal and a new grant both raise the value, so that the header rarely decreases.
         long variant = authorized.readView().view().permissionsRevision() - instances - 1;
         return new MirrorQueryIndex(index, Math.floorMod(variant, VARIANTS));

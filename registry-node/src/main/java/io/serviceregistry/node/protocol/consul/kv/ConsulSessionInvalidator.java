@@ -7,6 +7,7 @@ import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.lock.LockSession;
+import io.serviceregistry.node.protocol.consul.catalog.ChangeRevisions;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.replication.ConsensusView;
@@ -104,15 +105,14 @@ final class ConsulSessionInvalidator {
     private void scan(ConsulCatalog catalog) {
         Map<Long, ConsulSession> stillValid = new HashMap<>();
         Map<String, Map<String, CheckStatus>> statuses = new HashMap<>();
-        ConsulCatalog.ChangeRevisions changes = catalog.changeRevisions();
+        ChangeRevisions changes = catalog.changeRevisions();
         for (LockSession stored : catalog.view().locks().sessions().values()) {
             if (!stored.spec().name().namespace().equals(catalog.namespace()) || invalid.contains(stored.id())) {
                 continue;
             }
             ConsulSession known = valid.get(stored.id());
             ConsulSession session = known != null ? known : ConsulSession.of(stored);
-            boolean unchanged =
-                    known != null && changes.nodes().getOrDefault(session.node(), changes.emptied()) <= scannedRevision;
+            boolean unchanged = known != null && changes.ofNode(session.node()) <= scannedRevision;
             Optional<String> failure = unchanged
                     ? Optional.empty()
                     : session.findFailure(catalog, statuses.computeIfAbsent(session.node(), catalog::checkStatuses));

@@ -2,6 +2,8 @@ package io.serviceregistry.node.protocol.consul.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
@@ -11,6 +13,7 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.consul.ConsulApiFixture;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.testkit.SeededProperty;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.ArrayList;
@@ -23,6 +26,9 @@ class ConsulIndexPropertyTest {
     private static final List<BlockingQueryTopic> TOPICS = List.of(
             BlockingQueryTopic.NAMES,
             BlockingQueryTopic.EVERYTHING,
+            BlockingQueryTopic.NODES,
+            new BlockingQueryTopic(BlockingQueryTopic.Kind.NODES_OF_SERVICES, ""),
+            BlockingQueryTopic.ofChecks("critical"),
             new BlockingQueryTopic(BlockingQueryTopic.Kind.SERVICE, "web"),
             new BlockingQueryTopic(BlockingQueryTopic.Kind.SERVICE, "WEB"),
             new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, "h0"));
@@ -73,6 +79,13 @@ class ConsulIndexPropertyTest {
                 catalog.names()
                         .map(name -> name + catalog.indexes().tags().get(name))
                         .toList();
+            case NODES -> List.copyOf(catalog.indexes().byNode().keys());
+            case NODES_OF_SERVICES ->
+                catalog.ofService("db").map(ConsulInstance::node).toList();
+            case FAILING_CHECKS ->
+                catalog.all()
+                        .filter(each -> each.status() == CheckStatus.CRITICAL)
+                        .toList();
             case EVERYTHING, NOTHING -> catalog.all().toList();
         };
     }
@@ -82,6 +95,7 @@ class ConsulIndexPropertyTest {
                         List.of("web", "Web", "db").get(random.nextInt(3)), "p" + random.nextInt(2))
                 .endpoints(List.of(new Endpoint("", "http://h" + random.nextInt(3))))
                 .tags(List.of("t" + random.nextInt(2)))
+                .status(random.nextInt(4) == 0 ? DeclaredInstanceStatus.DOWN : DeclaredInstanceStatus.UP)
                 .build();
         return view.find(spec.key()).isPresent() && random.nextInt(4) != 0
                 ? new DeregisterInstance(spec.key(), 0)
