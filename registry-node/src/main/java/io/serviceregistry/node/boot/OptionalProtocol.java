@@ -22,10 +22,12 @@ import io.serviceregistry.node.protocol.consul.model.ConsulImportValidator;
 import io.serviceregistry.node.protocol.dns.DnsServer;
 import io.serviceregistry.node.protocol.eureka.EurekaContext;
 import io.serviceregistry.node.protocol.eureka.EurekaRoutes;
+import io.serviceregistry.node.protocol.eureka.EurekaThreads;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -116,15 +118,20 @@ sealed interface OptionalProtocol {
     private static HttpRoutes eureka(NodeConfig config, ProtocolContext node, Consumer<ProtocolServer> servers) {
         String namespace = config.eureka().protocol().namespace();
         var context = new EurekaContext(node.cluster().configuredId(), namespace, node.operations(), node.clock());
-        // The encoder queues one task per distinct fetch.
-        var encoder = Executors.newSingleThreadExecutor(node.threads().apply("eureka"));
-        servers.accept(timeout -> encoder.shutdownNow());
+        // Each thread queues one task per distinct fetch.
+        Function<String, Executor> newThread = name -> {
+            var thread = Executors.newSingleThreadExecutor(node.threads().apply(name));
+            servers.accept(timeout -> thread.shutdownNow());
+            return thread;
+        };
+        var threads = new EurekaThreads(
+                newThread.apply("eureka"), newThread.apply("eureka-lookups"), newThread.apply("eureka-vips"));
         Consumer<EurekaListEntry> forwardToPeers = instance -> {};
         for (ServerUrl url : config.eureka().peers()) {
             EurekaBridge bridge = new EurekaBridge(url, namespace, BridgeRegistryAccess.of(node));
             servers.accept(new BridgeThread(node.threads().apply("eureka"), EurekaBridge.INTERVAL, bridge::runRound));
             forwardToPeers = forwardToPeers.andThen(bridge::forward);
         }
-        return new EurekaRoutes(context, forwardToPeers, node.rpc(), encoder);
+        return new EurekaRoutes(context, forwardToPeers, node.rpc(), threads);
     }
 }

@@ -11,6 +11,7 @@ import io.serviceregistry.node.protocol.dns.DnsCatalogs;
 import io.serviceregistry.node.protocol.dns.InMemoryDnsClient;
 import io.serviceregistry.node.protocol.eureka.EurekaContext;
 import io.serviceregistry.node.protocol.eureka.EurekaRoutes;
+import io.serviceregistry.node.protocol.eureka.EurekaThreads;
 import io.serviceregistry.node.protocol.prometheus.ScrapeTargetRoutes;
 import io.serviceregistry.node.protocol.simple.SimpleApiRoutes;
 import io.serviceregistry.node.protocol.xds.InMemoryXdsClient;
@@ -68,7 +69,7 @@ final class SimCallers {
                         new EurekaContext(cluster, "default", api, node.clock),
                         entry -> {},
                         Runnable::run,
-                        Runnable::run),
+                        new EurekaThreads(Runnable::run, Runnable::run, Runnable::run)),
                 new ScrapeTargetRoutes(api.discovery(), Runnable::run));
         dns = new InMemoryDnsClient(
                 config.dns(), new DnsCatalogs(api.discovery().catalog(), api.federation(), cluster), node.clock);

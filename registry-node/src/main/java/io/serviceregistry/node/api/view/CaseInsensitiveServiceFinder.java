@@ -14,6 +14,15 @@ public final class CaseInsensitiveServiceFinder {
 
     /** Returns the registered services whose names differ from the given one at most in case, lower-case variants first. */
     public static List<ServiceKey> of(ServiceKey service, CatalogView view) {
+        return find(service, view, MAX_VARIANTS);
+    }
+
+    /** Like {@link #of}, but returns every variant, in the order of the catalog. */
+    public static List<ServiceKey> all(ServiceKey service, CatalogView view) {
+        return find(service, view, Integer.MAX_VALUE).stream().sorted().toList();
+    }
+
+    private static List<ServiceKey> find(ServiceKey service, CatalogView view, int maxVariants) {
         String namespace = service.namespace();
         List<String> prefixes = List.of("");
         for (int i = 0; i < service.service().length() && !prefixes.isEmpty(); i++) {
@@ -23,7 +32,7 @@ public final class CaseInsensitiveServiceFinder {
                             Stream.of(prefix + Character.toLowerCase(letter), prefix + Character.toUpperCase(letter)))
                     .distinct()
                     .filter(prefix -> isNamePrefix(new ServiceKey(namespace, prefix), view))
-                    .limit(MAX_VARIANTS)
+                    .limit(maxVariants)
                     .toList();
         }
         return prefixes.stream()

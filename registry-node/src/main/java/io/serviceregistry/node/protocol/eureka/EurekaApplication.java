@@ -1,12 +1,14 @@
 package io.serviceregistry.node.protocol.eureka;
 
 import io.serviceregistry.internal.TrafficRule;
-import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CaseInsensitiveServiceFinder;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.protocol.eureka.model.EurekaRegion;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,24 +27,34 @@ record EurekaApplication(String name, List<ServiceVersion> versions, CatalogView
 
     /** Returns all applications that the caller may discover, sorted by name. */
     static List<EurekaApplication> all(EurekaRegionView from) {
-        return named("", from);
-    }
-
-    /** Returns the application with a name, ignoring case, or all applications if the name is empty. */
-    static List<EurekaApplication> named(String app, EurekaRegionView from) {
-        AuthorizedNamespaceView view = from.view();
-        CatalogView catalog = view.from().view();
+        CatalogView catalog = from.view().from().view();
         Map<String, EurekaApplication> byName = new TreeMap<>();
-        view.forEachService((service, revision) -> {
-            if (app.isEmpty() || service.service().equalsIgnoreCase(app)) {
-                byName.computeIfAbsent(
+        from.view()
+                .forEachService((service, revision) -> byName.computeIfAbsent(
                                 EurekaListEntry.Name.appOf(service.service()),
                                 name -> new EurekaApplication(name, new ArrayList<>(1), catalog, from.region()))
                         .versions()
-                        .add(new ServiceVersion(service, revision, from.region()));
-            }
-        });
+                        .add(new ServiceVersion(service, revision, from.region())));
         return List.copyOf(byName.values());
+    }
+
+    /** Returns the application with a name, ignoring case, or empty if the caller may discover none of its services. */
+    static Optional<EurekaApplication> named(String app, EurekaRegionView from) {
+        AuthorizedReadView read = from.view().from();
+        List<ServiceVersion> versions =
+                CaseInsensitiveServiceFinder.all(
+                                EurekaMapper.key(from.view().namespace(), app, "")
+                                        .service(),
+                                read.view())
+                        .stream()
+                        .filter(read.permissions()::canDiscover)
+                        .map(service ->
+                                new ServiceVersion(service, read.view().modifiedRevision(service), from.region()))
+                        .toList();
+        return versions.stream()
+                .findFirst()
+                .map(first -> new EurekaApplication(
+                        EurekaListEntry.Name.appOf(first.service().service()), versions, read.view(), from.region()));
     }
 
     List<EurekaListEntry> instances() {

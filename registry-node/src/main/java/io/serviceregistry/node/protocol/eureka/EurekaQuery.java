@@ -87,18 +87,28 @@ record EurekaQuery(Kind kind, String app, String name) {
         return version;
     }
 
-    Result evaluate(EurekaRegionView from, EurekaVipIndex vips, EurekaApplicationSummaries summaries) {
+    /**
+     * Returns the result in one region.
+     *
+     * @param candidates the applications to read, sorted by name. They must include all that can match
+     */
+    Result evaluate(
+            EurekaRegionView from,
+            List<EurekaApplication> candidates,
+            EurekaVipIndex vips,
+            EurekaApplicationSummaries summaries) {
         return switch (kind) {
-            case ALL, APP -> applications(from, summaries);
-            case DELTA -> delta(from, summaries);
-            case VIP, SECURE_VIP, INSTANCE -> selection(from, vips, summaries);
+            case ALL, APP -> applications(from, candidates, summaries);
+            case DELTA -> delta(from, candidates, summaries);
+            case VIP, SECURE_VIP, INSTANCE -> selection(from, candidates, vips, summaries);
         };
     }
 
-    private Result applications(EurekaRegionView from, EurekaApplicationSummaries summaries) {
+    private static Result applications(
+            EurekaRegionView from, List<EurekaApplication> candidates, EurekaApplicationSummaries summaries) {
         List<SizedApplication> nonEmpty = new ArrayList<>();
         EurekaStatusCounts counts = new EurekaStatusCounts();
-        for (EurekaApplication application : EurekaApplication.named(app, from)) {
+        for (EurekaApplication application : candidates) {
             Summary summary = summaries.of(application, from.sinceMillis());
             counts.add(summary.counts());
             if (summary.size() > 0) {
@@ -109,9 +119,13 @@ record EurekaQuery(Kind kind, String app, String name) {
                 nonEmpty, List.of(), counts, from.view().from().state().revision());
     }
 
-    private Result selection(EurekaRegionView from, EurekaVipIndex vips, EurekaApplicationSummaries summaries) {
+    private Result selection(
+            EurekaRegionView from,
+            List<EurekaApplication> candidates,
+            EurekaVipIndex vips,
+            EurekaApplicationSummaries summaries) {
         List<EurekaListEntry> matching = new ArrayList<>();
-        for (EurekaApplication application : EurekaApplication.named(app, from)) {
+        for (EurekaApplication application : candidates) {
             Collection<InstanceView> found = kind == Kind.INSTANCE
                     ? application.find(name).map(List::of).orElse(List.of())
                     : withVip(application, vips);
@@ -147,7 +161,8 @@ record EurekaQuery(Kind kind, String app, String name) {
      * change history, which a node lacks after loading a snapshot. A client that misses a removal detects the hash code mismatch and
      * fetches the full list.
      */
-    private static Result delta(EurekaRegionView from, EurekaApplicationSummaries summaries) {
+    private static Result delta(
+            EurekaRegionView from, List<EurekaApplication> all, EurekaApplicationSummaries summaries) {
         long sinceMillis = from.sinceMillis();
         AuthorizedNamespaceView.RecentChanges recent = from.view().changesSince(sinceMillis);
         SortedMap<Name, EurekaListEntry> delta = EurekaListEntry.previousVersions(recent.changes());
@@ -159,7 +174,7 @@ record EurekaQuery(Kind kind, String app, String name) {
         Map<String, Set<String>> changedIds = delta.keySet().stream()
                 .collect(Collectors.groupingBy(Name::app, Collectors.mapping(Name::id, Collectors.toSet())));
         EurekaStatusCounts counts = new EurekaStatusCounts();
-        for (EurekaApplication app : EurekaApplication.all(from)) {
+        for (EurekaApplication app : all) {
             Summary summary = summaries.of(app, sinceMillis);
             counts.add(summary.counts());
             changed(app, summary, changedIds.getOrDefault(app.name(), Set.of()), sinceMillis)

@@ -58,12 +58,12 @@ public final class EurekaRoutes implements HttpRoutes {
     private final EurekaFetchHandler fetches;
     private final EurekaHeartbeatBatcher heartbeats;
 
-    /** Creates the routes. Request bodies are parsed on {@code bodyExecutor}, and responses are encoded on {@code encoderThread}, a dedicated thread. */
+    /** Creates the routes. Request bodies are parsed on {@code bodyExecutor}. */
     public EurekaRoutes(
             EurekaContext context,
             Consumer<EurekaListEntry> forwardToPeers,
             Executor bodyExecutor,
-            Executor encoderThread) {
+            EurekaThreads threads) {
         this.namespace = context.namespace();
         this.operations = context.operations();
         this.peers = new EurekaPeerTracker(context, forwardToPeers);
@@ -72,7 +72,7 @@ public final class EurekaRoutes implements HttpRoutes {
         this.heartbeats = new EurekaHeartbeatBatcher(operations.watches()::now);
         this.regions = new EurekaRegions(context);
         this.fetches = new EurekaFetchHandler(
-                encoderThread, (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR));
+                context, threads, (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR));
     }
 
     @Override

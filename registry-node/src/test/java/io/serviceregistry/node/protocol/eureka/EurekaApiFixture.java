@@ -34,7 +34,8 @@ public final class EurekaApiFixture implements AutoCloseable {
     public final AtomicLong leaderTerm = new AtomicLong(1);
     public volatile Consumer<EurekaListEntry> forwardToPeers = entry -> {};
 
-    private final ExecutorService encoderThread = Executors.newSingleThreadExecutor();
+    final ExecutorService listThread = Executors.newSingleThreadExecutor();
+    private final ExecutorService lookupThread = Executors.newSingleThreadExecutor();
     private final HttpServer server;
 
     public EurekaApiFixture() {
@@ -46,7 +47,10 @@ public final class EurekaApiFixture implements AutoCloseable {
                     List.of(
                             new MemoryLimitedResponses(node.responseMemory),
                             new EurekaRoutes(
-                                    context, entry -> forwardToPeers.accept(entry), Runnable::run, encoderThread)),
+                                    context,
+                                    entry -> forwardToPeers.accept(entry),
+                                    Runnable::run,
+                                    new EurekaThreads(listThread, lookupThread, lookupThread))),
                     GrpcApiFixture.LIMITS,
                     CallMetricsRecorder.NONE);
             server.start();
@@ -114,6 +118,7 @@ public final class EurekaApiFixture implements AutoCloseable {
     public void close() throws InterruptedException {
         server.close(Duration.ZERO);
         node.close();
-        encoderThread.shutdownNow();
+        listThread.shutdownNow();
+        lookupThread.shutdownNow();
     }
 }

@@ -86,6 +86,45 @@ class EurekaFetchHandlerTest {
     }
 
     @Test
+    void anApplicationOrVipDoesNotWaitForTheFullList() {
+        client.register("ORDERS/a", "'vipAddress': 'shop'");
+        IntStream.range(0, 200).forEach(i -> api.register(spec("other/" + i)));
+        EurekaTestClient plain = client.with("accept-encoding", "identity");
+        CompletableFuture<Void> listBuilt = new CompletableFuture<>();
+        api.listThread.execute(listBuilt::join);
+        try (MemoryReservation lists = ResponseMemoryFixtures.fillLarge(api.node.responseMemory)) {
+            for (String path : List.of("/apps/ORDERS", "/apps/ORDERS/a", "/vips/shop")) {
+                assertThat(plain.get(path).findValues("instanceId")).as(path).containsExactly("a");
+            }
+        } finally {
+            listBuilt.complete(null);
+        }
+    }
+
+    @Test
+    void aVipQueryReadsOnlyTheApplicationsThatMayHaveTheVip() {
+        EurekaVipApplications index =
+                new EurekaVipApplications(api.node.useCases.discovery().catalog(), "default", Runnable::run);
+        client.register("ORDERS/a", "'vipAddress': 'shop'");
+        client.register("BILLING/a", "'vipAddress': 'billing'");
+        assertThat(index.find("shop", api.view().from()).join().orElseThrow()).containsExactly("ORDERS", "SHOP");
+
+        String many = IntStream.rangeClosed(0, EurekaVipApplications.MAX_INDEXED_VIPS)
+                .mapToObj(i -> "v" + i)
+                .collect(Collectors.joining(","));
+        client.register("MANY/a", "'vipAddress': '" + many + "'");
+        assertThat(client.get("/vips/v3").findValues("app")).containsExactly("MANY");
+        client.status("DELETE", "/apps/MANY/a");
+
+        var before = api.view().from();
+        client.register("ORDERS/a", "'vipAddress': 'moved'");
+        assertThat(index.find("shop", api.view().from()).join().orElseThrow()).containsExactly("SHOP");
+        assertThat(index.find("shop", before).join())
+                .as("an older view, in which ORDERS has the VIP")
+                .isEmpty();
+    }
+
+    @Test
     void aStrictXmlParserReadsAnyMetadataOfAnyProtocol() throws Exception {
         SortedMap<String, String> metadata = new TreeMap<>(Map.of("long", "<&>".repeat(500)));
         Stream.of(
@@ -261,20 +300,9 @@ class EurekaFetchHandlerTest {
     void aChangeReencodesOneChunk() {
         IntStream.range(0, 600).forEach(i -> api.register(spec("orders/" + i)));
         EurekaListEncoder encoder = new EurekaListEncoder(1 << 20);
-        EurekaQuery all = new EurekaQuery(EurekaQuery.Kind.ALL, "", "");
-        List<DeflatedChunk> before = encoder.encode(
-                all.kind(),
-                all.evaluate(
-                        EurekaRegionView.local(api.view()), new EurekaVipIndex(0), new EurekaApplicationSummaries(0)),
-                EurekaResponseFormat.JSON);
+        List<DeflatedChunk> before = encodeAll(encoder);
         api.apply(Fixtures.updateStatus("orders/300", 0, DeclaredInstanceStatus.DOWN));
-        assertThat(encoder.encode(
-                        all.kind(),
-                        all.evaluate(
-                                EurekaRegionView.local(api.view()),
-                                new EurekaVipIndex(0),
-                                new EurekaApplicationSummaries(0)),
-                        EurekaResponseFormat.JSON))
+        assertThat(encodeAll(encoder))
                 .hasSizeGreaterThan(4)
                 .filteredOn(part -> !before.contains(part))
                 .as("prefix, chunk and suffix")
@@ -310,6 +338,16 @@ class EurekaFetchHandlerTest {
         assertThat(summaries(summaries))
                 .filteredOn(summary -> !before.contains(summary))
                 .hasSize(1);
+    }
+
+    private List<DeflatedChunk> encodeAll(EurekaListEncoder encoder) {
+        EurekaQuery all = new EurekaQuery(EurekaQuery.Kind.ALL, "", "");
+        EurekaRegionView from = EurekaRegionView.local(api.view());
+        return encoder.encode(
+                all.kind(),
+                all.evaluate(
+                        from, EurekaApplication.all(from), new EurekaVipIndex(0), new EurekaApplicationSummaries(0)),
+                EurekaResponseFormat.JSON);
     }
 
     private List<EurekaApplicationSummaries.Summary> summaries(EurekaApplicationSummaries summaries) {

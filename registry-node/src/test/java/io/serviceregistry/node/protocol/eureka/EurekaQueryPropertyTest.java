@@ -14,6 +14,7 @@ import io.serviceregistry.node.testkit.SeededProperty;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class EurekaQueryPropertyTest {
@@ -31,6 +32,8 @@ class EurekaQueryPropertyTest {
                 List<EurekaListEntry> all = EurekaApplication.all(from).stream()
                         .flatMap(app -> app.instances().stream())
                         .toList();
+                assertThat(Stream.of("a", "B", "c").flatMap(name -> EurekaApplication.named(name, from).stream()))
+                        .containsExactlyElementsOf(EurekaApplication.all(from));
                 Map<EurekaQuery, Predicate<EurekaListEntry>> queries = Map.of(
                         new EurekaQuery(EurekaQuery.Kind.INSTANCE, "", "i-3"),
                                 each -> each.name().id().equals("i-3"),
@@ -43,7 +46,7 @@ class EurekaQueryPropertyTest {
                         new EurekaQuery(EurekaQuery.Kind.SECURE_VIP, "", "b"),
                                 each -> each.name().app().equals("B"));
                 assertThat(new EurekaQuery(EurekaQuery.Kind.DELTA, "", "")
-                                .evaluate(from, vips, summaries)
+                                .evaluate(from, EurekaApplication.all(from), vips, summaries)
                                 .instances())
                         .isSubsetOf(all)
                         .filteredOn(each -> each.instance().modifiedAtMillis() >= from.sinceMillis()
@@ -56,12 +59,13 @@ class EurekaQueryPropertyTest {
                     assertThat(summaries.of(remote, 0).counts().hash())
                             .isEqualTo(EurekaStatusCounts.of(remote.instances()).hash());
                 }
-                queries.forEach((query, matches) -> assertThat(List.copyOf(
-                                query.evaluate(from, vips, summaries).instances()))
+                queries.forEach((query, matches) -> assertThat(
+                                List.copyOf(query.evaluate(from, EurekaApplication.all(from), vips, summaries)
+                                        .instances()))
                         .as("%s", query)
                         .isEqualTo(all.stream().filter(matches).toList()));
                 assertThat(new EurekaQuery(EurekaQuery.Kind.ALL, "", "")
-                                .evaluate(from, vips, summaries)
+                                .evaluate(from, EurekaApplication.all(from), vips, summaries)
                                 .hash())
                         .isEqualTo(EurekaStatusCounts.of(all).hash());
             });

@@ -96,7 +96,8 @@ public final class EurekaVipIndex {
                         .sum());
     }
 
-    private static Stream<String> allOf(EurekaInstance instance) {
+    /** Returns the VIPs of an instance, secure or not, as queries name them. */
+    public static Stream<String> allOf(EurekaInstance instance) {
         return Stream.concat(parse(instance, "vipAddress"), parse(instance, "secureVipAddress"));
     }
 }
