@@ -5,9 +5,9 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.api.view.CaseInsensitiveServiceFinder;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.protocol.eureka.model.EurekaAppNames;
 import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Records the callers of Eureka's fetches as consumers. A VIP or a bare instance id names no service, and its response is shared between
@@ -62,7 +62,7 @@ final class EurekaConsumers {
 
     private static void recordName(AuthorizedNamespaceView view, String name) {
         AuthorizedReadView from = view.from();
-        ServiceKey service = new ServiceKey(view.namespace(), name.toLowerCase(Locale.ROOT));
+        ServiceKey service = new ServiceKey(view.namespace(), EurekaAppNames.toService(name));
         if (from.permissions().canDiscover(service)) {
             from.recordRead(service);
         } else {

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.eureka;
 
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
@@ -7,8 +8,8 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaXmlWriter;
 import java.util.Locale;
 
 /**
- * The JSON and XML formats of Eureka responses, as the text fragments that surround the encoded instances. Application names and hash codes
- * need no escaping.
+ * The JSON and XML formats of Eureka responses, as the text fragments that surround the encoded instances. Hash codes need no
+ * escaping.
  */
 enum EurekaResponseFormat {
     JSON,
@@ -55,7 +56,9 @@ enum EurekaResponseFormat {
             return comma;
         }
         return (previous.isEmpty() ? "" : closeApp() + comma)
-                + either("{\"name\":\"" + app + "\",\"instance\":[", "<application><name>" + app + "</name>");
+                + (this == JSON
+                        ? "{\"name\":" + TextNode.valueOf(app) + ",\"instance\":["
+                        : "<application><name>" + EurekaXmlWriter.escape(app) + "</name>");
     }
 
     String closeApp() {

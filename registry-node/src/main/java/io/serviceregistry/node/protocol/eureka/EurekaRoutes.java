@@ -18,6 +18,7 @@ import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.protocol.eureka.EurekaQuery.Kind;
+import io.serviceregistry.node.protocol.eureka.model.EurekaAppNames;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstanceParser;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
@@ -99,7 +100,7 @@ public final class EurekaRoutes implements HttpRoutes {
 
     private CompletableFuture<AggregatedHttpResponse> register(EurekaRequest call, JsonNode body) {
         EurekaInstance given = EurekaInstanceParser.parse(body);
-        if (!given.app().equalsIgnoreCase(call.pathParameter("app"))) {
+        if (!EurekaAppNames.toService(given.app()).equals(EurekaAppNames.toService(call.pathParameter("app")))) {
             throw new FieldValidationException("app", given.app(), "the application in the path");
         }
         return instance(call, given.app(), given.id(), call.isFromPeer())

@@ -5,6 +5,7 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.protocol.http.json.IntegerParser;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /**
@@ -26,7 +27,7 @@ public record EurekaJsonObject(JsonNode json, String path) {
     }
 
     public String text(String name) {
-        return verbatim(name).strip();
+        return verbatim(name, json.path(name)).strip();
     }
 
     public String text(String name, String defaultValue) {
@@ -61,15 +62,24 @@ public record EurekaJsonObject(JsonNode json, String path) {
         return Boolean.parseBoolean(text);
     }
 
-    /** Returns all fields as strings, without trimming them. */
+    /** Returns all fields as strings, without trimming them. A list is joined with commas, the form in which Spring reads one. */
     SortedMap<String, String> texts() {
         SortedMap<String, String> texts = new TreeMap<>();
-        json.fieldNames().forEachRemaining(name -> texts.put(name, verbatim(name)));
+        json.fieldNames().forEachRemaining(name -> texts.put(name, joined(name)));
         return texts;
     }
 
-    private String verbatim(String name) {
+    private String joined(String name) {
         JsonNode value = json.path(name);
+        if (!value.isArray()) {
+            return verbatim(name, value);
+        }
+        StringJoiner elements = new StringJoiner(",");
+        value.forEach(element -> elements.add(verbatim(name, element)));
+        return elements.toString();
+    }
+
+    private String verbatim(String name, JsonNode value) {
         if (value.isContainerNode()) {
             throw new FieldValidationException(path + name, value.toString(), "a single value");
         }

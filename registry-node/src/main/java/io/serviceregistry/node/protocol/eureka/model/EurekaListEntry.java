@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,7 +41,7 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
         }
 
         public static String appOf(String service) {
-            return service.toUpperCase(Locale.ROOT);
+            return EurekaAppNames.toApp(service);
         }
 
         @Override

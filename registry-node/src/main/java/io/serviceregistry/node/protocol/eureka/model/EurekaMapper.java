@@ -22,7 +22,6 @@ import io.serviceregistry.node.protocol.common.ProtocolInstanceImporter;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -48,7 +47,7 @@ public final class EurekaMapper {
         String encodedId = UNSAFE_IN_ID
                 .matcher(id)
                 .replaceAll(found -> URLEncoder.encode(found.group(), UTF_8).replace("+", "%20"));
-        return InstanceKey.of(namespace, app.toLowerCase(Locale.ROOT), encodedId);
+        return InstanceKey.of(namespace, EurekaAppNames.toService(app), encodedId);
     }
 
     public static boolean isEurekaRegistered(Instance instance) {
@@ -184,7 +183,7 @@ public final class EurekaMapper {
         boolean secure = SECURE_SCHEMES.contains(first.scheme());
         ObjectNode json = JSON.createObjectNode()
                 .put("instanceId", spec.key().instanceId())
-                .put("app", service)
+                .put("app", EurekaAppNames.toApp(service))
                 .put("hostName", first.host())
                 .put("ipAddr", first.host())
                 .put("vipAddress", service)

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.eureka.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Map;
 
 /** Converts Eureka's JSON to its XML form. Outside of metadata, {@code @name} becomes an attribute and {@code $} the element's text. */
@@ -23,6 +24,14 @@ public final class EurekaXmlWriter {
     public static String instance(JsonNode json) {
         EurekaXmlWriter writer = new EurekaXmlWriter();
         writer.element("instance", json);
+        return writer.xml.toString();
+    }
+
+    /** Escapes text outside an instance. It uses no named references, because each instance may already have the maximum. */
+    public static String escape(String text) {
+        EurekaXmlWriter writer = new EurekaXmlWriter();
+        writer.namedReferences = MAX_NAMED_REFERENCES;
+        writer.text(TextNode.valueOf(text));
         return writer.xml.toString();
     }
 
