@@ -24,6 +24,9 @@ public interface ConsulObject {
 
     ConsulObject object(String name);
 
+    /** Returns the objects of a list field, omitting those that have only empty values. */
+    List<? extends ConsulObject> objects(String name);
+
     SortedMap<String, String> textMap(String name);
 
     <V> SortedMap<String, V> objectMap(String name, Function<ConsulObject, V> reader);

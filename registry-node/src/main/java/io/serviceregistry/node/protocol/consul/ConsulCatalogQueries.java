@@ -26,6 +26,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.consul.model.ConsulServiceNames;
+import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -106,10 +107,9 @@ public record ConsulCatalogQueries(
 
     CompletableFuture<HttpResponse> checksOfNode(ConsulRequest call) {
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.CHECK_SELECTORS);
-        return list(
+        return listNode(
                 call,
-                new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, call.name()),
-                authorized -> ConsulResponses.Rows.of(ConsulJsonBuilder.checks(onNode(authorized, call.name()).stream()
+                authorized -> ConsulResponses.Rows.of(ConsulJsonBuilder.checks(onNode(call, authorized).stream()
                                 .sorted(Comparator.comparing(listing -> !listing.isNodeRecord())))
                         .map(jsonBuilder::withPeer)
                         .filter(filter)));
@@ -170,8 +170,8 @@ public record ConsulCatalogQueries(
     private CompletableFuture<HttpResponse> ofNode(
             ConsulRequest call, JsonNode ifAbsent, Function<Stream<ObjectNode>, Object> collect) {
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.SERVICE_SELECTORS);
-        return list(call, new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, call.name()), authorized -> {
-            List<ConsulInstance> listings = onNode(authorized, call.name());
+        return listNode(call, authorized -> {
+            List<ConsulInstance> listings = onNode(call, authorized);
             if (listings.isEmpty()) {
                 return ifAbsent;
             }
@@ -187,8 +187,33 @@ public record ConsulCatalogQueries(
         });
     }
 
-    private List<ConsulInstance> onNode(AuthorizedConsulCatalog authorized, String node) {
-        return authorized.discoverableOnNode(node, servers(authorized).toList());
+    /** Runs a query on the requested node. The response for the caller's own node may show the caller's address, so it is not shared. */
+    private CompletableFuture<HttpResponse> listNode(
+            ConsulRequest call, Function<AuthorizedConsulCatalog, Object> query) {
+        BlockingQueryTopic topic = new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, call.name());
+        return isOwnNode(call)
+                ? queries.respondUnshared(
+                        call,
+                        topic,
+                        query,
+                        RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace)))
+                : list(call, topic, query);
+    }
+
+    /**
+     * Returns the record and the services of the requested node. The node that {@code agent/self} names always exists for its caller, because
+     * consul-template looks it up. A view of unknown age cannot tell that the node has no services.
+     */
+    private List<ConsulInstance> onNode(ConsulRequest call, AuthorizedConsulCatalog authorized) {
+        List<ConsulInstance> listings =
+                authorized.discoverableOnNode(call.name(), servers(authorized).toList());
+        return listings.isEmpty() && isOwnNode(call) && !authorized.readView().isAgeUnknown()
+                ? List.of(StoredConsulNode.unstored(namespace, call.node()))
+                : listings;
+    }
+
+    private boolean isOwnNode(ConsulRequest call) {
+        return call.name().equals(call.node().name()) && !queries.catalogs().isMirrored();
     }
 
     private Stream<ConsulInstance> servers(AuthorizedConsulCatalog authorized) {

@@ -13,6 +13,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -22,8 +23,10 @@ import java.util.stream.Stream;
 
 /**
  * Parses Consul's {@code ?filter=} expressions. Supports {@code ==}, {@code !=}, {@code [not] in}, {@code [not] contains}, {@code [not] matches} and
- * {@code is [not] empty}, combined with {@code and}, {@code or}, {@code not} and parentheses. Anything else causes a {@link ConsulApiException}. A
- * selector that traverses a list matches if any element matches.
+ * {@code is [not] empty}, combined with {@code and}, {@code or}, {@code not}, {@code any}, {@code all} and parentheses. Anything else causes a
+ * {@link ConsulApiException}. A selector that traverses a list matches if any element matches.
+ *
+ * <p>The condition of {@code any} or {@code all} sees only the names that it declares. Nested ones therefore cannot multiply the cost.
  */
 final class ConsulFilterParser {
     private static final String KEY = "(\\..+)?";
@@ -32,14 +35,18 @@ final class ConsulFilterParser {
     static final String NODE_SELECTORS = "ID|Node|Address|Datacenter|(Meta|TaggedAddresses)" + KEY;
     private static final String SERVICE_FIELDS =
             "ID|Kind|Address|Port|Tags|EnableTagOverride|Weights\\.(Passing|Warning)"
-                    + "|Connect\\.Native|Proxy\\.(DestinationService(Name|ID)|LocalService(Address|Port))|(Meta|TaggedAddresses)"
+                    + "|Connect\\.Native|Proxy\\.(DestinationService(Name|ID)|LocalService(Address|Port))"
+                    + "|Ports(\\.(Name|Port|Default))?|Locality\\.(Region|Zone)|(Meta|TaggedAddresses)"
                     + KEY;
     static final String SERVICE_SELECTORS = "Service|" + SERVICE_FIELDS;
     static final String CHECK_SELECTORS = "Node|CheckID|Name|Status|Notes|Output|Type|Service(ID|Name|Tags)";
     static final String CATALOG_SELECTORS =
             "ID|Node|Address|Datacenter|(NodeMeta|TaggedAddresses)" + KEY + "|Service(Name|" + SERVICE_FIELDS + ')';
-    static final String HEALTH_SELECTORS =
-            "Node\\.(" + NODE_SELECTORS + ")|Service\\.(" + SERVICE_SELECTORS + ")|Checks\\.(" + CHECK_SELECTORS + ')';
+    static final String HEALTH_SELECTORS = "Node\\.(" + NODE_SELECTORS + ")|Service\\.(" + SERVICE_SELECTORS
+            + ")|Checks(\\.(" + CHECK_SELECTORS + "))?";
+
+    private static final Pattern MAP_SELECTOR = Pattern.compile("(\\w+\\.)?\\w*(Meta|TaggedAddresses)");
+    private static final Pattern LIST_SELECTOR = Pattern.compile("Checks|(\\w+\\.)?\\w*(Tags|Ports)");
 
     /** Maximum number of tokens in a filter. Bounds the recursion depth and the evaluation cost per instance. */
     private static final int MAX_TOKENS = 256;
@@ -52,6 +59,9 @@ final class ConsulFilterParser {
     private final Pattern selectors;
     private final ConsulFilterRegexes regexes = new ConsulFilterRegexes("filter");
     private int next;
+
+    /** The names of the enclosing {@code any} or {@code all}, with the selector for which each stands. It is empty for a key or an index. */
+    private Map<String, String> names = Map.of();
 
     private ConsulFilterParser(String text, String selectors) {
         this.tokens = TOKEN.matcher(text)
@@ -98,11 +108,41 @@ final class ConsulFilterParser {
             return inner;
         }
         boolean valueFirst = peek(peek(1).equals("not") ? 2 : 1).equals("in");
+        if (!valueFirst && (peek(0).equals("any") || peek(0).equals("all")) && !names.containsKey(peek(0))) {
+            return parseQuantifier();
+        }
         Predicate<JsonNode> test = valueFirst ? parseIn() : null;
         List<String> path = selector();
         Predicate<JsonNode> ofField = test == null ? comparison() : test;
         JsonNode absent = zeroValue(path);
         return row -> select(row, path).anyMatch(field -> ofField.test(field.isMissingNode() ? absent : field));
+    }
+
+    /** Parses {@code any SELECTOR as NAME { CONDITION }}. One name is an element of a list or a key of a map; two are key and value. */
+    private Predicate<JsonNode> parseQuantifier() {
+        boolean any = value().equals("any");
+        List<String> path = selector();
+        String collection = expand(String.join(".", path));
+        boolean map = MAP_SELECTOR.matcher(collection).matches();
+        require((map || LIST_SELECTOR.matcher(collection).matches()) && accept("as"), "a list or map, and as");
+        String first = value();
+        String second = accept(",") ? value() : null;
+        String keyName = map || second != null ? first : "_";
+        String valueName = second != null ? second : map ? "_" : first;
+        require(!keyName.equals(valueName) && accept("{"), "different names, and {");
+        Map<String, String> outer = names;
+        names = Map.of(keyName, "", valueName, map ? collection + ".key" : collection);
+        Predicate<JsonNode> condition = parseOr();
+        names = outer;
+        require(accept("}"), "}");
+        return row -> {
+            Stream<JsonNode> scopes = select(row, path)
+                    .flatMap(ConsulFilterParser::entries)
+                    .map(entry -> ConsulJsonBuilder.object()
+                            .put(keyName, entry.getKey())
+                            .set(valueName, entry.getValue()));
+            return any ? scopes.anyMatch(condition) : scopes.allMatch(condition);
+        };
     }
 
     private Predicate<JsonNode> parseIn() {
@@ -138,13 +178,30 @@ final class ConsulFilterParser {
     }
 
     private List<String> selector() {
-        require(selectors.matcher(peek(0)).matches(), "a selector that this endpoint supports");
+        require(
+                isSelector(peek(0)),
+                names.isEmpty()
+                        ? "a selector that this endpoint supports"
+                        : "a name that follows as, or a field of it");
         List<String> path = new ArrayList<>(List.of(value().split("\\.", -1)));
         if (accept("[")) {
             path.add(value());
-            require(accept("]") && selectors.matcher(String.join(".", path)).matches(), "the key of a map, and ]");
+            require(accept("]") && isSelector(String.join(".", path)), "the key of a map, and ]");
         }
         return path;
+    }
+
+    private boolean isSelector(String text) {
+        return names.containsKey(text) || selectors.matcher(expand(text)).matches();
+    }
+
+    /** Replaces the name at the start of a selector with what it stands for. The result is no selector if the name is not declared. */
+    private String expand(String selector) {
+        if (names.isEmpty()) {
+            return selector;
+        }
+        String name = selector.split("\\.", 2)[0];
+        return names.getOrDefault(name, "") + selector.substring(name.length());
     }
 
     private String value() {
@@ -187,6 +244,12 @@ final class ConsulFilterParser {
             return elements(field).anyMatch(each -> each.asText().equals(value));
         }
         return field.isObject() ? field.has(value) : field.asText().contains(value);
+    }
+
+    private static Stream<Map.Entry<String, JsonNode>> entries(JsonNode collection) {
+        return collection.isArray()
+                ? IntStream.range(0, collection.size()).mapToObj(i -> Map.entry(Integer.toString(i), collection.get(i)))
+                : collection.properties().stream();
     }
 
     private static Stream<JsonNode> elements(JsonNode array) {

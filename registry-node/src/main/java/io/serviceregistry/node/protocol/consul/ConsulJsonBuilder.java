@@ -2,8 +2,10 @@ package io.serviceregistry.node.protocol.consul;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.util.NetUtil;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
@@ -13,6 +15,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
 import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -24,6 +27,7 @@ import java.util.stream.Stream;
  */
 public record ConsulJsonBuilder(String datacenter, boolean peer) {
     private static final JsonMapper JSON = new JsonMapper();
+    private static final List<String> NETWORKS = List.of("lan", "wan");
 
     public ConsulJsonBuilder(String datacenter) {
         this(datacenter, false);
@@ -49,6 +53,12 @@ public record ConsulJsonBuilder(String datacenter, boolean peer) {
         ObjectNode tagged =
                 json.putObject("TaggedAddresses").put("lan", node.address()).put("wan", node.address());
         node.taggedAddresses().forEach(tagged::put);
+        if (!node.external()) {
+            for (String network : NETWORKS) {
+                JsonNode address = tagged.path(network);
+                findFamily(address.asText()).ifPresent(family -> tagged.putIfAbsent(network + family, address));
+            }
+        }
         node.meta().forEach(withPeer(json).putObject("Meta")::put);
         StoredConsulNode stored = listing.storedNode();
         return stored == null ? json.put("CreateIndex", 1).put("ModifyIndex", 1) : withIndexes(json, stored.record());
@@ -79,10 +89,33 @@ public record ConsulJsonBuilder(String datacenter, boolean peer) {
         listing.meta().forEach(json.putObject("Meta")::put);
         json.putObject("Weights").put("Passing", weights.passing()).put("Warning", weights.warning());
         ObjectNode tagged = json.putObject("TaggedAddresses");
+        if (listing.followsNode() && !listing.document().node().external()) {
+            findFamily(service.address())
+                    .ifPresent(family -> NETWORKS.forEach(network -> tagged.putObject(network + family)
+                            .put("Address", service.address())
+                            .put("Port", service.port())));
+        }
         service.taggedAddresses()
                 .forEach((name, at) ->
                         tagged.putObject(name).put("Address", at.host()).put("Port", at.port()));
+        service.ports()
+                .forEach(each -> json.withArrayProperty("Ports")
+                        .addObject()
+                        .put("Name", each.name())
+                        .put("Port", each.port())
+                        .put("Default", each.primary()));
+        if (!service.region().isEmpty() || !service.zone().isEmpty()) {
+            json.putObject("Locality").put("Region", service.region()).put("Zone", service.zone());
+        }
         return json;
+    }
+
+    /** Returns the suffix of the tagged addresses that a Consul agent adds for an IP address, or empty for any other text. */
+    private static Optional<String> findFamily(String address) {
+        if (NetUtil.isValidIpV4Address(address)) {
+            return Optional.of("_ipv4");
+        }
+        return NetUtil.isValidIpV6Address(address) ? Optional.of("_ipv6") : Optional.empty();
     }
 
     /** Returns an element of {@code catalog/service}, which combines the node and the service in one object. */

@@ -58,6 +58,13 @@ class ConsulParsersFuzzTest {
                 "Service.TaggedAddresses.wan.Port != 1",
                 "Service.Tags is not empty",
                 "Checks.Status==critical",
+                "any Checks as c { c.Status != passing and all c.ServiceTags as t { t == x } }",
+                "not all Checks as _, c { c.Status == passing }",
+                "any Service.Meta as k { k matches `^x` }",
+                "all Service.Meta as k, v { k == \"x.y\" and v == 1 }",
+                "any Service.Tags as i, t { i == 0 and t contains b }",
+                "not any Node.Meta as k { k != x }",
+                "any not in Service.Tags",
                 "Service.Port == 1 or Service.Port == 2 and Service.Port == 3");
         for (String text : matching) {
             assertThat(ConsulFilterParser.parse(text, ConsulFilterParser.HEALTH_SELECTORS))
@@ -74,6 +81,12 @@ class ConsulParsersFuzzTest {
                 "Service.ID matches `a{600}` or Service.ID matches `a{600}`",
                 "Service.ID == \"a",
                 "Service.ID == a b",
+                "any Service.Port as p { p == 1 }",
+                "any Checks as c { c.Unknown == 1 }",
+                "any Checks as c, c { c.Status == passing }",
+                "any Checks as c { c.Status == passing",
+                "any Checks as c { c.Status == passing } and c.Status == passing",
+                "any Service.Tags as a { any Service.Tags as b { b == x } }",
                 "(".repeat(9_000))) {
             assertThatThrownBy(() -> ConsulFilterParser.parse(text, ConsulFilterParser.HEALTH_SELECTORS))
                     .isInstanceOf(ConsulApiException.class);

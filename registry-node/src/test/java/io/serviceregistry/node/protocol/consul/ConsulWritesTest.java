@@ -108,7 +108,8 @@ class ConsulWritesTest {
     void aServiceRoundTripsAndOtherProtocolsSeeItsValidFields() throws Exception {
         String given = """
                 'ID':'a/b ü','Address':'fd00::7','Port':443,'Tags':['z','urlprefix-/ strip=/x','a'],'Meta':{'zone':'eu','secure':'true'},
-                'Weights':{'Passing':7,'Warning':0},'EnableTagOverride':true,'TaggedAddresses':{'wan':{'Address':'h','Port':1}}""";
+                'Weights':{'Passing':7,'Warning':0},'EnableTagOverride':true,'TaggedAddresses':{'wan':{'Address':'h','Port':1},
+                'lan_ipv6':{'Address':'fd00::8','Port':2},'wan_ipv6':{'Address':'fd00::9','Port':3}}""";
         agent.register("'Name':'web'," + given);
 
         assertThat(agent.get("agent/service/a/b%20%C3%BC").properties())

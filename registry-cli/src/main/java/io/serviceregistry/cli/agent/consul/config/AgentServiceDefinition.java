@@ -29,7 +29,8 @@ public record AgentServiceDefinition(
         var given = ConsulServiceDefinition.read(
                 service,
                 name,
-                field -> service.error("Connect is not supported: remove kind, proxy and connect from the service"));
+                field -> service.error("Connect is not supported: remove kind, proxy and connect from the service"),
+                service::error);
         String id = given.id();
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
@@ -44,6 +45,18 @@ public record AgentServiceDefinition(
         given.taggedAddresses()
                 .forEach((key, at) ->
                         tagged.putObject(key).put("Address", at.address()).put("Port", at.port()));
+        // Omitted if empty, because nodes of earlier releases reject these fields.
+        given.ports()
+                .forEach(each -> json.withArrayProperty("Ports")
+                        .addObject()
+                        .put("Name", each.name())
+                        .put("Port", each.port())
+                        .put("Default", each.isDefault()));
+        if (!given.locality().equals(ConsulServiceDefinition.Locality.NONE)) {
+            json.putObject("Locality")
+                    .put("Region", given.locality().region())
+                    .put("Zone", given.locality().zone());
+        }
         ConsulFields weights = service.object("weights");
         if (service.has("weights")) {
             json.putObject("Weights")

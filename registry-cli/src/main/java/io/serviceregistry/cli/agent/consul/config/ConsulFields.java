@@ -115,6 +115,11 @@ public final class ConsulFields implements ConsulObject {
                 .toList();
     }
 
+    @Override
+    public List<ConsulFields> objects(String name) {
+        return objects(new String[] {name});
+    }
+
     /** Returns the object of a field. Repeated blocks are merged. */
     @Override
     public ConsulFields object(String name) {

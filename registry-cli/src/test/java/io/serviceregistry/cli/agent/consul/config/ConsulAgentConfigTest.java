@@ -60,6 +60,23 @@ class ConsulAgentConfigTest {
          "checks": [{"Name": "disk", "TTL": "1500ms", "Status": "passing"}]}
         """;
 
+    @Test
+    void namedPortsAndTheLocalityReachTheRegistration() {
+        ConsulAgentConfig config = ConsulAgentConfig.parse(Path.of("web.hcl"), """
+            service {
+              name = "web"
+              ports = [{ name = "admin", port = 81 }, { name = "http", port = 80, default = true }]
+              locality { zone = "eu-1a" }
+            }
+            """);
+
+        assertThat(config.services().iterator().next().json().toString().replace('"', '\''))
+                .contains(
+                        "'Address':'','Port':80,",
+                        "'Ports':[{'Name':'admin','Port':81,'Default':false},{'Name':'http','Port':80,'Default':true}]",
+                        "'Locality':{'Region':'','Zone':'eu-1a'}");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"hcl", "crlf", "json"})
     void hclAndJsonDefineTheSame(String form) {

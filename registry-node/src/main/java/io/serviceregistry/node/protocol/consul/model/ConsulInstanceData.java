@@ -151,13 +151,54 @@ public record ConsulInstanceData(
             int passing,
             int warning,
             boolean tagOverride,
-            Map<String, HostPort> taggedAddresses) {
+            Map<String, HostPort> taggedAddresses,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<NamedPort> ports,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String region,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String zone) {
+
+        public Service {
+            ports = Objects.requireNonNullElse(ports, List.of()); // null if absent in the stored JSON
+            region = Objects.requireNonNullElse(region, "");
+            zone = Objects.requireNonNullElse(zone, "");
+        }
+
+        /** Creates a service without named ports or a locality. */
+        public Service(
+                String id,
+                String address,
+                int port,
+                List<String> tags,
+                int passing,
+                int warning,
+                boolean tagOverride,
+                Map<String, HostPort> taggedAddresses) {
+            this(id, address, port, tags, passing, warning, tagOverride, taggedAddresses, List.of(), "", "");
+        }
+
+        Service withWeightsOf(Service other) {
+            return new Service(
+                    id,
+                    address,
+                    port,
+                    tags,
+                    other.passing,
+                    other.warning,
+                    tagOverride,
+                    taggedAddresses,
+                    ports,
+                    region,
+                    zone);
+        }
+
         String host(Node node) {
             return address.isEmpty()
                     ? node.address()
                     : ConsulServiceAddress.of(address).host();
         }
     }
+
+    /** An element of a service's {@code Ports}. {@code primary} is Consul's {@code Default}. */
+    public record NamedPort(String name, int port, boolean primary) {}
 
     /**
      * The Consul-specific attributes of a health check.

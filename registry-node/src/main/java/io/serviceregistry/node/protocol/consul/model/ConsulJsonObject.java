@@ -89,7 +89,7 @@ public final class ConsulJsonObject implements ConsulObject {
         return list(name, value(name), ConsulJsonObject::text);
     }
 
-    /** Returns the objects of an array field, omitting those that have only empty values. */
+    @Override
     public List<ConsulJsonObject> objects(String name) {
         return list(name, value(name), ConsulJsonObject::new).stream()
                 .filter(each -> !each.isEmpty())

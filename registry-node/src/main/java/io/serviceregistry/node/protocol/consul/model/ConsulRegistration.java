@@ -69,7 +69,8 @@ public record ConsulRegistration(
         var given = ConsulServiceDefinition.read(
                 body,
                 name,
-                field -> ConsulApiException.invalid("Connect is not supported by this registry: remove " + field));
+                field -> ConsulApiException.invalid("Connect is not supported by this registry: remove " + field),
+                ConsulApiException::invalid);
         SortedMap<String, HostPort> tagged = new TreeMap<>();
         given.taggedAddresses().forEach((key, at) -> tagged.put(key, new HostPort(at.address(), at.port())));
         ConsulJsonObject weights = body.object("Weights");
@@ -81,7 +82,12 @@ public record ConsulRegistration(
                 Math.max(1, weights.number("Passing", 1)),
                 weights.isEmpty() ? 1 : weights.number("Warning", 0),
                 given.enableTagOverride(),
-                tagged);
+                tagged,
+                given.ports().stream()
+                        .map(each -> new ConsulInstanceData.NamedPort(each.name(), each.port(), each.isDefault()))
+                        .toList(),
+                given.locality().region(),
+                given.locality().zone());
         return new ConsulRegistration(
                 node, name, service, given.meta(), List.of(), ConsulInstanceData.Maintenance.NONE);
     }
@@ -168,16 +174,7 @@ public record ConsulRegistration(
                 || old.view().instance().declaredSpec().weight() != ConsulWeights.toRegistry(stored.passing())) {
             return this;
         }
-        ConsulInstanceData.Service kept = new ConsulInstanceData.Service(
-                service.id(),
-                service.address(),
-                service.port(),
-                service.tags(),
-                stored.passing(),
-                stored.warning(),
-                service.tagOverride(),
-                service.taggedAddresses());
-        return new ConsulRegistration(node, name, kept, meta, checks, maintenance);
+        return new ConsulRegistration(node, name, service.withWeightsOf(stored), meta, checks, maintenance);
     }
 
     public ConsulRegistration withNode(ConsulInstanceData.Node other) {
@@ -265,7 +262,8 @@ public record ConsulRegistration(
             }
             named.add(check.toCheck(key, endpoint));
         }
-        String zone = meta.getOrDefault("zone", node.meta().getOrDefault("zone", ""));
+        String zone = meta.getOrDefault(
+                "zone", service.zone().isEmpty() ? node.meta().getOrDefault("zone", "") : service.zone());
         InstanceSpec.Builder spec = InstanceSpec.builder(key(namespace))
                 .endpoints(endpoints)
                 .metadata(metadata)

@@ -1,8 +1,12 @@
 package io.serviceregistry.node.protocol.consul.model;
 
+import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.RevisionAndTime;
 import io.serviceregistry.node.protocol.common.ConsulOriginFields;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,6 +85,15 @@ public record StoredConsulNode(
                         worst.status(),
                         cause.length() <= MAX_CAUSE_CHARS ? cause : "(long ID)",
                         checks.contains(FAILED)));
+    }
+
+    /** Returns the record that a node without checks would have if it were stored. */
+    public static ConsulInstance unstored(String namespace, ConsulInstanceData.Node node) {
+        InstanceSpec spec = registration(node)
+                .toDraft(ConsulOriginFields.nodeNamespace(namespace), false)
+                .build();
+        Instance record = Instance.registered(spec, 0, new RevisionAndTime(0, 0), ChangeReason.REGISTERED);
+        return of(new InstanceView(record, null, false)).listing();
     }
 
     /** Returns the registration that stores a node without checks. */
