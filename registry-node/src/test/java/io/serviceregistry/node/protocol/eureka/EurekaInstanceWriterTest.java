@@ -414,7 +414,7 @@ class EurekaInstanceWriterTest {
                         "securePort.@enabled",
                         "'leaseInfo': {'durationInSecs': '90s'}",
                         "leaseInfo.durationInSecs",
-                        "'dataCenterInfo': {'name': 'Amazon', 'metadata': {'a': []}}",
+                        "'dataCenterInfo': {'name': 'Amazon', 'metadata': {'a': [[]]}}",
                         "dataCenterInfo.metadata.a",
                         "'metadata': {'a': {}}",
                         "metadata.a",
