@@ -105,6 +105,13 @@ def a_registration_is_repeated_unchanged_on_the_next_node(client: Session, nodes
 
 
 @fast
+def an_oversized_registration_is_not_repeated(client: Session, nodes: ScriptedNodes) -> None:
+    client("register", service="orders", uri="http://[::1]:80/")
+    nodes.expect("POST").reject(413, "REQUEST_ENTITY_TOO_LARGE")
+    client.await_state("rejected")
+
+
+@fast
 def only_an_invalid_field_ends_a_registration(client: Session, nodes: ScriptedNodes) -> None:
     client("register", service="orders", uri="http://[::1]:80/")
     (first := nodes.expect("POST")).reject(429, "REGISTRY_FULL")

@@ -27,7 +27,7 @@ const (
 	StateRegistering State = "registering"
 	StateRegistered  State = "registered"
 	StateReplaced    State = "replaced" // another process holds the id; the registration waits until it is vacant
-	StateRejected    State = "rejected" // a field is invalid; the registration has stopped
+	StateRejected    State = "rejected" // a field is invalid or too large; the registration has stopped
 	StateClosed      State = "closed"
 )
 
@@ -240,7 +240,7 @@ func (r *Registration) failed(ctx context.Context, err *Error) {
 	case err.Reason == "LEASE_UNKNOWN" || err.Reason == "INSTANCE_NOT_FOUND":
 		r.due = time.Now()
 		r.succeeded(StateRegistering)
-	case err.Reason == "INVALID_FIELD" && r.state != StateRegistered:
+	case (err.Reason == "INVALID_FIELD" || err.Reason == "REQUEST_ENTITY_TOO_LARGE") && r.state != StateRegistered:
 		r.retry.logger.Error("the registration was rejected", "error", err)
 		r.mu.change(func() { r.state, r.err = StateRejected, err })
 	default:

@@ -151,7 +151,7 @@ class Registration extends EventEmitter {
       this.#succeeded();
       this.#due = 0;
       this.#transition('registering');
-    } else if (error.reason === 'INVALID_FIELD' && this.state !== 'registered') {
+    } else if (['INVALID_FIELD', 'REQUEST_ENTITY_TOO_LARGE'].includes(error.reason) && this.state !== 'registered') {
       this.#logger.warn(`${this.#name} was rejected: ${error.message}`);
       this.error = error;
       this.#transition('rejected');

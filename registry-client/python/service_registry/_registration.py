@@ -170,7 +170,7 @@ class Registration(Resource):
             self._succeeded()
             self._due = 0
             self._transition("registering")
-        elif error.reason == "INVALID_FIELD" and self.state != "registered":
+        elif error.reason in ("INVALID_FIELD", "REQUEST_ENTITY_TOO_LARGE") and self.state != "registered":
             log.error("%s was rejected: %s", self._name, error)
             self.error = error
             self._transition("rejected")

@@ -2,6 +2,7 @@ package io.serviceregistry.client.kv;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.serviceregistry.client.InvalidFieldException;
 import io.serviceregistry.client.LimitExceededException;
 import io.serviceregistry.client.lock.DistributedLock;
 import io.serviceregistry.client.lock.RegistrySession;
@@ -50,7 +51,8 @@ public interface KeyValueTransaction {
      * Sends the transaction, and returns the revision of the store after it.
      *
      * @throws ConditionFailedException if a condition does not hold
-     * @throws LimitExceededException if a value is too large, or if the store or a session is full
+     * @throws LimitExceededException if a value or the whole request is too large, or if the store or a session is full
+     * @throws InvalidFieldException if a key is invalid, or the values together exceed 512 KiB
      * @throws SessionNotFoundException if the session of an ephemeral key has ended
      */
     long commit();

@@ -5,6 +5,8 @@ import static io.serviceregistry.client.testkit.LongAwait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.client.LimitExceededException;
+import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.kv.ConditionFailedException;
 import io.serviceregistry.client.kv.KeyValueStore;
@@ -38,6 +40,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the client's locks, elections and keys against three node processes. Each test has its own namespace. */
 class LockAndKeyClientClusterTest {
@@ -62,6 +66,16 @@ class LockAndKeyClientClusterTest {
     void close() {
         threads.shutdownNow();
         client.close();
+    }
+
+    /** The sizes exceed a log entry, a request, and the flow control window, so that the client is still sending when it is rejected. */
+    @ParameterizedTest
+    @ValueSource(ints = {600_000, 1_100_000, 5_000_000})
+    void anOversizedValueIsNotApplied(int bytes) {
+        assertThatThrownBy(() -> kv.put("large", new byte[bytes]))
+                .isInstanceOfSatisfying(
+                        LimitExceededException.class,
+                        error -> assertThat(error.outcome()).isEqualTo(Outcome.NOT_APPLIED));
     }
 
     @Test

@@ -49,11 +49,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts gRPC errors to the client's public exceptions, and classifies them for retries. */
 public final class GrpcExceptionMapper {
 
+    /** Maximum response size. Large enough for a service with the maximum number of instances, and far above any limit for requests. */
+    public static final int MAX_RESPONSE_BYTES = 128 << 20;
+
+    private static final Pattern TOO_LARGE = Pattern.compile("gRPC message exceeds maximum size (\\d+)");
     private static final String DOMAIN = "registry";
     private static final String OUTCOME = "outcome";
     private static final String NOT_APPLIED = "not_applied";
@@ -139,6 +145,15 @@ public final class GrpcExceptionMapper {
 
     /** Converts a failed attempt to a public exception, whose message starts with {@code context}. */
     public static RegistryException toException(AttemptFailure failure, CallRetrySafety kind, String context) {
+        Optional<String> sizeLimit = findExceededRequestLimit(failure);
+        if (sizeLimit.isPresent()) {
+            return exception(
+                    new ErrorDetails(
+                            ErrorReason.VALUE_TOO_LARGE, Outcome.NOT_APPLIED, false, Map.of("limit", sizeLimit.get())),
+                    context + ": the request exceeds the limit of " + sizeLimit.get()
+                            + " bytes (limits.max-request-size)",
+                    failure);
+        }
         Optional<ErrorInfo> info = errorInfo(failure);
         ErrorReason reason = info.map(given -> reasonNamed(given.getReason())).orElseGet(() -> reasonOf(failure));
         Map<String, String> metadata = info.map(ErrorInfo::getMetadataMap).orElseGet(Map::of);
@@ -253,7 +268,28 @@ public final class GrpcExceptionMapper {
 
     /** Returns true if the error is the final result of the whole request, not only of one attempt. */
     public static boolean isDefinitive(RegistryException error) {
-        return DEFINITIVE.contains(error.reason());
+        // Each node has its own limit for the size of a request, so another one may have accepted an earlier attempt.
+        return DEFINITIVE.contains(error.reason())
+                && !(error.getCause() instanceof AttemptFailure failure
+                        && findExceededRequestLimit(failure).isPresent());
+    }
+
+    /**
+     * Returns the node's limit if gRPC rejected the request for its size, which it does before parsing it. The text is the same for a
+     * response that exceeds the limit of this client, apart from the number.
+     */
+    private static Optional<String> findExceededRequestLimit(AttemptFailure failure) {
+        Matcher text = TOO_LARGE.matcher(description(failure));
+        return failure.status().getCode() == Status.Code.RESOURCE_EXHAUSTED
+                        && text.lookingAt()
+                        && !text.group(1).equals(Integer.toString(MAX_RESPONSE_BYTES))
+                ? Optional.of(text.group(1))
+                : Optional.empty();
+    }
+
+    /** Returns true if the request was rejected for its own content, so that repeating it later cannot help. */
+    public static boolean isInvalidRequest(RegistryException error) {
+        return error instanceof InvalidFieldException || error.reason() == ErrorReason.VALUE_TOO_LARGE;
     }
 
     /** Returns true if other calls should avoid the node for a while. */

@@ -2,6 +2,7 @@ package io.serviceregistry.client.internal.channel;
 
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
 import io.serviceregistry.client.internal.tls.TlsErrorInterceptor;
 import io.serviceregistry.internal.AddressOrder;
@@ -17,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Configures the gRPC channels of one client: name resolution, TLS, the token and pings. Thread-safe. */
 final class NodeChannelFactory {
-    /** Maximum response size. Large enough for a service with the maximum number of instances. */
-    private static final int MAX_RESPONSE_BYTES = 128 << 20;
     /** Interval of HTTP/2 keepalive pings. Nodes permit one ping every 10 s. */
     private static final long KEEPALIVE_SECONDS = 10;
 
@@ -68,7 +67,7 @@ final class NodeChannelFactory {
                 .channelFactory(sockets, InetSocketAddress.class)
                 .intercept(
                         new RootContextInterceptor(), new TlsErrorInterceptor(address, tls != null, loggedTlsFailures))
-                .maxInboundMessageSize(MAX_RESPONSE_BYTES)
+                .maxInboundMessageSize(GrpcExceptionMapper.MAX_RESPONSE_BYTES)
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(
                         singleAddress ? SINGLE_ADDRESS_KEEPALIVE_TIMEOUT_SECONDS : KEEPALIVE_TIMEOUT_SECONDS,

@@ -6,7 +6,6 @@ import io.serviceregistry.client.InstanceExistsException;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceNotFoundException;
 import io.serviceregistry.client.InstanceSpec;
-import io.serviceregistry.client.InvalidFieldException;
 import io.serviceregistry.client.LeaseReplacedException;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegisterCondition;
@@ -339,7 +338,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
             boolean first = leaseId == 0;
             if (closing) {
                 terminate(new RegistrationState.Closed());
-            } else if (first && (error instanceof InvalidFieldException || taken)) {
+            } else if (first && (GrpcExceptionMapper.isInvalidRequest(error) || taken)) {
                 log.warn("Cannot register {}: {}", attempt.spec.key(), error.getMessage());
                 desired.failWaiters(error);
                 terminate(new RegistrationState.Rejected(error));

@@ -193,6 +193,29 @@ class GrpcExceptionMapperTest {
     }
 
     @Test
+    void anOversizedRequestIsFinalButSaysNothingAboutEarlierAttempts() {
+        RegistryException error = tooLarge(1 << 20);
+        assertThat(error)
+                .isInstanceOfSatisfying(
+                        LimitExceededException.class, e -> assertThat(e.limit()).isEqualTo("1048576"));
+        assertThat(error.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+        assertThat(error.isRetrySafe()).isFalse();
+        assertThat(GrpcExceptionMapper.isDefinitive(error)).isFalse();
+    }
+
+    @Test
+    void aWriteWhoseResponseIsOversizedMayHaveBeenApplied() {
+        assertThat(tooLarge(GrpcExceptionMapper.MAX_RESPONSE_BYTES).outcome()).isEqualTo(Outcome.INDETERMINATE);
+    }
+
+    private static RegistryException tooLarge(int limit) {
+        Status status = Status.RESOURCE_EXHAUSTED.withDescription(
+                "gRPC message exceeds maximum size " + limit + ": " + (limit + 1));
+        return GrpcExceptionMapper.toException(
+                new AttemptFailure(status, null, true), CallRetrySafety.REPEATABLE_WRITE, "Put");
+    }
+
+    @Test
     void errorWithoutAnOutcomeIsIndeterminate() {
         RegistryException error = map(
                 TestResponses.error(Status.Code.UNAVAILABLE, "NO_LEADER", Map.of(), 0),

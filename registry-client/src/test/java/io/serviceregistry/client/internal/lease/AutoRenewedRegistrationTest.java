@@ -141,6 +141,16 @@ class AutoRenewedRegistrationTest {
         }
 
         @Test
+        void anOversizedRegistrationIsNotRepeated() {
+            registry.onRegister(request -> Status.RESOURCE_EXHAUSTED
+                    .withDescription("gRPC message exceeds maximum size 16384: 20000")
+                    .asRuntimeException());
+            start();
+            scheduler.advance(Duration.ofSeconds(20));
+            assertThat(registry.sent(RegisterRequest.class)).hasSize(1);
+        }
+
+        @Test
         void aRegistrationThatWasNotAppliedGetsANewId() {
             registry.onRegister(request -> TestResponses.notApplied(Status.Code.RESOURCE_EXHAUSTED, "REGISTRY_FULL"));
             start();

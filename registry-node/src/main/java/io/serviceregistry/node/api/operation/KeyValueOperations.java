@@ -1,5 +1,7 @@
 package io.serviceregistry.node.api.operation;
 
+import io.serviceregistry.node.api.cluster.StateVersion;
+import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.KeyValueDisabledException;
 import io.serviceregistry.node.api.request.ApiCaller;
@@ -11,6 +13,7 @@ import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.ResultPage;
 import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -25,6 +28,7 @@ import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.WritePriority;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -89,6 +93,7 @@ public final class KeyValueOperations {
     public CompletableFuture<Written> transact(
             ApiCaller caller, @Nullable RequestId request, String namespace, List<KeyOperation> operations) {
         requireEnabled();
+        requireValuesFit(operations);
         KeyTransaction command = LockAndKeyValidator.transaction(namespace, operations);
         requireReadableByAllNodes(operations);
         KeyOperation first = operations.get(0);
@@ -267,6 +272,18 @@ public final class KeyValueOperations {
                         .anyMatch(operation -> operation.key().getBytes(StandardCharsets.UTF_8).length
                                 > LockAndKeyValidator.MAX_NAME_BYTES)) {
             throw new FeatureLevelRequiredException(FeatureLevel.LARGER_KEY_LIMITS, level);
+        }
+    }
+
+    /** Rejects a value that is too large to be proposed in the same way as apply rejects a smaller one that exceeds the limit. */
+    private void requireValuesFit(List<KeyOperation> operations) {
+        if (operations.stream().anyMatch(each -> each.value().size() > LockAndKeyValidator.MAX_TRANSACTION_BYTES)) {
+            CatalogView view = reads.localView();
+            StateVersion state = StateVersion.of(view);
+            throw new CommandRejectedException(
+                    new CommandPosition(state.revision(), state.logIndex(), 0, state.timeMillis()),
+                    RejectionReason.VALUE_TOO_LARGE,
+                    view.keys().scalars().limits().maxValueBytes());
         }
     }
 
