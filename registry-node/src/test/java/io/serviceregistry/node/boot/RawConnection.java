@@ -170,7 +170,7 @@ final class RawConnection implements AutoCloseable {
         while (head.indexOf("\r\n\r\n") < 0) {
             head.append((char) in.readUnsignedByte());
         }
-        Matcher length = Pattern.compile("content-length: (\\d+)").matcher(head);
+        Matcher length = Pattern.compile("Content-Length: (\\d+)").matcher(head);
         return head
                 + (length.find()
                         ? new String(in.readNBytes(Integer.parseInt(length.group(1))), StandardCharsets.UTF_8)

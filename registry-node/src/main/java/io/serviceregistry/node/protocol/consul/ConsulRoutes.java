@@ -99,6 +99,8 @@ record ConsulRoutes(List<ConsulOperation> operations, ConsulDatacenters datacent
                 path.substring(Math.min(path.length(), operation.path().length()));
         String name = operation.path().equals("kv/")
                 ? RawRequestPath.decodeKey(encodedName)
+                        .orElseThrow(() -> ConsulApiException.invalid(
+                                "Invalid key: " + MessageEscaper.quote(encodedName) + " (expected: UTF-8)"))
                 : RawRequestPath.decodeSegment(encodedName);
         if (operation.hasNameParameter() && name.isEmpty() && !operation.path().equals("kv/")) {
             throw ConsulApiException.invalid("Missing name or ID (expected: " + operation + ')');

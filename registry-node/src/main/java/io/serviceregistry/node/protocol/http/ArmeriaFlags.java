@@ -54,6 +54,18 @@ public final class ArmeriaFlags implements FlagsProvider {
         return "off";
     }
 
+    /** A delay would stall clients that read to the end of the stream. {@code LingeringCloseHandler} protects the last response instead. */
+    @Override
+    public Long defaultHttp1ConnectionCloseDelayMillis() {
+        return 0L;
+    }
+
+    /** A query may name a key or lock such as {@code a/../b}. No parameter is ever used as a file name. */
+    @Override
+    public Boolean allowDoubleDotsInQueryString() {
+        return true;
+    }
+
     /** Disables Armeria's own metrics. The node records HTTP metrics itself, under its own names. */
     @Override
     public MeterRegistry meterRegistry() {

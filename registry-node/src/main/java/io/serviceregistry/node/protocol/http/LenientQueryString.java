@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * Lenient parsing of the query strings of Eureka and Consul clients, which may contain any text, such as metadata or script output.
  *
- * <p>Armeria rejects a query with a bare {@code %}, a {@code ..} segment or an encoded control character, and ends a value at a semicolon.
+ * <p>Armeria rejects a query with a bare {@code %} or an encoded control character, and ends a value at a semicolon.
  * The whole query is therefore passed to it as the value of one parameter. The registry's own routes keep the strict rules.
  */
 public final class LenientQueryString {
@@ -20,7 +20,7 @@ public final class LenientQueryString {
 
     private LenientQueryString() {}
 
-    /** Returns the query string to pass to Armeria for a path. {@code query} is empty or starts with a question mark. */
+    /** Returns the query string to pass to Armeria for a path. {@code query} is ASCII, and is empty or starts with a question mark. */
     static String escape(String path, String query) {
         if (query.isEmpty() || !PATHS.matcher(path).lookingAt()) {
             return query;
@@ -28,11 +28,9 @@ public final class LenientQueryString {
         String encoded = BARE_PERCENT
                 .matcher(query.substring(1))
                 .replaceAll("%25")
-                .replace(".", "%2E")
                 .replace(";", "%3B")
                 .replace("#", "%23");
-        // Netty has decoded each byte as one character.
-        return '?' + WRAPPER_PARAMETER + '=' + URLEncoder.encode(encoded, StandardCharsets.ISO_8859_1);
+        return '?' + WRAPPER_PARAMETER + '=' + URLEncoder.encode(encoded, StandardCharsets.US_ASCII);
     }
 
     /** Returns the query parameters as the client sent them. */

@@ -13,16 +13,21 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.serviceregistry.node.net.http.BareLineFeedHandler;
+import io.serviceregistry.node.net.http.Http1ConnectionHandler;
 import io.serviceregistry.node.net.http.Http1RequestLimiter;
 import io.serviceregistry.node.net.http.Http2ResetLimiter;
 import io.serviceregistry.node.net.listener.Http2RequestLimiter;
 import io.serviceregistry.node.net.listener.Http2SlotListener;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Rewrites HTTP requests before Armeria parses them.
  *
  * <ul>
  *   <li>Paths are {@linkplain RawRequestPath#escape escaped}, so that a name may be or contain {@code ..}.
+ *   <li>An absolute target, as sent to a proxy, is split into the path and the {@code Host} header (RFC 9112, 3.2.2).
  *   <li>The {@code Upgrade} header is removed, so the response stays HTTP/1.1. Servers may ignore it, and RFC 9113 deprecates it.
  *       {@code java.net.http} requests the upgrade by default, and then misparses the first frames of a long response in a few percent of
  *       calls. HTTP/2 with prior knowledge still works.
@@ -33,6 +38,8 @@ import io.serviceregistry.node.net.listener.Http2SlotListener;
  */
 final class RequestRewriteHandler extends ChannelInboundHandlerAdapter {
     private static final int DETECTION_BYTES = 4;
+    private static final Pattern SCHEME_AND_AUTHORITY =
+            Pattern.compile("(?i)https?://([\\w.:\\[\\]-]+)(?:/|(?=\\?)|$)");
 
     private int forwardedBytes;
 
@@ -57,6 +64,8 @@ final class RequestRewriteHandler extends ChannelInboundHandlerAdapter {
         if (http1 != null) {
             pipeline.addAfter(http1.name(), null, new Http1Rewriter());
             Http1RequestLimiter.install(http1);
+            Http1ConnectionHandler.install(http1);
+            pipeline.addBefore(http1.name(), null, new BareLineFeedHandler());
         }
         Http2ConnectionHandler http2 = pipeline.get(Http2ConnectionHandler.class);
         if (http2 != null) {
@@ -74,9 +83,19 @@ final class RequestRewriteHandler extends ChannelInboundHandlerAdapter {
         public void channelRead(ChannelHandlerContext ctx, Object message) {
             if (message instanceof HttpRequest request) {
                 request.headers().remove(HttpHeaderNames.UPGRADE);
-                request.setUri(RawRequestPath.escape(request.uri()));
+                request.setUri(RawRequestPath.escape(takeAuthority(request)));
             }
             ctx.fireChannelRead(message);
+        }
+
+        /** Returns the path and query of the target. Moves its authority, if it has one, to the {@code Host} header. */
+        private static String takeAuthority(HttpRequest request) {
+            Matcher absolute = SCHEME_AND_AUTHORITY.matcher(request.uri());
+            if (!absolute.lookingAt()) {
+                return request.uri();
+            }
+            request.headers().set(HttpHeaderNames.HOST, absolute.group(1));
+            return '/' + request.uri().substring(absolute.end());
         }
     }
 

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.kv.KeyOperation;
 import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.protocol.http.AwkwardKeys;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import java.net.InetAddress;
@@ -66,6 +67,27 @@ class ConsulKvStoreTest {
     }
 
     @Test
+    void readsEveryKeyThatAnotherApiCanStore() throws Exception {
+        for (String key : AwkwardKeys.ALL) {
+            store(key);
+            assertThat(agent.findValues("Key", "kv/" + AwkwardKeys.encode(key))).containsExactly(key);
+        }
+        // As in Consul, a path cannot name these keys.
+        for (String key : List.of("/a", "a//b")) {
+            store(key);
+            assertThat(agent.send("PUT txn [{'KV':{'Verb':'get','Key':'" + key + "'}}]"))
+                    .startsWith("200")
+                    .contains(key);
+        }
+    }
+
+    private void store(String key) throws Exception {
+        String quoted = ConsulApiFixture.JSON.writeValueAsString(key);
+        assertThat(agent.send("PUT txn [{'KV':{'Verb':'set','Key':" + quoted + "}}]"))
+                .startsWith("200");
+    }
+
+    @Test
     void invalidRequestsAreRejectedWithTheirCause() {
         Map.ofEntries(
                         Map.entry("PUT kv/ x", "400 Missing key name"),
@@ -73,6 +95,7 @@ class ConsulKvStoreTest {
                         Map.entry("PUT kv/a?cas=0&acquire=x", "400 Conflicting flags"),
                         Map.entry("DELETE kv/a?cas=1&recurse", "400 Conflicting flags"),
                         Map.entry("PUT kv/a?flags=18446744073709551616", "400 Invalid ?flags"),
+                        Map.entry("PUT kv/a%FF", "400 Invalid key"),
                         Map.entry("PUT kv/a%FE", "400 Invalid key"),
                         Map.entry("PUT kv/" + "k".repeat(1_025), "400 key"),
                         Map.entry("PUT kv/a " + "v".repeat(129 << 10), "413 Value exceeds 131072 byte limit"),

@@ -3,9 +3,11 @@ package io.serviceregistry.node.protocol.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.feed.TopicWaiters;
+import io.serviceregistry.node.protocol.http.AwkwardKeys;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
@@ -41,6 +43,31 @@ class LockAndKeyRoutesTest {
 
         // The poll would time out after 10 s.
         await().atMost(Duration.ofSeconds(8)).until(() -> waiters.size() == 0);
+    }
+
+    @Test
+    void readsEveryKeyThatItCanStore() throws Exception {
+        for (String key : AwkwardKeys.ALL) {
+            rest.ok(rest.send(
+                    "PUT",
+                    NAMESPACE + "/keys/value",
+                    JsonNodeFactory.instance.objectNode().put("key", key).toString()));
+            assertThat(rest.ok(rest.get(NAMESPACE + "/keys/value?key=" + AwkwardKeys.encode(key)))
+                            .findValuesAsText("key"))
+                    .containsExactly(key);
+        }
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), rest.port())) {
+            String asCurlSendsIt = "GET " + NAMESPACE + "/keys/value?key=zürich/€😀 HTTP/1.0\r\n\r\n";
+            socket.getOutputStream().write(asCurlSendsIt.getBytes(StandardCharsets.UTF_8));
+            assertThat(socket.getInputStream()).asString(StandardCharsets.UTF_8).contains("\"key\":\"zürich/");
+        }
+    }
+
+    @Test
+    void aValueThatExceedsALogEntryIsTooLargeLikeASmallerOne() throws Exception {
+        var smaller = rest.problem(put("A".repeat(400_000)), 400, "VALUE_TOO_LARGE");
+        var larger = rest.problem(put("A".repeat(800_000)), 400, "VALUE_TOO_LARGE");
+        assertThat(larger.get("detail")).isEqualTo(smaller.get("detail"));
     }
 
     @Test

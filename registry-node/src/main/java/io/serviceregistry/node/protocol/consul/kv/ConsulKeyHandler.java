@@ -12,7 +12,6 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.serviceregistry.node.api.operation.KeyValueOperations;
 import io.serviceregistry.node.api.validation.LockAndKeyValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
-import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.common.QualifiedName;
@@ -46,7 +45,6 @@ import java.util.stream.Stream;
 record ConsulKeyHandler(
         KeyValueOperations keys, ConsulCatalogCache catalogs, ConsulKeyWriter writer, ConsulKvResponses responses) {
     private static final Pattern SLASHES = Pattern.compile("/{2,}");
-    private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
     /** Identifies the requests that can share a list. {@code generation} changes whenever the state is replaced. */
     private record ListKey(
@@ -261,10 +259,6 @@ record ConsulKeyHandler(
 
     /** Returns the requested key or prefix. Consul redirects a path with repeated slashes to the path with single ones. */
     private QualifiedName key(ConsulRequest call) {
-        if (call.name().indexOf(REPLACEMENT_CHARACTER) >= 0) {
-            throw ConsulApiException.invalid(
-                    "Invalid key: " + MessageEscaper.quote(call.name()) + " (expected: UTF-8)");
-        }
         return LockAndKeyValidator.prefix(
                 "key",
                 new QualifiedName(
