@@ -24,6 +24,7 @@ import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.NodeHealthRoutes;
+import io.serviceregistry.node.protocol.http.ResponseCompression;
 import io.serviceregistry.node.protocol.prometheus.MetricHistoryRoutes;
 import io.serviceregistry.node.protocol.prometheus.MetricsRoutes;
 import io.serviceregistry.node.protocol.prometheus.MetricsScraper;
@@ -88,7 +89,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
         http.add(() -> routes(
                 context(calls),
                 api,
-                new MetricsRoutes(diagnostics, scraper, node.threads.scrapes()),
+                new MetricsRoutes(diagnostics, scraper, node.threads.metrics()),
                 metricHistory(),
                 node.tls.mode(),
                 config.ui().oidc(),
@@ -100,7 +101,8 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
         servers.addAll(http.build(
                 List.of(
                         new CrossOriginPolicy(node.roster, node.tls.mode(), config.ui()),
-                        new MemoryLimitedResponses(node.responses)),
+                        new MemoryLimitedResponses(node.responses),
+                        new ResponseCompression(node.threads.compression())),
                 calls));
         for (var protocol : OptionalProtocol.enabledIn(config, OptionalProtocol.OnSocket.class)) {
             ListenerSettings port = ListenerSettings.forProtocol(config, protocol.api(), node.tls, node.quotas);

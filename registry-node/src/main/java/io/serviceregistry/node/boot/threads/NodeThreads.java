@@ -33,7 +33,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param snapshot writes one snapshot at a time
  * @param disk runs tasks that may block while the disk is stalled
  * @param raftRequests makes Ratis calls that take its lock and may block on the disk; rejects tasks if its queue is full
- * @param scrapes builds responses for scrapers, one at a time; rejects tasks if its queue is full
+ * @param scrapes builds the targets of Prometheus and other results that grow with the catalog; rejects tasks if its queue is full
+ * @param metrics renders {@code /metrics}, and nothing else; rejects tasks if its queue is full
+ * @param compression compresses large HTTP responses; the response memory bounds its queue
  * @param searches scans the catalog for the web UI, one query at a time; rejects tasks if its queue is full
  * @param backups streams up to two backups, each as fast as its client reads; rejects a third
  * @param feeds sends the log to replicas, with one thread for each; rejects tasks beyond their limit
@@ -59,6 +61,8 @@ public record NodeThreads(
         ExecutorService disk,
         ExecutorService raftRequests,
         ExecutorService scrapes,
+        ExecutorService metrics,
+        ExecutorService compression,
         ExecutorService searches,
         ExecutorService backups,
         ExecutorService feeds,
@@ -98,6 +102,8 @@ public record NodeThreads(
                 Executors.newSingleThreadExecutor(named(nodeId + "-disk")),
                 singleThread(named(nodeId + "-requests"), MAX_WAITING_REQUESTS),
                 singleThread(named(nodeId + "-pages"), MAX_WAITING_SCRAPES),
+                singleThread(named(nodeId + "-metrics"), MAX_WAITING_SCRAPES),
+                Executors.newSingleThreadExecutor(named(nodeId + "-compression")),
                 singleThread(named(nodeId + "-search"), UiDataRoutes.MAX_WAITING_SCANS),
                 onDemand(named(nodeId + "-backup"), MAX_BACKUPS),
                 onDemand(named(nodeId + "-feed"), 2 * ReplicasConfig.MAX_REPLICAS),
@@ -177,6 +183,8 @@ public record NodeThreads(
         disk.shutdownNow();
         raftRequests.shutdownNow();
         scrapes.shutdownNow();
+        metrics.shutdownNow();
+        compression.shutdownNow();
         searches.shutdownNow();
         feeds.shutdownNow();
         backups.shutdownNow();

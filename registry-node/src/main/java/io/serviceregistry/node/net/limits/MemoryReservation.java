@@ -218,9 +218,9 @@ public final class MemoryReservation implements AutoCloseable {
     public void publish(Object key, Object response, long bytes) {
         synchronized (pool) {
             // The readers of a small shared response wait in the small queue, so the response itself must not fill that
-            // queue.
-            SharedResponse built = new SharedResponse(
-                    response, bytes, bytes <= 2 * ResponseMemoryPool.CHUNK_BYTES ? pool.large : queue);
+            // queue. A large one does not belong there either, even if its estimate was small.
+            boolean medium = bytes > 2 * ResponseMemoryPool.CHUNK_BYTES && bytes <= ResponseMemoryPool.SMALL_BYTES;
+            SharedResponse built = new SharedResponse(response, bytes, medium ? queue : pool.large);
             pool.cache(key, built);
             update(queue, 0, unreadBytes);
             holdShared(built);

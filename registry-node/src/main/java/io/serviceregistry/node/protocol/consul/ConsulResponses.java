@@ -54,7 +54,7 @@ public final class ConsulResponses {
             long minIndex,
             int instances,
             Supplier<SharedResponseCache.Content> newest) {
-        return shared.get(call.context(), key, minIndex, estimate(instances), newest);
+        return shared.getCompressible(call.context(), key, minIndex, estimate(instances), newest);
     }
 
     /** Builds a response that is not shared with other requests. */

@@ -13,6 +13,7 @@ import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.protocol.eureka.model.EurekaRegion;
 import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
+import io.serviceregistry.node.protocol.http.DeflatedChunk;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.SharedResponseCache;
 import io.serviceregistry.node.protocol.http.SharedResponseCache.Content;

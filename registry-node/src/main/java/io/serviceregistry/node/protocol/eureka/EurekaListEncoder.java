@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.eureka;
 import io.serviceregistry.node.api.view.BoundedCache;
 import io.serviceregistry.node.protocol.eureka.EurekaQuery.SizedApplication;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import io.serviceregistry.node.protocol.http.DeflatedChunk;
 import io.serviceregistry.node.time.CacheSweeper;
 import java.time.Duration;
 import java.util.ArrayList;

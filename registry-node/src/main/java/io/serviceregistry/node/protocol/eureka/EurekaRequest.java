@@ -1,6 +1,5 @@
 package io.serviceregistry.node.protocol.eureka;
 
-import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.QueryParams;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -11,20 +10,18 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.LenientQueryString;
 import io.serviceregistry.node.protocol.http.RawRequestPath;
+import io.serviceregistry.node.protocol.http.ResponseCompression;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringTokenizer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A request to the Eureka API. The path parameters are keyed by their names in the route. */
 record EurekaRequest(ApiCaller caller, RequestHeaders headers, Map<String, String> pathParameters, QueryParams query) {
     /** The request timeout. The Netflix client waits eight seconds, and should get an error before that so that it tries another node. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-    private static final Pattern GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
 
     /** Parses a request. {@code segments} are the segments of the route's path pattern. */
     static EurekaRequest of(ServiceRequestContext ctx, List<String> segments) {
@@ -57,7 +54,7 @@ record EurekaRequest(ApiCaller caller, RequestHeaders headers, Map<String, Strin
     }
 
     boolean acceptsGzip() {
-        return headers.getAll(HttpHeaderNames.ACCEPT_ENCODING).stream().anyMatch(GZIP.asPredicate());
+        return ResponseCompression.acceptsGzip(headers);
     }
 
     long dirtyMillis() {

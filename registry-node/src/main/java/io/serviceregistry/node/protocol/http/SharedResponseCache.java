@@ -1,15 +1,20 @@
 package io.serviceregistry.node.protocol.http;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -17,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds an HTTP response once for all requests with the same key, and caches it within the response memory limit. Requests that wait
- * together get the newest version that any of them needs. Thread-safe, never blocks.
+ * together get the newest version that any of them needs. One key has one build at a time, so frequent changes cannot queue up work.
+ * Thread-safe, never blocks.
  */
 public final class SharedResponseCache {
     /** Heap overhead of a cache entry in bytes, excluding its key and body. */
@@ -44,12 +50,22 @@ public final class SharedResponseCache {
     }
 
     private record Request(
-            MemoryReservation reservation, long version, long estimatedBytes, Supplier<Content> content) {}
+            MemoryReservation reservation,
+            long version,
+            long estimatedBytes,
+            Supplier<Content> content,
+            @Nullable ResponseCompression compression) {}
+
+    /** The key under which the compressed form of a response is cached. The uncompressed form is kept only for its own readers. */
+    private record CompressedKey(Object key) {}
 
     private record Build(MemoryReservation memory, Map<CompletableFuture<Response>, Request> waiting) {}
 
     private final Executor thread;
     private final Map<Object, Build> builds = new HashMap<>();
+
+    /** The keys whose response is being built or compressed. Their next build is scheduled when that ends. */
+    private final Set<Object> running = new HashSet<>();
 
     /** Responses are built on {@code thread}, one at a time. */
     public SharedResponseCache(Executor thread) {
@@ -59,8 +75,20 @@ public final class SharedResponseCache {
     /** Returns a response of at least this version, for {@link MemoryLimitedResponses#sendShared}. */
     public CompletableFuture<Response> get(
             ServiceRequestContext ctx, Object key, long version, long estimatedBytes, Supplier<Content> content) {
-        CompletableFuture<Response> result =
-                get(MemoryLimitedResponses.reservation(ctx), key, version, estimatedBytes, content);
+        return withdrawOnDisconnect(
+                ctx, get(MemoryLimitedResponses.reservation(ctx), key, version, estimatedBytes, content, null));
+    }
+
+    /** Like {@link #get}, but compresses a large body if the request accepts that. The content must not contain secrets. */
+    public CompletableFuture<Response> getCompressible(
+            ServiceRequestContext ctx, Object key, long version, long estimatedBytes, Supplier<Content> content) {
+        ResponseCompression compression = ResponseCompression.findFor(ctx).orElse(null);
+        return withdrawOnDisconnect(
+                ctx, get(MemoryLimitedResponses.reservation(ctx), key, version, estimatedBytes, content, compression));
+    }
+
+    private static CompletableFuture<Response> withdrawOnDisconnect(
+            ServiceRequestContext ctx, CompletableFuture<Response> result) {
         if (!result.isDone()) {
             var unused = ctx.log()
                     .whenComplete()
@@ -72,12 +100,21 @@ public final class SharedResponseCache {
 
     /** Returns a response that {@code reservation} then retains. Completing the future withdraws the request. */
     CompletableFuture<Response> get(
-            MemoryReservation reservation, Object key, long version, long estimatedBytes, Supplier<Content> content) {
+            MemoryReservation reservation,
+            Object key,
+            long version,
+            long estimatedBytes,
+            Supplier<Content> content,
+            @Nullable ResponseCompression compression) {
+        Object variant = compression == null ? key : new CompressedKey(key);
         CompletableFuture<Response> result = new CompletableFuture<>();
-        findCached(key, reservation, version)
+        findCached(variant, reservation, version)
                 .ifPresentOrElse(
                         entry -> entry.complete(result),
-                        () -> enqueue(key, new Request(reservation, version, estimatedBytes, content), result));
+                        () -> enqueue(
+                                variant,
+                                new Request(reservation, version, estimatedBytes, content, compression),
+                                result));
         return result;
     }
 
@@ -89,7 +126,7 @@ public final class SharedResponseCache {
         Build build;
         boolean first;
         synchronized (this) {
-            first = !builds.containsKey(key);
+            first = !builds.containsKey(key) && !running.contains(key);
             build = builds.computeIfAbsent(
                     key, any -> new Build(request.reservation().sibling(), new LinkedHashMap<>()));
             build.waiting().put(result, request);
@@ -116,6 +153,8 @@ public final class SharedResponseCache {
             thread.execute(() -> run(key, build));
         } catch (RuntimeException e) {
             fail(key, build, e);
+        } catch (OutOfMemoryError noThread) {
+            fail(key, build, new RejectedExecutionException(noThread));
         }
     }
 
@@ -123,7 +162,8 @@ public final class SharedResponseCache {
         try {
             Optional<Request> newest = findNewest(build);
             if (newest.isPresent()
-                    && build.memory().tryReserve(newest.get().estimatedBytes(), () -> schedule(key, build))) {
+                    && build.memory().tryReserve(newest.get().estimatedBytes(), () -> schedule(key, build))
+                    && start(key, build)) {
                 serve(key, build);
             }
         } catch (RuntimeException e) {
@@ -131,35 +171,77 @@ public final class SharedResponseCache {
         }
     }
 
-    /** Completes all waiting requests. The build retains the cache entry until they all do, so it cannot be evicted in between. */
+    /** Builds the response unless it is cached by now. Every outcome, even an error, ends in {@link #finish}. */
     private void serve(Object key, Build build) {
-        Map<CompletableFuture<Response>, Request> waiting = detach(key, build);
-        try (MemoryReservation memory = build.memory()) {
-            findNewest(build).ifPresent(newest -> {
-                if (findCached(key, memory, newest.version()).isEmpty()) {
-                    publish(key, newest.content().get(), memory);
-                }
-                waiting.forEach((result, request) -> findCached(key, request.reservation(), Long.MIN_VALUE)
-                        .orElseThrow()
-                        .complete(result));
-            });
-        }
+        var unused = completedFuture(findNewest(build))
+                .thenCompose(newest -> newest.isEmpty()
+                                || findCached(key, build.memory(), newest.get().version())
+                                        .isPresent()
+                        ? completedFuture(null)
+                        : publish(key, newest.get(), build))
+                .whenComplete((published, failure) -> finish(key, build, failure));
     }
 
-    private static void publish(Object key, Content content, MemoryReservation memory) {
+    private CompletableFuture<Void> publish(Object key, Request request, Build build) {
+        MemoryReservation memory = build.memory();
+        Content content = request.content().get();
+        long version = content.version();
+        ResponseHeaders headers = content.headers();
         long bytes = ENTRY_BYTES + 2L * key.toString().length();
+        ResponseBody plain;
         try {
-            ResponseBody body = ResponseBody.of(memory, content.body());
-            Response response = new Response(content.version(), content.headers(), body);
-            memory.publish(key, new Entry(content.version(), response, null), bytes + body.length());
+            plain = ResponseBody.of(memory, content.body());
         } catch (ResponseMemoryException tooLarge) {
-            memory.publish(key, new Entry(content.version(), null, tooLarge), bytes);
+            memory.publish(key, new Entry(version, null, tooLarge), bytes);
+            return completedFuture(null);
+        }
+        ResponseCompression compression = request.compression();
+        CompletableFuture<ResponseBody> encoded =
+                compression == null ? completedFuture(plain) : compression.compress(plain, () -> isWanted(build));
+        return encoded.thenAccept(body -> memory.publish(
+                key, new Entry(version, new Response(version, headers, body), null), bytes + body.length()));
+    }
+
+    /** Completes all waiting requests. The build retains the cache entry until they all do, so it cannot be evicted in between. */
+    private void finish(Object key, Build build, @Nullable Throwable failure) {
+        try {
+            if (failure == null) {
+                detach(key, build)
+                        .forEach((result, request) -> findCached(key, request.reservation(), Long.MIN_VALUE)
+                                .orElseThrow()
+                                .complete(result));
+            } else {
+                fail(
+                        key,
+                        build,
+                        failure instanceof CompletionException && failure.getCause() != null
+                                ? failure.getCause()
+                                : failure);
+            }
+        } finally {
+            build.memory().close();
+            end(key).ifPresent(next -> schedule(key, next));
         }
     }
 
-    private void fail(Object key, Build build, RuntimeException failure) {
+    private void fail(Object key, Build build, Throwable failure) {
         build.memory().close();
         detach(key, build).keySet().forEach(result -> result.completeExceptionally(failure));
+    }
+
+    /** Marks the build as running, so that later requests wait for the next one. Returns false if it has been abandoned. */
+    private synchronized boolean start(Object key, Build build) {
+        return builds.remove(key, build) && running.add(key);
+    }
+
+    /** Ends the running build of a key, and returns the one that has waited for it. */
+    private synchronized Optional<Build> end(Object key) {
+        running.remove(key);
+        return Optional.ofNullable(builds.get(key));
+    }
+
+    private synchronized boolean isWanted(Build build) {
+        return !build.waiting().isEmpty();
     }
 
     private synchronized Optional<Request> findNewest(Build build) {

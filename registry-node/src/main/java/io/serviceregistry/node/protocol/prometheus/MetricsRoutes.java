@@ -5,13 +5,17 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.serviceregistry.node.api.operation.DiagnosticOperations;
 import io.serviceregistry.node.metrics.ScrapeResponse;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.http.DeflatedChunk;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
+import io.serviceregistry.node.protocol.http.ResponseCompression;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -32,18 +36,23 @@ public final class MetricsRoutes implements HttpRoutes {
     public void addTo(ServerBuilder server) {
         server.route().get("/metrics").build((ctx, request) -> {
             String accept = request.headers().get(HttpHeaderNames.ACCEPT, "");
+            boolean gzip = ResponseCompression.acceptsGzip(request.headers());
             return HttpResponse.of(CompletableFuture.completedFuture(HttpCallerResolver.of(ctx))
                     .thenCompose(diagnostics::authorizeScrape)
-                    .thenApply(visible -> thread.respond(() -> page(scraper.scrape(accept, visible))))
+                    .thenApply(visible -> thread.respond(() -> page(scraper.scrape(accept, visible), gzip)))
                     .exceptionally(failure -> ProblemMapper.httpResponse(failure, ApiErrors.CallKind.READ)));
         });
     }
 
-    private static HttpResponse page(ScrapeResponse exposition) {
-        ResponseHeaders headers = ResponseHeaders.builder(HttpStatus.OK)
+    private static HttpResponse page(ScrapeResponse exposition, boolean gzip) {
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK)
                 .set(HttpHeaderNames.CONTENT_TYPE, exposition.format().contentType())
-                .set(HttpHeaderNames.VARY, HttpHeaderNames.ACCEPT.toString())
-                .build();
-        return HttpResponse.of(headers, HttpData.wrap(exposition.body()));
+                .set(HttpHeaderNames.VARY, "accept, accept-encoding");
+        byte[] body = exposition.body();
+        if (gzip) {
+            headers.set(HttpHeaderNames.CONTENT_ENCODING, "gzip");
+            body = DeflatedChunk.gzip(List.of(DeflatedChunk.of(List.of(body))));
+        }
+        return HttpResponse.of(headers.build(), HttpData.wrap(body));
     }
 }

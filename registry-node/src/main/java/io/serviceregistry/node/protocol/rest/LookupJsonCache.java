@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,8 +126,18 @@ final class LookupJsonCache {
         }
 
         ResponseBody.Writer body(boolean withLeaseState) {
+            return body(() -> printer.withoutLeaseState(rest), withLeaseState);
+        }
+
+        /** Returns the response without lease state, split after its header. */
+        CompressedCatalogReads.Parts parts() {
+            return new CompressedCatalogReads.Parts(
+                    rest.getHeader(), body(() -> printer.fieldsAfterHeader(rest), false), list.size());
+        }
+
+        private ResponseBody.Writer body(Supplier<String> withoutInstances, boolean withLeaseState) {
             return out -> {
-                String frame = printer.withoutLeaseState(rest) + '\n';
+                String frame = withoutInstances.get() + '\n';
                 List<Row> rows = rows();
                 int split = frame.indexOf(LIST_START) + LIST_START.length();
                 out.write(frame.substring(0, split).getBytes(UTF_8));

@@ -4,11 +4,13 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.serviceregistry.node.protocol.common.ImplicitPresenceFields;
 import io.serviceregistry.node.protocol.http.ResponseBody;
 import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import java.io.BufferedWriter;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
@@ -45,6 +47,21 @@ final class ResponseJsonPrinter {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns the JSON of {@link #withoutLeaseState} from the first field after {@code header} on. */
+    String fieldsAfterHeader(Message response) {
+        FieldDescriptor header = response.getDescriptorForType().findFieldByName("header");
+        return withoutLeaseState(response.toBuilder().clearField(header)).substring(1);
+    }
+
+    /** Returns a response without lease state, split after its header. */
+    CompressedCatalogReads.Parts parts(Message response) {
+        return new CompressedCatalogReads.Parts(
+                (ResponseHeader)
+                        response.getField(response.getDescriptorForType().findFieldByName("header")),
+                out -> out.write((fieldsAfterHeader(response) + '\n').getBytes(StandardCharsets.UTF_8)),
+                response.getSerializedSize());
     }
 
     /** Returns a writer that prints the JSON directly into the response body, which avoids copying a large response. */

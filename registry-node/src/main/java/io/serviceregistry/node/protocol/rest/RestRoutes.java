@@ -10,6 +10,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import io.serviceregistry.node.protocol.common.ApiMethodInvoker;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
+import io.serviceregistry.node.protocol.http.SharedResponseCache;
 import io.serviceregistry.proto.v1.Access;
 import io.serviceregistry.proto.v1.Admin;
 import io.serviceregistry.proto.v1.Diagnostics;
@@ -51,6 +52,7 @@ public final class RestRoutes implements HttpRoutes {
     private final RandomGenerator random;
     private final ResponseJsonPrinter printer = new ResponseJsonPrinter(SERVICES);
     private final LookupJsonCache lookups = new LookupJsonCache(printer);
+    private final CompressedCatalogReads compressed;
     private @Nullable CompletableFuture<HttpData> openApi;
 
     /**
@@ -62,6 +64,7 @@ public final class RestRoutes implements HttpRoutes {
         this.clusterId = clusterId;
         this.executor = executor;
         this.random = random;
+        this.compressed = new CompressedCatalogReads(new SharedResponseCache(executor), printer);
     }
 
     /** Returns all HTTP bindings of all methods of the public API. */
@@ -112,7 +115,7 @@ public final class RestRoutes implements HttpRoutes {
     private HttpService handler(RestBinding binding) {
         RestRequestReader reader = new RestRequestReader(binding);
         if (!binding.method().isServerStreaming()) {
-            return new UnaryRestHandler(binding, reader, calls, printer, lookups, clusterId, executor);
+            return new UnaryRestHandler(binding, reader, calls, printer, lookups, compressed, clusterId, executor);
         }
         RestWatchHandler watches = new RestWatchHandler(binding, reader, calls, printer);
         return binding.isLongPoll()

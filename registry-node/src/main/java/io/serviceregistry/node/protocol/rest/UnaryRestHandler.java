@@ -36,12 +36,13 @@ record UnaryRestHandler(
         ApiMethodInvoker calls,
         ResponseJsonPrinter printer,
         LookupJsonCache lookups,
+        CompressedCatalogReads compressed,
         String clusterId,
         Executor executor)
         implements HttpService {
-    /** The body of a response, and its ETag, or null if it must not be cached. */
+    /** The body of a response. The ETag and the parts are null if it must not be cached. */
     private record Content(
-            ResponseBody.Writer body, @Nullable String tag) {}
+            ResponseBody.Writer body, @Nullable String tag, CompressedCatalogReads.@Nullable Parts parts) {}
 
     @Override
     public HttpResponse serve(ServiceRequestContext ctx, HttpRequest request) {
@@ -74,11 +75,11 @@ record UnaryRestHandler(
                         binding.method(),
                         message.build(),
                         ctx.log().whenComplete())
-                .thenApplyAsync(
+                .thenComposeAsync(
                         // Skips serialization if the client has disconnected or timed out, so that it does not delay
                         // other responses.
                         result -> ctx.log().isComplete()
-                                ? HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE)
+                                ? CompletableFuture.completedFuture(HttpResponse.of(HttpStatus.SERVICE_UNAVAILABLE))
                                 : response(
                                         ctx,
                                         request.headers(),
@@ -100,29 +101,35 @@ record UnaryRestHandler(
         if (result instanceof ApiMethodInvoker.EncodedResponse encoded
                 && binding.method().getOutputType().equals(DiscoverResponse.getDescriptor())) {
             LookupJsonCache.Lookup lookup = lookups.read(encoded.bytes());
-            return new Content(lookup.body(!cacheable), cacheable ? lookup.entityTag(clusterId, query) : null);
+            return cacheable
+                    ? new Content(lookup.body(false), lookup.entityTag(clusterId, query), lookup.parts())
+                    : new Content(lookup.body(true), null, null);
         }
         Message whole = KeyTextField.addTo(result.get(), request);
         if (!cacheable) {
-            return new Content(printer.body(whole, true), null);
+            return new Content(printer.body(whole, true), null, null);
         }
         Message stable = LeaseStateParameter.strip(whole);
-        return new Content(printer.body(stable, false), EntityTag.of(clusterId, stable));
+        return new Content(printer.body(stable, false), EntityTag.of(clusterId, stable), printer.parts(stable));
     }
 
-    private static HttpResponse response(ServiceRequestContext ctx, RequestHeaders request, Content content) {
+    private CompletableFuture<HttpResponse> response(
+            ServiceRequestContext ctx, RequestHeaders request, Content content) {
         ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK).contentType(MediaType.JSON);
         String tag = content.tag();
         if (tag == null) {
             headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
-            return MemoryLimitedResponses.send(ctx, headers.build(), content.body());
+            return CompletableFuture.completedFuture(MemoryLimitedResponses.send(ctx, headers.build(), content.body()));
         }
         headers.set(HttpHeaderNames.CACHE_CONTROL, "no-cache").set(HttpHeaderNames.ETAG, tag);
         if (EntityTag.matches(EntityTag.parseHeader(request, HttpHeaderNames.IF_NONE_MATCH), tag)) {
-            return HttpResponse.of(headers.status(HttpStatus.NOT_MODIFIED)
+            return CompletableFuture.completedFuture(HttpResponse.of(headers.status(HttpStatus.NOT_MODIFIED)
                     .removeAndThen(HttpHeaderNames.CONTENT_TYPE)
-                    .build());
+                    .build()));
         }
-        return MemoryLimitedResponses.send(ctx, headers.build(), content.body());
+        CompressedCatalogReads.Parts parts = content.parts();
+        return parts != null && CompressedCatalogReads.appliesTo(ctx, binding, parts)
+                ? compressed.send(ctx, binding, tag, headers.build(), parts)
+                : CompletableFuture.completedFuture(MemoryLimitedResponses.send(ctx, headers.build(), content.body()));
     }
 }

@@ -14,6 +14,7 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstanceParser;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.protocol.eureka.model.EurekaXmlWriter;
+import io.serviceregistry.node.protocol.http.DeflatedChunk;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.io.IOException;
 import java.io.StringReader;

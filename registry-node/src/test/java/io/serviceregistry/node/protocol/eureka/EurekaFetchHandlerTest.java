@@ -17,6 +17,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient.Response;
 import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
 import io.serviceregistry.node.protocol.eureka.model.EurekaXmlNames;
+import io.serviceregistry.node.protocol.http.DeflatedChunk;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;

@@ -74,7 +74,7 @@ public final class HttpServerFixture implements AutoCloseable {
                         new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0),
                         PlaintextFixtures.TLS,
                         PlaintextFixtures.quotas().clients()),
-                List.of(new MemoryLimitedResponses(budget), routes.apply(this)),
+                List.of(new MemoryLimitedResponses(budget), new ResponseCompression(Runnable::run), routes.apply(this)),
                 LIMITS,
                 CallMetricsRecorder.NONE);
         server.start();

@@ -107,10 +107,16 @@ class SharedResponseCacheTest {
     private CompletableFuture<SharedResponseCache.Response> get(long version, int bytes) {
         MemoryReservation call = budget.open("caller", () -> {});
         calls.add(call);
-        return responses.get(call, "key", version, BYTES, () -> {
-            built.add(version);
-            return new SharedResponseCache.Content(
-                    version, ResponseHeaders.of(HttpStatus.OK), out -> out.write(new byte[bytes]));
-        });
+        return responses.get(
+                call,
+                "key",
+                version,
+                BYTES,
+                () -> {
+                    built.add(version);
+                    return new SharedResponseCache.Content(
+                            version, ResponseHeaders.of(HttpStatus.OK), out -> out.write(new byte[bytes]));
+                },
+                null);
     }
 }

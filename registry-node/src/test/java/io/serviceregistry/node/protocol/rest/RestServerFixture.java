@@ -13,6 +13,7 @@ import io.serviceregistry.node.protocol.http.ClusterConfigs;
 import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.HttpServer;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
+import io.serviceregistry.node.protocol.http.ResponseCompression;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -45,6 +46,7 @@ final class RestServerFixture implements AutoCloseable {
                         new CrossOriginPolicy(
                                 ClusterConfigs.withHttpAddresses(MEMBER), NodeTlsMode.OFF, WebUiConfig.DEFAULT),
                         new MemoryLimitedResponses(node.responseMemory),
+                        new ResponseCompression(Runnable::run),
                         new RestRoutes(
                                 new InProcessGrpcInvoker(node.services, MAX_BYTES),
                                 "local",
