@@ -6,8 +6,10 @@ import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parsed address of an endpoint: a URI with a scheme, a host, and a port unless the scheme has a default.
@@ -29,6 +31,7 @@ public record ParsedEndpoint(String scheme, String host, int port) {
     private static final Map<String, Integer> PORTS =
             Map.of("http", 80, "ws", 80, "https", 443, "wss", 443, "ftp", 21, "ssh", 22);
     private static final int MAX_PORT = 65_535;
+    private static final int MAX_PORT_DIGITS = 5;
 
     public static String check(String field, String uri) {
         if (!isValid(uri)) {
@@ -49,6 +52,49 @@ public record ParsedEndpoint(String scheme, String host, int port) {
 
     /** Parses an endpoint address, or returns empty if it is invalid. */
     static Optional<ParsedEndpoint> parse(String text) {
+        ParsedEndpoint simple = parseSimple(text);
+        return simple == null ? parseUri(text) : Optional.of(simple);
+    }
+
+    /**
+     * Parses {@code scheme://host:port} in lower case, or returns null for any other text. Most addresses have this form, and scans of the
+     * catalog parse each of them.
+     */
+    private static @Nullable ParsedEndpoint parseSimple(String text) {
+        int schemeEnd = skip(text, 0, c -> c >= 'a' && c <= 'z');
+        if (schemeEnd == 0 || !text.startsWith("://", schemeEnd) || text.length() > MAX_BYTES) {
+            return null;
+        }
+        int hostStart = schemeEnd + "://".length();
+        int hostEnd = skip(
+                text,
+                hostStart,
+                c -> (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '.' || c == '-' || c == '_');
+        int digits = text.length() - hostEnd - 1;
+        if (hostEnd == hostStart
+                || digits < 1
+                || digits > MAX_PORT_DIGITS
+                || text.charAt(hostEnd) != ':'
+                || skip(text, hostEnd + 1, c -> c >= '0' && c <= '9') < text.length()) {
+            return null;
+        }
+        int port = Integer.parseInt(text, hostEnd + 1, text.length(), 10);
+        return port < 1 || port > MAX_PORT
+                ? null
+                : new ParsedEndpoint(text.substring(0, schemeEnd), text.substring(hostStart, hostEnd), port);
+    }
+
+    /** Returns the position of the first character from {@code start} on that does not match, or the length of the text. */
+    private static int skip(String text, int start, IntPredicate matches) {
+        int end = start;
+        while (end < text.length() && matches.test(text.charAt(end))) {
+            end++;
+        }
+        return end;
+    }
+
+    /** Parses an address of any form. */
+    static Optional<ParsedEndpoint> parseUri(String text) {
         if (text.isEmpty()
                 || text.length() > MAX_BYTES
                 || !FieldValidator.consistsOf(text, FieldValidator::isVisible)) {

@@ -128,7 +128,8 @@ public final class ResponseMemoryPool implements CacheSweeper.Sweepable {
             throw new ResponseMemoryException(
                     "the response has more than " + maxBytes / 2
                             + " bytes: request fewer instances at a time, or give the node more heap",
-                    maxBytes / 2);
+                    maxBytes / 2,
+                    true);
         }
     }
 

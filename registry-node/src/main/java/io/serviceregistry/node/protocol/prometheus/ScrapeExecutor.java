@@ -15,9 +15,13 @@ record ScrapeExecutor(Executor executor) {
             return HttpResponse.of(CompletableFuture.supplyAsync(page, executor));
             // A pool that cannot start a thread throws OutOfMemoryError.
         } catch (RejectedExecutionException | OutOfMemoryError e) {
-            String detail = "too many pending scrapes, or the node is stopping: retry at the next scrape interval";
-            return ProblemDetails.of(HttpStatus.SERVICE_UNAVAILABLE, "OVERLOADED", detail)
-                    .toHttpResponse();
+            return overloaded();
         }
+    }
+
+    static HttpResponse overloaded() {
+        String detail = "too many pending scrapes, or the node is stopping: retry at the next scrape interval";
+        return ProblemDetails.of(HttpStatus.SERVICE_UNAVAILABLE, "OVERLOADED", detail)
+                .toHttpResponse();
     }
 }

@@ -8,9 +8,13 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.InstancesResult;
+import io.serviceregistry.node.api.operation.InstanceSelectionCriteria;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.consumer.ConsumerProtocol;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
+import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
@@ -18,11 +22,14 @@ import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
 import io.serviceregistry.node.protocol.http.ResponseBody;
+import io.serviceregistry.node.protocol.http.SharedResponseCache;
 import io.serviceregistry.node.protocol.http.StalenessHeader;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Serves {@code /prometheus/sd}, which lists the registered instances for Prometheus HTTP service discovery.
@@ -38,20 +45,26 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
     private static final ResponseHeaders HEADERS =
             ResponseHeaders.builder(HttpStatus.OK).contentType(MediaType.JSON).build();
 
+    /** Everything but the revision that a list depends on. {@code visible} has the patterns of the services that the caller may discover. */
+    private record Key(
+            String namespace,
+            Optional<ServiceKey> service,
+            InstanceSelectionCriteria criteria,
+            Optional<String> endpoint,
+            List<String> visible) {}
+
     private final DiscoveryOperations discovery;
-    private final ScrapeExecutor thread;
+    private final SharedResponseCache lists;
 
     /** Creates the route. {@code executor} renders the responses, and may reject tasks. */
     public ScrapeTargetRoutes(DiscoveryOperations discovery, Executor executor) {
         this.discovery = discovery;
-        this.thread = new ScrapeExecutor(executor);
+        this.lists = new SharedResponseCache(executor);
     }
 
     @Override
     public void addTo(ServerBuilder server) {
-        server.route()
-                .get("/prometheus/sd")
-                .build((ctx, request) -> thread.respond(() -> HttpResponse.of(targets(ctx))));
+        server.route().get("/prometheus/sd").build((ctx, request) -> HttpResponse.of(targets(ctx)));
     }
 
     private CompletableFuture<HttpResponse> targets(ServiceRequestContext ctx) {
@@ -59,9 +72,8 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
                 .thenApply(ScrapeTargetParameters::read)
                 .thenCompose(params -> discovery
                         .instances(HttpCallerResolver.of(ctx, ConsumerProtocol.PROMETHEUS), params.query())
-                        .thenCompose(result -> MemoryLimitedResponses.build(
-                                ctx, estimate(result), () -> page(ctx, result, params.endpoint()))))
-                .exceptionally(failure -> ProblemMapper.httpResponse(failure, CallKind.READ));
+                        .thenCompose(result -> page(ctx, result, params.endpoint())))
+                .exceptionally(ScrapeTargetRoutes::problem);
     }
 
     private static long estimate(InstancesResult result) {
@@ -69,18 +81,36 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
         return (long) INSTANCE_BYTES * result.service().map(view::sizeOf).orElseGet(view::size);
     }
 
-    private static HttpResponse page(ServiceRequestContext ctx, InstancesResult result, Optional<String> endpoint) {
-        result.from().requireKnown(() -> result.instances().findAny().isPresent());
-        try {
-            ResponseBody body = ResponseBody.of(
-                    MemoryLimitedResponses.reservation(ctx),
-                    out -> TargetGroupWriter.write(result.instances(), endpoint, out));
-            return StalenessHeader.addTo(MemoryLimitedResponses.send(ctx, HEADERS, body), result.from());
-        } catch (ResponseMemoryException e) {
+    private CompletableFuture<HttpResponse> page(
+            ServiceRequestContext ctx, InstancesResult result, Optional<String> endpoint) {
+        AuthorizedReadView from = result.from();
+        List<String> visible = from.permissions().visiblePatterns(result.namespace());
+        Key key = new Key(result.namespace(), result.service(), result.criteria(), endpoint, visible);
+        long revision = from.state().revision();
+        ResponseBody.Writer targets = out -> TargetGroupWriter.write(result.instances(), endpoint, out);
+        return lists.getCompressible(
+                        ctx,
+                        key,
+                        revision,
+                        estimate(result),
+                        () -> new SharedResponseCache.Content(revision, HEADERS, targets))
+                .thenCompose(list -> {
+                    from.requireKnown(() -> list.body().length() > "[]".length());
+                    return MemoryLimitedResponses.sendShared(ctx, HEADERS, list.body());
+                })
+                .thenApply(response -> StalenessHeader.addTo(response, from));
+    }
+
+    private static HttpResponse problem(Throwable failure) {
+        Throwable cause = ApiErrors.cause(failure);
+        if (cause instanceof ResponseMemoryException e && e.isTooLarge()) {
             String detail =
                     "the target list exceeds " + e.limit() + " bytes: filter it by service, selector or endpoint";
             Map<String, String> limit = Map.of("limit", Long.toString(e.limit()));
             return new ProblemDetails(HttpStatus.TOO_MANY_REQUESTS, "TOO_MANY_TARGETS", detail, limit).toHttpResponse();
         }
+        return cause instanceof RejectedExecutionException
+                ? ScrapeExecutor.overloaded()
+                : ProblemMapper.httpResponse(failure, CallKind.READ);
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.testkit.ParserFuzzer;
+import io.serviceregistry.node.testkit.ParserFuzzer.NeverThrown;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
@@ -28,6 +30,16 @@ class ParsedEndpointTest {
     @ValueSource(strings = {"http://host:80\n", "http://host:80/a b", "http://host:80/\u00fc"})
     void rejectsWhitespaceAndNonAsciiCharacters(String address) {
         assertThat(ParsedEndpoint.isValid(address)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http://my_host-1.example:8080", "tcp://10.0.0.7:65535", "a://_:1"})
+    void theFastPathAgreesWithTheGeneralParser(String good) {
+        ParserFuzzer.text(
+                getClass(),
+                good,
+                NeverThrown.class,
+                text -> assertThat(ParsedEndpoint.parse(text)).isEqualTo(ParsedEndpoint.parseUri(text)));
     }
 
     @ParameterizedTest

@@ -89,6 +89,16 @@ class ScrapeTargetRoutesTest {
     }
 
     @Test
+    void aCachedListFollowsEveryChange() throws Exception {
+        InstanceSpec spec = spec("default", "payments", "p1", "http://10.0.0.1:80");
+        assertThat(targets("")).isEmpty();
+        register(spec);
+        assertThat(targets("")).containsExactly("10.0.0.1:80");
+        register(spec.withStatus(DeclaredInstanceStatus.DOWN));
+        assertThat(targets("")).isEmpty();
+    }
+
+    @Test
     void unreadyNodeReturnsAnErrorInsteadOfAnEmptyList() throws Exception {
         http.readiness.notReady(Optional.of("it starts"));
         problem("", 503, "NOT_READY");
