@@ -11,13 +11,17 @@ import io.serviceregistry.node.protocol.consul.ConsulJsonBuilder;
 import io.serviceregistry.node.protocol.consul.ConsulResponses;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +34,12 @@ final class ConsulExporter implements Reconciler.Adapter<ConsulExporter.Location
     /** The node metadata key that marks the Consul nodes created by the bridge. Its value is the registry's cluster id. */
     static final String BRIDGE_META_KEY = "registry-bridge";
 
-    /** Consul rejects a service with a longer metadata value. */
+    /** Consul rejects a longer metadata value. */
     private static final int MAX_META_VALUE_BYTES = 512;
+
+    /** The key breaks ties, so that every round chooses the same instance. */
+    private static final Comparator<ConsulInstance> NODE_SOURCE_ORDER =
+            ConsulInstance.BY_TRUST.thenComparing(ConsulInstance::key);
 
     /** The node name and service id of an exported instance in Consul. */
     record Location(String node, String id) {}
@@ -40,6 +48,9 @@ final class ConsulExporter implements Reconciler.Adapter<ConsulExporter.Location
     private final RemoteConsulCatalog remote;
     private final String clusterId;
     private final SyncInventory<Location, ConsulInstance> source;
+
+    /** The instance that describes each exported node. Consul stores a node once, so all copies on it must send the same fields. */
+    private final Map<String, ConsulInstance> nodeSources;
 
     /**
      * @param seen if not null, only the copies at these locations may be removed. The locations of the current instances are added to it
@@ -53,6 +64,9 @@ final class ConsulExporter implements Reconciler.Adapter<ConsulExporter.Location
                 this::location,
                 ConsulExporter::isCopy,
                 seen == null ? null : at -> !seen.contains(at));
+        this.nodeSources = source.originals().entrySet().stream()
+                .collect(Collectors.toMap(
+                        each -> each.getKey().node(), Map.Entry::getValue, BinaryOperator.maxBy(NODE_SOURCE_ORDER)));
         if (seen != null) {
             seen.addAll(source.originals().keySet());
         }
@@ -155,21 +169,39 @@ final class ConsulExporter implements Reconciler.Adapter<ConsulExporter.Location
         ObjectNode service = ConsulJsonBuilder.definition(local, instance)
                 .put("ID", at.id())
                 .put("Address", address.isEmpty() ? host : address);
-        ObjectNode meta = service.putObject("Meta");
-        instance.meta().entrySet().stream()
-                .filter(pair ->
-                        ConsulRegistration.META_KEY.matcher(pair.getKey()).matches()
-                                && pair.getValue().getBytes(UTF_8).length <= MAX_META_VALUE_BYTES)
-                .limit(ConsulRegistration.MAX_META)
-                .forEach(pair -> meta.put(pair.getKey(), pair.getValue()));
-        ObjectNode body = node(at.node(), host, clusterId).set("Service", service);
+        addValidMeta(instance.meta(), service.putObject("Meta"));
+        ObjectNode body = exportedNode(at.node(), nodeSources.getOrDefault(at.node(), instance))
+                .set("Service", service);
+        UUID digest = UUID.nameUUIDFromBytes(ConsulResponses.bytes(body));
         body.putArray("Checks")
                 .addObject()
                 .put("CheckID", "service:" + at.id())
                 .put("ServiceID", at.id())
                 .put("Name", "Status in the registry")
                 .put("Status", ConsulInstance.statusName(instance.status()))
-                .put("Notes", "Copy " + UUID.nameUUIDFromBytes(ConsulResponses.bytes(service)));
+                .put("Notes", "Copy " + digest);
         return body;
+    }
+
+    /** Returns the node of an instance under another name, with the addresses and metadata by which Consul's readers select it. */
+    private ObjectNode exportedNode(String name, ConsulInstance instance) {
+        ConsulInstanceData.Node original = instance.nodeData();
+        ObjectNode json =
+                node(name, original.address().isEmpty() ? instance.document().host() : original.address(), clusterId);
+        addValidMeta(original.meta(), json.withObjectProperty("NodeMeta"));
+        new TreeMap<>(original.taggedAddresses()).forEach(json.putObject("TaggedAddresses")::put);
+        return json;
+    }
+
+    /** Adds the entries that Consul accepts, and keeps those that the target already has. */
+    private static void addValidMeta(Map<String, String> meta, ObjectNode target) {
+        new TreeMap<>(meta).forEach((key, value) -> {
+            if (target.size() < ConsulRegistration.MAX_META
+                    && !target.has(key)
+                    && ConsulRegistration.META_KEY.matcher(key).matches()
+                    && value.getBytes(UTF_8).length <= MAX_META_VALUE_BYTES) {
+                target.put(key, value);
+            }
+        });
     }
 }

@@ -11,6 +11,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.serviceregistry.internal.sync.Reconciler;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -19,6 +21,7 @@ import io.serviceregistry.node.protocol.common.ExternalHttpClient;
 import io.serviceregistry.node.protocol.consul.ConsulApiFixture;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.Fixtures;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -28,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +67,38 @@ class ConsulBridgeTest {
         assertThat(consul.entries.toString()).doesNotContain("a.b");
         assertThat(registry.index("catalog/services")).isEqualTo(index);
         assertThat(consul.writes).hasValue(writes);
+    }
+
+    @Test
+    void aCopyFollowsTheMetadataAndAddressesOfItsNode() throws Exception {
+        String node = "'Node':'db1','Address':'10.0.0.7','TaggedAddresses':{'wan':'192.0.2.7'},'NodeMeta':%s";
+        for (String rack : List.of("r1", "r2")) {
+            String fields = node.formatted("{'rack':'" + rack + "','not.valid':'x'}");
+            registry.put("catalog/register {" + fields + ",'Service':{'Service':'web','Address':'172.17.0.2'}}");
+            bridge.runRound();
+
+            JsonNode copy = consul.entries.get("registry-local-db1/web");
+            assertThat(copy.at("/Node/Meta"))
+                    .isEqualTo(ConsulApiFixture.json("{'registry-bridge':'local','rack':'" + rack + "'}"));
+            assertThat(Stream.of("/Address", "/TaggedAddresses/wan", "/Service/Address")
+                            .map(path -> copy.at(path).asText()))
+                    .containsExactly("10.0.0.7", "192.0.2.7", "172.17.0.2");
+        }
+    }
+
+    @Test
+    void anInstanceOfAnotherApiDoesNotEraseTheMetadataOfItsNode() throws Exception {
+        registry.put(
+                "catalog/register {'Node':'10.0.0.7','Address':'10.0.0.7','NodeMeta':{'rack':'r1'},'Service':{'Service':'web'}}");
+        registry.node.applyAsOperator(Fixtures.register(InstanceSpec.builder(Fixtures.key("web/native"))
+                .endpoints(List.of(new Endpoint("", "http://10.0.0.7:80")))
+                .build()));
+        bridge.runRound();
+
+        assertThat(Stream.of("web", "web:native")
+                        .map(id -> consul.entries.get("registry-local-10.0.0.7/" + id))
+                        .map(copy -> copy.at("/Node/Meta/rack").asText()))
+                .containsExactly("r1", "r1");
     }
 
     @Test
