@@ -16,6 +16,9 @@ public final class BridgeStepLogger {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeStepLogger.class);
     private static final String RECOVERED = "has recovered";
 
+    /** Maximum number of skipped entries that one log line names. */
+    private static final int MAX_NAMED_ENTRIES = 20;
+
     /** A step of a synchronization round. Returns a description of each entry that it skipped. */
     public interface Step {
         List<String> run() throws IOException;
@@ -35,7 +38,8 @@ public final class BridgeStepLogger {
             if (skipped.isEmpty()) {
                 logIfChanged(LOG::info, name, success);
             } else {
-                logIfChanged(LOG::warn, name, "skipped " + skipped.size() + " entries, such as " + skipped.get(0));
+                String named = String.join("; ", skipped.subList(0, Math.min(skipped.size(), MAX_NAMED_ENTRIES)));
+                logIfChanged(LOG::warn, name, "skipped " + skipped.size() + " entries, such as " + named);
             }
             return true;
         } catch (IOException | RuntimeException | Error e) { // the scheduler would silently cancel all later rounds

@@ -133,7 +133,10 @@ public final class EurekaBridge {
                     batch.put(key(instance), instance.asReplicated());
                 }
             } catch (FieldValidationException e) {
-                skipped.add(MessageEscaper.quote(json.path("instanceId").asText()) + ": " + e.getMessage());
+                String name = json.path("app").asText()
+                        + '/'
+                        + json.path("instanceId").asText();
+                skipped.add(MessageEscaper.quote(name) + ": " + e.getMessage());
             }
             if (batch.size() == IMPORT_BATCH_SIZE) {
                 importBatch(batch, skipped);

@@ -37,9 +37,15 @@ final class EurekaReplicationBatch {
 
     private EurekaReplicationBatch() {}
 
-    /** Applies a replication batch. {@code instances} returns the write handler for an application name and an instance id. */
+    /**
+     * Applies a replication batch. {@code instances} returns the write handler for an application name and an instance id, and
+     * {@code rejections} logs the calls that the registry rejects.
+     */
     static CompletableFuture<AggregatedHttpResponse> process(
-            JsonNode body, BiFunction<String, String, EurekaInstanceWriter> instances, long nowMillis) {
+            JsonNode body,
+            BiFunction<String, String, EurekaInstanceWriter> instances,
+            EurekaRejectionLog rejections,
+            long nowMillis) {
         JsonNode calls = body.path(LIST);
         if (!calls.isArray() || calls.size() > MAX_CALLS) {
             throw FieldValidationException.describing(
@@ -54,7 +60,8 @@ final class EurekaReplicationBatch {
             CompletableFuture<AggregatedHttpResponse> response = lastById.getOrDefault(id, completedFuture(null))
                     .thenCompose(before -> execute(new EurekaJsonObject(call), instances, nowMillis))
                     .thenApply(EurekaResponses::empty)
-                    .exceptionally(EurekaResponses::failure);
+                    .exceptionally(
+                            failure -> rejections.respond(call.path("appName").asText(), id, failure));
             lastById.put(id, response);
             responses.add(response);
         }

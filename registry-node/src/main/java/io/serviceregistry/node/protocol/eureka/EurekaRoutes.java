@@ -53,6 +53,7 @@ public final class EurekaRoutes implements HttpRoutes {
     private final String namespace;
     private final ApiOperations operations;
     private final EurekaPeerTracker peers;
+    private final EurekaRejectionLog rejections;
     private final Clock clock;
     private final Executor bodyExecutor;
     private final EurekaRegions regions;
@@ -68,6 +69,7 @@ public final class EurekaRoutes implements HttpRoutes {
         this.namespace = context.namespace();
         this.operations = context.operations();
         this.peers = new EurekaPeerTracker(context, forwardToPeers);
+        this.rejections = new EurekaRejectionLog(context.clock());
         this.clock = context.clock();
         this.bodyExecutor = bodyExecutor;
         this.heartbeats = new EurekaHeartbeatBatcher(operations.watches()::now);
@@ -85,7 +87,7 @@ public final class EurekaRoutes implements HttpRoutes {
         get(server, "/instances/:id", Kind.INSTANCE);
         get(server, "/vips/:vip", Kind.VIP);
         get(server, "/svips/:vip", Kind.SECURE_VIP);
-        post(server, "/apps/:app", this::register);
+        post(server, "/apps/:app", this::registerOrLog);
         post(server, "/peerreplication/batch", this::replicate);
         route(server, PUT, INSTANCE, this::heartbeat);
         change(server, DELETE, INSTANCE, this::cancel);
@@ -95,7 +97,19 @@ public final class EurekaRoutes implements HttpRoutes {
     }
 
     private CompletableFuture<AggregatedHttpResponse> replicate(EurekaRequest call, JsonNode body) {
-        return EurekaReplicationBatch.process(body, (app, id) -> instance(call, app, id, true), clock.wallMillis());
+        return EurekaReplicationBatch.process(
+                body, (app, id) -> instance(call, app, id, true), rejections, clock.wallMillis());
+    }
+
+    private CompletableFuture<AggregatedHttpResponse> registerOrLog(EurekaRequest call, JsonNode body) {
+        CompletableFuture<AggregatedHttpResponse> response =
+                completedFuture(body).thenCompose(json -> register(call, json));
+        return call.isFromPeer()
+                ? response.exceptionally(failure -> rejections.respond(
+                        call.pathParameter("app"),
+                        body.at("/instance/instanceId").asText(),
+                        failure))
+                : response;
     }
 
     private CompletableFuture<AggregatedHttpResponse> register(EurekaRequest call, JsonNode body) {

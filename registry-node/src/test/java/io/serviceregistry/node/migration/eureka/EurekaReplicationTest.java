@@ -17,6 +17,7 @@ import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient.Response;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.LogCapture;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.URI;
@@ -66,7 +67,30 @@ class EurekaReplicationTest {
     @Test
     void aBatchGets503WithoutAQuorum() {
         api.node.barrier = failedFuture(new NoQuorumException("alone"));
-        assertThat(batch("Register a 100").status()).isEqualTo(503);
+        try (LogCapture log = new LogCapture(EurekaRoutes.class.getPackageName())) {
+            assertThat(batch("Register a 100").status()).isEqualTo(503);
+            assertThat(log.lines).isEmpty();
+        }
+    }
+
+    @Test
+    void logsOnceThatAReplicatedInstanceIsRejected() {
+        String register = "Register " + "a".repeat(300) + " 100";
+        try (LogCapture log = new LogCapture(EurekaRoutes.class.getPackageName())) {
+            assertThat(replicate(register, "Register b 100", "Heartbeat c 100", register))
+                    .containsExactly("400", "200", "404", "400");
+            assertThat(log.lines).singleElement().asString().contains("Cannot copy", "aaa", "ORDERS", "too long");
+        }
+    }
+
+    @Test
+    void theInitialImportNamesEachApplicationThatItSkips() {
+        eureka.addLiveInstance("ORDERS/a", "'hostName': null");
+        eureka.addLiveInstance("BILLING/b", "'hostName': null");
+        try (LogCapture log = new LogCapture(BridgeRegistryAccess.class.getPackageName())) {
+            replicator.runRound();
+            assertThat(log.lines).singleElement().asString().contains("ORDERS/a", "BILLING/b", "hostName");
+        }
     }
 
     @Test
