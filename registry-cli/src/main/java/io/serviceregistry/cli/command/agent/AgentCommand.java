@@ -34,6 +34,19 @@ public final class AgentCommand extends CliCommand {
     boolean validate;
 
     @Option(
+            names = "--strict",
+            description = "With --validate, also exit with 2 if --config causes a warning, or if --consul-config has"
+                    + " an ignored setting without which the host behaves differently.")
+    boolean strict;
+
+    @Option(
+            names = "--allow-ignored",
+            paramLabel = "SETTING",
+            split = ",",
+            description = "Ignored Consul settings that do not fail --strict, such as ports.dns after DNS has moved.")
+    List<String> allowedIgnored = new ArrayList<>();
+
+    @Option(
             names = "--drain",
             paramLabel = "DURATION",
             description = "Time that an instance stays DRAINING before it is deregistered. Default: 5s.")

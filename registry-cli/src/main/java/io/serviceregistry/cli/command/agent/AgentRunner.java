@@ -64,10 +64,9 @@ final class AgentRunner {
                 : null;
         AgentListenAddresses addresses = new AgentListenAddresses("--api-bind", options.apiBind, options.allowedHosts);
         if (options.validate) {
-            if (consul != null) {
-                consul.printSummary();
-            }
-            return files == null ? CliExitCode.OK.number() : validate(files.definitions(), files.warnings());
+            boolean consulValid = consul == null || consul.validate(options.strict, options.allowedIgnored);
+            boolean filesValid = files == null || validate(files.definitions(), files.warnings());
+            return (consulValid && filesValid ? CliExitCode.OK : CliExitCode.USAGE).number();
         }
         session.terminal().neverBlock();
         SignalHandlers.handleHangUp(
@@ -194,7 +193,7 @@ final class AgentRunner {
                 .join();
     }
 
-    private int validate(InstanceDefinitionSet definitions, List<String> warnings) {
+    private boolean validate(InstanceDefinitionSet definitions, List<String> warnings) {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("instances", definitions.instances().size());
@@ -205,7 +204,7 @@ final class AgentRunner {
             definitions.errors().forEach(mistake -> session.terminal().notice(TerminalEscaper.escape(mistake)));
             session.terminal().print(summary(definitions));
         });
-        return (definitions.errors().isEmpty() ? CliExitCode.OK : CliExitCode.USAGE).number();
+        return definitions.errors().isEmpty() && (!options.strict || warnings.isEmpty());
     }
 
     private String summary(InstanceDefinitionSet definitions) {
@@ -221,6 +220,8 @@ final class AgentRunner {
         require(
                 config != null || !options.consul.config.isEmpty() || !options.validate,
                 "--validate needs --config or --consul-config");
+        require(options.validate || !options.strict, "--strict needs --validate");
+        require(options.strict || options.allowedIgnored.isEmpty(), "--allow-ignored needs --strict");
         require(
                 consul || !(options.consul.localScripts || options.consul.remoteScripts),
                 "script check options need --consul");

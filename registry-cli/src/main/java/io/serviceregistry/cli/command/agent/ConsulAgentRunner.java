@@ -16,6 +16,7 @@ import io.serviceregistry.cli.agent.consul.ConsulAgent;
 import io.serviceregistry.cli.agent.consul.ConsulAgentOptions;
 import io.serviceregistry.cli.agent.consul.api.ConsulProxyServer;
 import io.serviceregistry.cli.agent.consul.config.ConsulAgentConfig;
+import io.serviceregistry.cli.agent.consul.config.LostConsulSetting;
 import io.serviceregistry.cli.agent.consul.upstream.AgentIdentity;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamNodeFinder;
@@ -89,8 +90,8 @@ final class ConsulAgentRunner {
                 "--consul-bind with enable_script_checks would let callers on the network run commands; use enable_local_script_checks");
     }
 
-    /** Prints what the configuration files define. */
-    void printSummary() {
+    /** Prints what the configuration files define. Returns false if {@code strict} is set and they have a lost setting that is not allowed. */
+    boolean validate(boolean strict, List<String> allowed) {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("node", node);
         ArrayNode services = json.putArray("services");
         config.services().forEach(service -> services.add(service.json()));
@@ -101,12 +102,29 @@ final class ConsulAgentRunner {
                         .put("ServiceID", check.serviceId())
                         .put("Type", check.type()));
         config.warnings().forEach(json.putArray("warnings")::add);
+        ArrayNode lost = json.putArray("lost_settings");
+        config.lostSettings()
+                .forEach(setting -> lost.addObject()
+                        .put("name", setting.name())
+                        .put("location", setting.location())
+                        .put("consequence", setting.consequence()));
+        List<String> failing = config.lostSettings().stream()
+                .filter(setting -> strict && allowed.stream().noneMatch(setting::isNamed))
+                .map(LostConsulSetting::name)
+                .toList();
         session.print(json, () -> {
             config.warnings()
                     .forEach(warning -> session.terminal().notice("warning: " + TerminalEscaper.escape(warning)));
             session.terminal()
                     .print("Consul node " + node + "; services: " + services.size() + ", checks: " + checks.size());
+            if (!failing.isEmpty()) {
+                session.terminal()
+                        .notice(
+                                "The host would behave differently. Once you have dealt with these settings, pass --allow-ignored "
+                                        + TerminalEscaper.escape(String.join(",", failing)));
+            }
         });
+        return failing.isEmpty();
     }
 
     /** Starts the Consul API and the node. {@code onLeave} runs if a caller makes the node leave. */

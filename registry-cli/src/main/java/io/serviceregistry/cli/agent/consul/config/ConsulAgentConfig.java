@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -44,6 +45,7 @@ public final class ConsulAgentConfig {
     private final Map<String, String> taggedAddresses = new TreeMap<>();
     private final Map<String, YamlValue> settings = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
+    private final IgnoredConsulSettings ignored = new IgnoredConsulSettings();
     private String address = "";
     private int httpPort = 8500; // 0 if disabled
     private boolean remoteScripts;
@@ -131,8 +133,17 @@ public final class ConsulAgentConfig {
         return leaveOnTerminate;
     }
 
+    /** Returns all warnings, ending with those about the {@link #lostSettings}. */
     public List<String> warnings() {
-        return warnings;
+        return Stream.of(warnings, ignored.describeHarmless(), ignored.lost())
+                .flatMap(List::stream)
+                .map(Object::toString)
+                .toList();
+    }
+
+    /** Returns the ignored settings without which the host behaves differently. */
+    public List<LostConsulSetting> lostSettings() {
+        return ignored.lost();
     }
 
     private static List<Path> filesOf(Path path) {
@@ -178,13 +189,7 @@ public final class ConsulAgentConfig {
         }
         root.objects("check", "checks").forEach(fields -> add(fields, AgentCheckDefinition.read(fields)));
         addSettings(root);
-        List<String> ignored = root.unreadNames();
-        if (!ignored.isEmpty()) {
-            warnings.add(file + ": ignoring " + String.join(", ", ignored));
-        }
-        if (ignored.stream().anyMatch(name -> name.matches("(?i)acl[._]?(enabled|default_?policy)"))) {
-            warnings.add(file + ": its ACL settings protect nothing; only the registry's own access control applies");
-        }
+        ignored.addUnread(file, root);
     }
 
     private void add(ConsulFields source, AgentCheckDefinition check) {
@@ -245,10 +250,9 @@ public final class ConsulAgentConfig {
         String listed = text(name).strip();
         if (Stream.of(listed.split("\\s+", -1)).allMatch(each -> each.startsWith("unix://"))) {
             httpPort = 0;
-            warnings.add(name + ": Unix sockets are not supported");
+            lose(name, "Unix sockets are not supported");
         } else if (!listed.isEmpty() && !listed.equals("127.0.0.1")) {
-            warnings.add(
-                    "ignoring " + name + "; the Consul API listens on 127.0.0.1 and the addresses of --consul-bind");
+            lose(name, "the Consul API listens only on 127.0.0.1 and the addresses of --consul-bind");
         }
         if (httpPort == 0) {
             warnings.add(
@@ -268,8 +272,7 @@ public final class ConsulAgentConfig {
         }
         boolean automatic = AUTOMATIC_ADDRESS.matcher(text).matches();
         if (!automatic && text.contains("{{")) {
-            warnings.add("ignoring " + name
-                    + ", because its template is not supported or yields no address; use --consul-advertise");
+            lose(name, "its template is not supported or yields no address; use --consul-advertise");
             return "";
         }
         return automatic ? "" : text;
@@ -285,6 +288,11 @@ public final class ConsulAgentConfig {
         } catch (SocketException e) {
             return Optional.empty();
         }
+    }
+
+    private void lose(String name, String consequence) {
+        ignored.add(new LostConsulSetting(
+                name, Objects.requireNonNull(settings.get(name)).location(), consequence));
     }
 
     private String text(String name) {

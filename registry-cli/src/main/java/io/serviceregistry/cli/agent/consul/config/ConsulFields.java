@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -175,19 +176,17 @@ public final class ConsulFields implements ConsulObject {
                 .toList();
     }
 
-    /** Returns the dotted names of the fields that were not requested, also within each {@link #object}. Zero and false count as values. */
-    List<String> unreadNames() {
-        return fields.stream()
-                .map(YamlValue::key)
-                .distinct()
-                .flatMap(key -> {
-                    ConsulFields object = nested.get(normalize(key));
-                    if (object != null) {
-                        return object.unreadNames().stream().map(name -> key + '.' + name);
-                    }
-                    return read.contains(normalize(key)) ? Stream.empty() : Stream.of(SecretRedactor.key(key));
-                })
-                .toList();
+    /** Visits the fields that were not requested, also within each {@link #object}, with their dotted names. Zero and false count as values. */
+    void forEachUnread(BiConsumer<String, YamlValue> visitor) {
+        Set<ConsulFields> visited = new HashSet<>();
+        for (YamlValue field : fields) {
+            ConsulFields object = nested.get(normalize(field.key()));
+            if (object != null && visited.add(object)) {
+                object.forEachUnread((name, value) -> visitor.accept(field.key() + '.' + name, value));
+            } else if (!read.contains(normalize(field.key()))) {
+                visitor.accept(SecretRedactor.key(field.key()), field);
+            }
+        }
     }
 
     /** Throws if a field was neither read nor listed as an argument, because its author assumes that it takes effect. */

@@ -155,7 +155,7 @@ class ConsulAgentConfigTest {
         assertThat(config.localScripts()).isTrue();
         assertThat(config.remoteScripts()).isFalse();
         assertThat(String.join("\n", config.warnings()))
-                .contains("ignoring datacenter, encrypt, retry_join", "z.json:1: replaces an earlier service b")
+                .contains("not needed: datacenter, encrypt, retry_join", "z.json:1: replaces an earlier service b")
                 .doesNotContain("a-secret");
     }
 
@@ -171,8 +171,38 @@ class ConsulAgentConfigTest {
         assertThat(config.findHttpPort()).contains(8080);
         assertThat(config.warnings())
                 .containsExactly(
-                        "a.hcl: ignoring ports.https, ports.dns, acl.default_policy, acl.tokens.replication, server",
-                        "a.hcl: its ACL settings protect nothing; only the registry's own access control applies");
+                        "a.hcl: ignoring settings that are not needed: ports.dns, acl.tokens.replication, server",
+                        "a.hcl:1: ignoring ports.https changes behavior: the agent's Consul API has no TLS; give its callers an http address",
+                        "a.hcl:3: ignoring acl.default_policy changes behavior: Consul's ACLs protect nothing; only the registry's own access control applies");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        data_dir = "d", retry_join = ["a"], limits { http_max_conns_per_client = 9 }, Log_Level = "info" | ``
+        watches = [{ type = "key", key = "a", args = ["reload"] }] | watches
+        watches = [] | ``
+        ports { dns = 53, serf_lan = 8301 } | ports.dns
+        ports { dns = -1, grpc = -1 } | ``
+        ports { dns = 53 }, ports { dns = -1 } | ``
+        Ports { DNS = 53 } | Ports.DNS
+        connect { enabled = true, ca_provider = "consul" } | connect.enabled
+        connect { enabled = false, ca_provider = "consul" } | ``
+        {"tls": [{"defaults": [{"verify_outgoing": true, "tls_min_version": "TLSv1_2"}]}]} | tls.defaults.verify_outgoing
+        acl { enabled = false, default_policy = "allow", down_policy = "deny" } | ``
+        acl { enabled = true } | acl.enabled
+        datacenter = "east" | datacenter
+        disable_remote_exec = false | disable_remote_exec
+        disable_remote_exec = true | ``
+        dns_config { allow_stale = false } | dns_config
+        client_addr = "0.0.0.0" | client_addr
+        addresses { http = "unix:///run/c.sock" } | addresses.http
+        bind_addr = "{{ GetPublicIP }}" | bind_addr
+        node_nmae = "a" | node_nmae
+        """)
+    void onlySettingsThatChangeBehaviorAreLost(String text, String name) {
+        assertThat(ConsulAgentConfig.parse(Path.of("a.hcl"), text).lostSettings())
+                .extracting(LostConsulSetting::name)
+                .isEqualTo(name.isEmpty() ? List.of() : List.of(name));
     }
 
     @ParameterizedTest
