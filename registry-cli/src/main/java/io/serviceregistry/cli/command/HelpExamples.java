@@ -22,6 +22,7 @@ final class HelpExamples {
         deregister payments p1
         apply -f shop-config --prune --dry-run
         export shop-config --set shop --service payments --keys shop/
+        export consul-entries --set consul-entries --from-consul http://127.0.0.1:8500 --service node-exporter
         agent --config services.yaml
         kubernetes --cluster prod --allow-cidr 10.20.0.0/16
         discover payments --zone eu-1

@@ -13,11 +13,15 @@ import io.serviceregistry.cli.apply.ResourceSelector;
 import io.serviceregistry.cli.apply.file.ApplyFileWriter;
 import io.serviceregistry.cli.command.common.AtomicOutputFile;
 import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.migration.ConsulCatalogReader;
+import io.serviceregistry.cli.migration.ConsulCheckFiles;
+import io.serviceregistry.cli.migration.ConsulEntryConverter;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.client.Verb;
+import io.serviceregistry.internal.AccessSyntax;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,9 +44,12 @@ import picocli.CommandLine.Parameters;
         name = "export",
         description = {
             "Write instances, grants, keys and quotas to files for 'apply'.",
-            "Without a selection, exports the instances without a TTL, the keys and the quota of one namespace, and the grants, as far as you may read them."
+            "Without a selection, exports the instances without a TTL, the keys and the quota of one namespace, and the grants, as far as you may read them.",
+            "With --from-consul, exports services of a real Consul instead, with checks that the cluster runs."
         })
 public final class ExportCliCommand extends CliCommand {
+    /** A resource, the reason to skip it, and what it would lose by being exported. */
+    private record Candidate(ManagedResource resource, Optional<String> obstacle, List<String> losses) {}
 
     @Parameters(index = "0", paramLabel = "DIR", description = "Directory for the files, which must be new or empty.")
     private Path directory = Path.of("");
@@ -62,6 +70,20 @@ public final class ExportCliCommand extends CliCommand {
             description = "Select grants. The name may end in the wildcard *. Repeatable.")
     private List<String> principals = new ArrayList<>();
 
+    @Option(
+            names = "--from-consul",
+            paramLabel = "URL",
+            description = "Read the services of --service from Consul, such as http://127.0.0.1:8500. The token is"
+                    + " CONSUL_HTTP_TOKEN.")
+    private @Nullable String consulUrl;
+
+    @Option(
+            names = "--from-consul-data-dir",
+            paramLabel = "FOLDER",
+            description = "The data_dir of a Consul agent, which has the full definitions of the checks that were"
+                    + " registered through its API. Repeatable.")
+    private List<Path> consulDataDirectories = new ArrayList<>();
+
     @Override
     protected void execute() throws IOException {
         ApplySet set = new ApplySet(setName);
@@ -72,12 +94,20 @@ public final class ExportCliCommand extends CliCommand {
         List<String> lines = new ArrayList<>();
         int exported = 0;
         int excluded = 0;
-        for (ManagedResource resource : read()) {
+        require(consulUrl != null || consulDataDirectories.isEmpty(), "--from-consul-data-dir needs --from-consul");
+        List<Candidate> candidates = consulUrl == null
+                ? read().stream()
+                        .map(each -> new Candidate(each, findOtherOwner(each, set), List.of()))
+                        .toList()
+                : readConsul(consulUrl);
+        ArrayNode warnings = json.putArray("warnings");
+        for (Candidate candidate : candidates) {
+            ManagedResource resource = candidate.resource();
             if (resource.findExclusion().isPresent()) {
                 excluded++;
                 continue;
             }
-            Optional<String> reason = findOtherOwner(resource, set);
+            Optional<String> reason = candidate.obstacle();
             if (reason.isEmpty()) {
                 reason = writer.add(resource);
             }
@@ -86,6 +116,10 @@ public final class ExportCliCommand extends CliCommand {
                 lines.add(TerminalEscaper.escape("skip " + resource.id() + ": " + reason.get()));
             } else {
                 exported++;
+                for (String loss : candidate.losses()) {
+                    warnings.add(resource.id() + ": " + loss);
+                    lines.add(TerminalEscaper.escape("warning: " + resource.id() + ": " + loss));
+                }
             }
         }
         Files.createDirectories(directory);
@@ -108,6 +142,45 @@ public final class ExportCliCommand extends CliCommand {
                         && selection.selectors().isEmpty()
                 ? Optional.of("its id has the form NODE/ID of the Consul API; --service exports it anyway")
                 : Optional.empty();
+    }
+
+    /** Needs a selection, because Consul's catalog does not tell which services register themselves. */
+    private List<Candidate> readConsul(String url) throws IOException {
+        List<ResourceSelector> selectors = selection.selectors();
+        require(
+                !selectors.isEmpty()
+                        && principals.isEmpty()
+                        && selectors.stream().allMatch(selector -> selector.kind() == ResourceKind.INSTANCE),
+                "--from-consul needs --service, and exports no keys or grants");
+        ConsulCatalogReader consul = new ConsulCatalogReader(
+                url, session.variable("CONSUL_HTTP_TOKEN").orElse(""));
+        ConsulEntryConverter converter =
+                new ConsulEntryConverter(selection.namespace(), ConsulCheckFiles.read(consulDataDirectories));
+        List<Candidate> found = new ArrayList<>();
+        for (String service : consul.serviceNames()) {
+            if (selectors.stream()
+                    .anyMatch(
+                            selector -> AccessSyntax.matches(selector.pattern().split("/", 2)[0], service))) {
+                converter.convert(consul.entries(service)).stream()
+                        .map(each ->
+                                new Candidate(new InstanceResource(each.spec(), 0), each.obstacle(), each.losses()))
+                        .filter(each -> selectors.stream()
+                                .anyMatch(selector ->
+                                        selector.matches(each.resource().id())))
+                        .forEach(found::add);
+            }
+        }
+        ResourceSelectionOptions.requireMatches(
+                selectors,
+                found.stream().map(each -> each.resource().id()).toList(),
+                "the part of Consul's catalog that you may read");
+        return found;
+    }
+
+    private static void require(boolean condition, String error) {
+        if (!condition) {
+            throw new CliException(CliExitCode.USAGE, "USAGE", error);
+        }
     }
 
     private Collection<ManagedResource> read() {
