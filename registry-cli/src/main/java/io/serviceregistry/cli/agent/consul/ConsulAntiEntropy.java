@@ -67,6 +67,11 @@ final class ConsulAntiEntropy {
     /** True until the node is known to have no maintenance mode that an earlier agent with the same node name has left behind. */
     private boolean mayInheritMaintenance = true;
 
+    /** The ids of the services that a bridge had copied from Consul when the agent started, until the agent replaces them. */
+    private final Set<String> copied = new HashSet<>();
+
+    private boolean knowsCopies;
+
     private long comparedNanos;
     private long pausedUntilNanos;
 
@@ -103,6 +108,9 @@ final class ConsulAntiEntropy {
 
     /** Notes that the catalog has a service with exactly these checks. Their status there may be an earlier one. */
     void onRegistered(LocalConsulService service, Collection<LocalConsulCheck> ofService) {
+        if (copied.remove(service.id())) {
+            log.accept("Took over service " + service.id() + " from Consul");
+        }
         ofService.forEach(this::onRegistered);
         services.put(service.id(), service.json());
         fromLastRun.remove(service.id());
@@ -149,6 +157,8 @@ final class ConsulAntiEntropy {
                 return; // a write could replace tags that the agent has yet to adopt
             }
         }
+        boolean nodeIsProbed = state.checks().stream()
+                .allMatch(check -> !check.definition.serviceId().isEmpty() || check.isKnown());
         // Results come first, so that a registration that keeps failing does not delay them.
         for (LocalConsulCheck check : state.checks()) {
             if (check.definition.serviceId().isEmpty() || hasService(check.definition.serviceId())) {
@@ -169,7 +179,11 @@ final class ConsulAntiEntropy {
             List<LocalConsulCheck> ofService = byService.getOrDefault(service.id(), List.of());
             boolean current = service.json().equals(services.get(service.id()))
                     && ofService.stream().allMatch(this::isRegistered);
+            // Replacing a copy before the first results would take a healthy service out of rotation until then.
+            boolean waits = copied.contains(service.id())
+                    && !(nodeIsProbed && ofService.stream().allMatch(LocalConsulCheck::isKnown));
             if (!current
+                    && !waits
                     && write("service " + service.id(), () -> catalog.register(service, ofService, service.owner()))) {
                 onRegistered(service, ofService);
                 ofService.forEach(check -> syncResult(check, service.owner()));
@@ -281,11 +295,14 @@ final class ConsulAntiEntropy {
                 found.read(service.owner()); // the agent may lack the permission to see the service
             }
         }
+        Set<String> others = knowsCopies ? Set.of() : found.readOthers();
         if (found.incomplete) {
             pausedUntilNanos = clock.monotonicNanos() + RETRY_PAUSE_NANOS;
             requestComparison();
             return false;
         }
+        copied.addAll(others);
+        knowsCopies = true;
         rejected.clear();
         failed = null;
         state.services().forEach(service -> adoptTags(service, found.services.get(service.id())));
@@ -401,6 +418,15 @@ final class ConsulAntiEntropy {
                 });
                 read("agent/checks", reader).forEachEntry(checks::put);
             }
+        }
+
+        /** Returns the ids of the node's services that were not registered through the registry's Consul API. */
+        Set<String> readOthers() {
+            Set<String> ids = new HashSet<>();
+            List.copyOf(readers)
+                    .forEach(reader -> read("agent/services", reader).forEachEntry((id, service) -> ids.add(id)));
+            ids.removeAll(services.keySet());
+            return ids;
         }
 
         private JsonNode read(String path, ConsulCredential reader) {
