@@ -361,6 +361,10 @@ consul:
   # The Consul version that the API reports, as three numbers. Some clients enable features based on this version. For
   # example, Nomad needs 1.8.0. The setting does not change what the API supports.
   version: 1.8.0
+  # Puts all callers without an agent on one Consul node of this name, as if they all called one Consul agent. If it is
+  # empty, each caller's IP address is a node. The value must be the same on every voter and read replica. See One
+  # shared node (docs/reference/consul-api.md#one-shared-node).
+  shared-node-name: ""
 
 # DNS. DNS is unencrypted and its callers are anonymous, so do not expose the port to the internet. The DNS guide
 # (docs/guides/dns.md) explains the names, the records, and how to secure the port and forward queries to it.

@@ -13,11 +13,21 @@ import java.util.Optional;
  * Settings of the Consul API: the configuration section {@code consul}.
  *
  * @param datacenter the datacenter name, in lower case; also used as a label in DNS names
+ * @param sharedNodeName the Consul node of all callers that name none, or empty if each address is a node
  */
-public record ConsulConfig(CompatApiConfig protocol, Optional<ServerUrl> bridge, String datacenter, String version) {
+public record ConsulConfig(
+        CompatApiConfig protocol,
+        Optional<ServerUrl> bridge,
+        String datacenter,
+        String version,
+        String sharedNodeName) {
     public static final String BRIDGE = "consul.bridge";
     public static final String DATACENTER = "consul.datacenter";
     public static final String VERSION = "consul.version";
+    public static final String SHARED_NODE_NAME = "consul.shared-node-name";
+
+    /** The syntax of a node name that a caller or this configuration chooses. */
+    public static final String NODE_NAME = "[\\w.:-]{1,128}";
 
     /** The oldest version on which Nomad places jobs that have Consul services. */
     public static final String DEFAULT_VERSION = "1.8.0";
@@ -28,6 +38,9 @@ public record ConsulConfig(CompatApiConfig protocol, Optional<ServerUrl> bridge,
         }
         if (!version.matches("[0-9]{1,4}(\\.[0-9]{1,4}){2}")) {
             throw new ConfigException(VERSION, version, "three numbers, such as " + DEFAULT_VERSION);
+        }
+        if (!sharedNodeName.isEmpty() && !sharedNodeName.matches(NODE_NAME)) {
+            throw new ConfigException(SHARED_NODE_NAME, sharedNodeName, "1 to 128 of A-Z a-z 0-9 . _ : -");
         }
     }
 
@@ -50,7 +63,11 @@ public record ConsulConfig(CompatApiConfig protocol, Optional<ServerUrl> bridge,
                         .toLowerCase(Locale.ROOT),
                 section.text(VERSION, DEFAULT_VERSION, """
                         The Consul version that the API reports, as three numbers. Some clients enable features based on this version. For
-                        example, Nomad needs 1.8.0. The setting does not change what the API supports."""));
+                        example, Nomad needs 1.8.0. The setting does not change what the API supports."""),
+                section.text(SHARED_NODE_NAME, "", """
+                        Puts all callers without an agent on one Consul node of this name, as if they all called one Consul agent. If it is
+                        empty, each caller's IP address is a node. The value must be the same on every voter and read replica. See
+                        [One shared node](consul-api.md#one-shared-node)."""));
     }
 
     /** Returns the address at which a node with this configuration serves the Consul API, or empty if the API is disabled. */

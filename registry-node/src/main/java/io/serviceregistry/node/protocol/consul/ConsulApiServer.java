@@ -115,8 +115,15 @@ public final class ConsulApiServer implements ProtocolServer {
         this.store = node.operations().keys().isEnabled() ? Optional.of(newStore()) : Optional.empty();
         // The first matching operation wins. Writes come first, because the read agent/service/{id} also matches some
         // of their paths.
-        this.routes =
-                new ConsulRoutes(Stream.concat(writes(), reads(maxWaiting)).toList(), datacenters);
+        this.routes = new ConsulRoutes(
+                Stream.concat(writes(), reads(maxWaiting)).toList(),
+                datacenters,
+                new ConsulCallerNodes(
+                        config.sharedNodeName(),
+                        catalogs,
+                        new ConsulWriteRetrier(catalogs, node.clock()),
+                        node.operations().registrations(),
+                        new RateLimitedLog(LOG::warn, node.clock())));
         node.admission().whenStopping(datacenters::stop);
     }
 

@@ -176,6 +176,9 @@ public record ConsulRegistrationHandler(
      * services, and all of them receive status 200.
      */
     private void warnIfHostChanged(ConsulRequest call, AuthorizedConsulCatalog before, ConsulRegistration given) {
+        if (given.node().name().equals(config.sharedNodeName())) {
+            return; // services move between the addresses of that node by design
+        }
         String newHost = given.withNode(nodeOf(given, before.catalog())).host();
         before.writable(before.catalog()
                         .withId(given.node().name(), given.service().id()))

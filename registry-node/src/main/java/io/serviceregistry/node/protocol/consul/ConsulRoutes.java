@@ -11,6 +11,7 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.consumer.ConsumerProtocol;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulDatacenters;
@@ -29,11 +30,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Routes a Consul API request to its {@link ConsulOperation}, and identifies the caller and its Consul node. The node name is the caller's
- * address, unless the header {@code X-Registry-Node} or the path prefix {@code /_node/NAME} sets one, which is necessary behind NAT or an
- * untrusted proxy.
+ * Routes a Consul API request to its {@link ConsulOperation}, and identifies the caller and its Consul node. The header
+ * {@code X-Registry-Node} or the path prefix {@code /_node/NAME} names the node. Otherwise {@link ConsulCallerNodes} chooses it.
  */
-record ConsulRoutes(List<ConsulOperation> operations, ConsulDatacenters datacenters) implements HttpRoutes {
+record ConsulRoutes(List<ConsulOperation> operations, ConsulDatacenters datacenters, ConsulCallerNodes callerNodes)
+        implements HttpRoutes {
     /**
      * The path prefixes below {@code /v1/} that are reserved for the Consul API, whether supported or not. {@code /v1/status} itself
      * belongs to the REST API.
@@ -58,7 +59,7 @@ record ConsulRoutes(List<ConsulOperation> operations, ConsulDatacenters datacent
             "discovery-chain");
 
     private static final Pattern PATH = Pattern.compile("(?:/+_node/+([^/]+))?/+v1/+(.*)");
-    private static final Pattern NODE = Pattern.compile("[\\w.:-]{1,128}");
+    private static final Pattern NODE = Pattern.compile(ConsulConfig.NODE_NAME);
 
     @Override
     public void addTo(ServerBuilder server) {
@@ -113,7 +114,7 @@ record ConsulRoutes(List<ConsulOperation> operations, ConsulDatacenters datacent
         ConsulRequest call =
                 new ConsulRequest(context, request, query, caller, node(node, caller), operation.path(), name);
         requireSupportedTarget(operation, call);
-        return operation.handler().apply(call);
+        return callerNodes.serve(operation, call, !node.isEmpty());
     }
 
     /**

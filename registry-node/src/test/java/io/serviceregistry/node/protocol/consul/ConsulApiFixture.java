@@ -51,10 +51,14 @@ public final class ConsulApiFixture implements AutoCloseable {
 
     /** Creates an API that serves the registry's own keys and sessions if {@code kvEnabled} is true. */
     ConsulApiFixture(Optional<String> bridge, boolean kvEnabled) throws Exception {
+        this("bridge: '" + bridge.orElse("") + "'", kvEnabled);
+    }
+
+    /** Creates an API with further keys of the section {@code consul}. */
+    ConsulApiFixture(String settings, boolean kvEnabled) throws Exception {
         node = GrpcApiFixture.open(kvEnabled);
         api = new ConsulApiServer(
-                NodeConfigs.with("consul: {enabled: true, bridge: '" + bridge.orElse("") + "'}")
-                        .consul(),
+                NodeConfigs.with("consul: {enabled: true, " + settings + '}').consul(),
                 MAX_WAITING,
                 node.protocolContext());
         http = HttpServerFixture.open(node.responseMemory, any -> server -> {

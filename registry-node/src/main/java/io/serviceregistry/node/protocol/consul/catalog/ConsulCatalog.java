@@ -200,7 +200,15 @@ public record ConsulCatalog(
         return findAll(indexes.byId().get(ConsulCatalogIndexes.nodeScopedKey(node, id)));
     }
 
-    Stream<ConsulInstance> withCheck(String node, String checkId) {
+    public Stream<ConsulInstance> withIdOnAnyNode(String id) {
+        return findOnAnyNode(indexes.byId(), id);
+    }
+
+    public Stream<ConsulInstance> withCheckOnAnyNode(String checkId) {
+        return findOnAnyNode(indexes.byCheck(), checkId);
+    }
+
+    public Stream<ConsulInstance> withCheck(String node, String checkId) {
         return findAll(indexes.byCheck().get(ConsulCatalogIndexes.nodeScopedKey(node, checkId)));
     }
 
@@ -212,6 +220,12 @@ public record ConsulCatalog(
     public int weightUnit(ServiceKey service) {
         return WeightUnit.largest(indexes.weightMisfits().get(ConsulServiceNames.toConsul(service.service())).stream()
                 .mapToInt(Integer::intValue));
+    }
+
+    private Stream<ConsulInstance> findOnAnyNode(CountingMultimap<InstanceKey> index, String id) {
+        return index.withPrefix(ConsulCatalogIndexes.nodeScopedKey("", id))
+                .flatMap(key -> view.find(key).stream())
+                .map(this::listing);
     }
 
     private Stream<ConsulInstance> findAll(Set<InstanceKey> keys) {

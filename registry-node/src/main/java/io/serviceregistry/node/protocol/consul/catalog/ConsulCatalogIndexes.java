@@ -34,8 +34,9 @@ public record ConsulCatalogIndexes(
             new CountingMultimap<>(),
             new CountingMultimap<>());
 
+    /** Returns the key of an id on a node. The key for an empty node name is a prefix of those for all nodes. */
     static String nodeScopedKey(String node, String id) {
-        return node.length() + ":" + node + id;
+        return id.length() + ":" + id + node;
     }
 
     Set<InstanceKey> instancesWithTimers(TtlCheckTimers.Group group) {

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.consul.catalog;
 
 import java.util.Set;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /** An immutable sorted multimap with reference counts: a value stays under its key until it has been removed as often as it was added. */
@@ -15,6 +16,13 @@ public record CountingMultimap<V extends Comparable<V>>(TreePMap<String, TreePMa
 
     public Set<V> get(String key) {
         return countsOf(key).keySet();
+    }
+
+    /** Returns the values of all keys that start with a prefix. The stream is lazy. */
+    Stream<V> withPrefix(String prefix) {
+        return Stream.iterate(
+                        counts.ceilingKey(prefix), key -> key != null && key.startsWith(prefix), counts::higherKey)
+                .flatMap(key -> get(key).stream());
     }
 
     /** Returns a copy with the value added if {@code delta} is 1, or removed if it is -1. */

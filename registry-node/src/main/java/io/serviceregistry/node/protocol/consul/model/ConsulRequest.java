@@ -43,6 +43,10 @@ public record ConsulRequest(
         }
     }
 
+    public ConsulRequest withNode(ConsulInstanceData.Node other) {
+        return new ConsulRequest(context, request, query, caller, other, route, name);
+    }
+
     public boolean has(String parameter) {
         return query.contains(parameter);
     }
