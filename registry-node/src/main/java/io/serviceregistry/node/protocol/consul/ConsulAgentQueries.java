@@ -23,22 +23,29 @@ import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Serves the {@code /v1/agent} reads of the services and checks on the caller's Consul node. The reads are linearizable, because clients
- * use them to verify a registration that they have just made.
+ * use them to verify a registration that they have just made. Without a quorum, they return this node's state with an {@code Age} header,
+ * because load balancers poll them, and would take an error for the failure of every service.
  */
 record ConsulAgentQueries(
         ConsulCatalogCache catalogs,
+        BooleanSupplier hasLeader,
         ConsulResponses responses,
         ConsulJsonBuilder jsonBuilder,
         BlockingQueryWaiters waiters,
         DeferredCheckOutputs outputs) {
+    /** How the registry's agent identifies itself in the {@code Via} header. */
+    private static final String AGENT = "registry-agent";
+
     CompletableFuture<HttpResponse> services(ConsulRequest call) {
         boolean consulOnly = call.parameter("registered-through").equals("consul");
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.SERVICE_SELECTORS);
@@ -135,6 +142,7 @@ record ConsulAgentQueries(
             List<ConsulInstance> listings = servicesOfNode(call, authorized)
                     .filter(listing -> listing.name().equals(call.name()))
                     .toList();
+            authorized.readView().requireKnown(() -> !listings.isEmpty());
             if (listings.isEmpty()) {
                 throw new ConsulApiException(404, "ServiceName " + MessageEscaper.quote(call.name()) + " Not Found");
             }
@@ -149,10 +157,11 @@ record ConsulAgentQueries(
 
     private CompletableFuture<HttpResponse> respondByField(
             ConsulRequest call, String field, Function<AuthorizedConsulCatalog, Stream<ObjectNode>> rows) {
-        return respond(
-                call,
-                authorized -> ConsulResponses.json(
-                        call, HttpStatus.OK, ConsulJsonBuilder.byField(field, rows.apply(authorized))));
+        return respond(call, authorized -> {
+            ObjectNode json = ConsulJsonBuilder.byField(field, rows.apply(authorized));
+            authorized.readView().requireKnown(() -> !json.isEmpty());
+            return ConsulResponses.json(call, HttpStatus.OK, json);
+        });
     }
 
     private CompletableFuture<HttpResponse> respond(
@@ -168,7 +177,19 @@ record ConsulAgentQueries(
     }
 
     private CompletableFuture<AuthorizedConsulCatalog> read(ConsulRequest call) {
-        return catalogs.read(call.caller(), ReadConsistencyParameters.LINEARIZABLE, RequiredPermission.ANY_GRANT);
+        // An agent repairs the catalog from these reads, so it gets an outdated result only if it asks for one.
+        boolean fromAgent = call.request().headers().get("via", "").contains(AGENT);
+        if (call.has("consistent") || (fromAgent && !call.has("cached"))) {
+            return catalogs.read(call.caller(), ReadConsistencyParameters.LINEARIZABLE, RequiredPermission.ANY_GRANT);
+        }
+        return catalogs.readEvenWithoutQuorum(call.caller(), hasLeader.getAsBoolean(), RequiredPermission.ANY_GRANT)
+                .thenApply(authorized -> {
+                    authorized
+                            .readView()
+                            .ageMillis()
+                            .ifPresent(millis -> call.context().setAdditionalResponseHeader("Age", millis / 1_000));
+                    return authorized;
+                });
     }
 
     private ObjectNode health(AuthorizedConsulCatalog authorized, ConsulInstance listing) {
@@ -211,9 +232,10 @@ record ConsulAgentQueries(
     }
 
     private static ConsulInstance requireService(ConsulRequest call, AuthorizedConsulCatalog authorized) {
-        return authorized
+        Optional<ConsulInstance> found = authorized
                 .visibleToAgent(authorized.catalog().withId(call.node().name(), call.name()))
-                .max(ConsulInstance.BY_TRUST)
-                .orElseThrow(() -> ConsulApiException.unknown("service", call.name()));
+                .max(ConsulInstance.BY_TRUST);
+        authorized.readView().requireKnown(found::isPresent);
+        return found.orElseThrow(() -> ConsulApiException.unknown("service", call.name()));
     }
 }

@@ -234,7 +234,8 @@ public final class ConsulApiServer implements ProtocolServer {
                 }));
         ConsulFailoverQueries failover =
                 new ConsulFailoverQueries(node.operations().federation(), datacenters, queries, rows);
-        ConsulAgentQueries agent = new ConsulAgentQueries(catalogs, lookups, jsonBuilder, waiters, outputs);
+        ConsulAgentQueries agent =
+                new ConsulAgentQueries(catalogs, queries.hasLeader(), lookups, jsonBuilder, waiters, outputs);
         ConsulClusterQueries cluster = new ConsulClusterQueries(
                 node.operations().administration(), node.cluster(), catalogs, datacenters, lookups, config);
         Stream<ConsulOperation> ofServices = Stream.of(

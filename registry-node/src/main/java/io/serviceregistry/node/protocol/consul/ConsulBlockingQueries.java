@@ -2,7 +2,6 @@ package io.serviceregistry.node.protocol.consul;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.HttpResponse;
@@ -10,13 +9,11 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
-import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
@@ -28,7 +25,6 @@ import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.SharedResponseCache;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +50,10 @@ record ConsulBlockingQueries(
         ConsulServers servers,
         ConsulListPacer pacer,
         RandomGenerator random) {
-    private static final Duration NAMES_READ_TIMEOUT = Duration.ofSeconds(1);
+    /** The reads that Consul serves from its cache at any age if they have the parameter {@code cached}. The others ignore it. */
+    private static final Set<String> CACHED_ROUTES =
+            Set.of("health/service/", "health/connect/", "catalog/service/", "catalog/connect/", "catalog/services");
+
     private static final List<String> FILTER_PARAMETERS = List.of("tag", "passing", "node-meta", "filter", "peer");
 
     /**
@@ -284,22 +283,17 @@ record ConsulBlockingQueries(
     private CompletableFuture<AuthorizedConsulCatalog> readAtConsistency(
             ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
         ApiCaller caller = call.caller();
-        // Spring's health indicator lists the service names, and reports a healthy application as unhealthy on an
-        // error, so this read falls back to the local state.
-        boolean allowStale = topic.equals(BlockingQueryTopic.NAMES) && !call.has("consistent");
-        if (catalogs.isMirrored()
-                || call.has("stale")
-                || topic.equals(BlockingQueryTopic.NOTHING)
-                || (allowStale && !hasLeader.getAsBoolean())) {
+        if (catalogs.isMirrored() || call.has("stale") || topic.equals(BlockingQueryTopic.NOTHING)) {
             return catalogs.read(caller, ReadConsistencyParameters.LOCAL, needs);
         }
-        if (!allowStale) {
-            return catalogs.read(caller, ReadConsistencyParameters.LINEARIZABLE, needs);
-        }
-        return catalogs.read(caller.withTimeout(NAMES_READ_TIMEOUT), ReadConsistencyParameters.LINEARIZABLE, needs)
-                .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
-                        ? failedFuture(failure)
-                        : catalogs.read(caller, ReadConsistencyParameters.LOCAL, needs));
+        // Spring's health indicator lists the service names, and reports a healthy application as unhealthy on an
+        // error, so that read always falls back to the local state.
+        boolean mayFallBack = !call.has("consistent")
+                && (topic.equals(BlockingQueryTopic.NAMES)
+                        || (call.has("cached") && CACHED_ROUTES.contains(call.route())));
+        return mayFallBack
+                ? catalogs.readEvenWithoutQuorum(caller, hasLeader.getAsBoolean(), needs)
+                : catalogs.read(caller, ReadConsistencyParameters.LINEARIZABLE, needs);
     }
 
     /** Returns the key under which a response is shared. It is encoded as JSON, so that its parts cannot be confused. */

@@ -1,7 +1,9 @@
 package io.serviceregistry.node.protocol.consul.catalog;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
@@ -12,6 +14,8 @@ import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.DerivedCatalogIndex;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +30,12 @@ import java.util.function.Supplier;
  * admission control. Thread-safe and non-blocking.
  */
 public final class ConsulCatalogCache extends DerivedCatalogIndex<ConsulCatalog> {
+
+    /** How long a read that can do without a quorum waits for one. Below the usual timeout of a load balancer's health check. */
+    private static final Duration QUORUM_PATIENCE = Duration.ofSeconds(1);
+
+    /** How long such a read then waits for a quorum to confirm a denial. An agent must get the denial before it responds by itself. */
+    private static final Duration DENIAL_PATIENCE = Duration.ofMillis(20);
 
     private static final AtomicLong BUILDS = new AtomicLong();
 
@@ -68,6 +78,19 @@ public final class ConsulCatalogCache extends DerivedCatalogIndex<ConsulCatalog>
     public CompletableFuture<AuthorizedConsulCatalog> read(
             ApiCaller caller, ReadConsistencyParameters options, RequiredPermission... needs) {
         return authorize(() -> source.view(caller, options, needs));
+    }
+
+    /** Reads linearizably if that succeeds promptly. Otherwise returns this node's own catalog, whose view then has an age. */
+    public CompletableFuture<AuthorizedConsulCatalog> readEvenWithoutQuorum(
+            ApiCaller caller, boolean hasLeader, RequiredPermission... needs) {
+        ApiCaller local = caller.withTimeout(DENIAL_PATIENCE);
+        if (!hasLeader) {
+            return read(local, ReadConsistencyParameters.LOCAL, needs);
+        }
+        return read(caller.withTimeout(QUORUM_PATIENCE), ReadConsistencyParameters.LINEARIZABLE, needs)
+                .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
+                        ? failedFuture(failure)
+                        : read(local, ReadConsistencyParameters.LOCAL, needs));
     }
 
     /**

@@ -104,9 +104,12 @@ record ConsulEventHandler(
             BlockingReader.@Nullable Wait wait,
             long deadlineNanos,
             int waits) {
+        // Consul's agent lists the events from its own memory, and so needs no leader.
+        ReadConsistencyParameters consistency =
+                responses.hasLeader() || options.consistent() ? options.consistency() : ReadConsistencyParameters.LOCAL;
         return operations
                 .keys()
-                .view(call.caller(), prefix().namespace(), options.consistency(), wait)
+                .view(call.caller(), prefix().namespace(), consistency, wait)
                 .thenCompose(from -> catalogs.atLeast(from.state().revision())
                         .thenComposeAsync(
                                 catalog -> {

@@ -26,6 +26,9 @@ public record ConsulReadOptions(boolean stale, boolean consistent, long index, l
         if (call.has("stale") && call.has("consistent")) {
             throw ConsulApiException.invalid("Cannot specify ?stale with ?consistent, conflicting semantics.");
         }
+        if (call.has("cached") && call.has("consistent")) {
+            throw ConsulApiException.invalid("Cannot specify ?cached with ?consistent, conflicting semantics.");
+        }
         return new ConsulReadOptions(
                 call.has("stale"),
                 call.has("consistent"),
@@ -59,7 +62,11 @@ public record ConsulReadOptions(boolean stale, boolean consistent, long index, l
         if (!from.origin().isLocal()) {
             headers.add("X-Registry-Cluster", from.origin().remoteName());
         }
-        return call.has("cached") ? headers.add("X-Cache", "MISS") : headers;
+        if (call.has("cached")) {
+            headers.add("X-Cache", from.ageMillis().isPresent() ? "HIT" : "MISS");
+            from.ageMillis().ifPresent(millis -> headers.addLong("Age", millis / 1_000));
+        }
+        return headers;
     }
 
     public ReadConsistencyParameters consistency() {
