@@ -79,6 +79,19 @@ public final class AgentProcess {
     }
 
     String callAt(String address, String request, String headers, String body) throws IOException {
+        return exchangeAt(
+                address,
+                request + " HTTP/1.1\r\n" + headers + "\r\nConnection: close\r\nContent-Length: " + body.length()
+                        + "\r\n\r\n" + body.replace('\'', '"'),
+                false);
+    }
+
+    /** Sends exactly these bytes, optionally closes the sending side, and reads until the agent closes its own. */
+    String exchange(String request, boolean halfClose) throws IOException {
+        return exchangeAt("127.0.0.1", request, halfClose);
+    }
+
+    private String exchangeAt(String address, String request, boolean halfClose) throws IOException {
         if (port == 0) {
             awaitLog("Read ");
             awaitLog("API at ");
@@ -88,10 +101,10 @@ public final class AgentProcess {
         // Use a raw socket, because Java's HTTP clients do not allow a custom Host header.
         try (Socket socket = new Socket(address, port)) {
             socket.setSoTimeout(90_000);
-            socket.getOutputStream()
-                    .write((request + " HTTP/1.1\r\n" + headers + "\r\nConnection: close\r\nContent-Length: "
-                                    + body.length() + "\r\n\r\n" + body.replace('\'', '"'))
-                            .getBytes(UTF_8));
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+            if (halfClose) {
+                socket.shutdownOutput();
+            }
             return new String(socket.getInputStream().readAllBytes(), UTF_8)
                     .replace("HTTP/1.1 ", "")
                     .replace('"', '\'');

@@ -136,6 +136,20 @@ class ConsulAgentClusterTest {
     }
 
     @Test
+    void servesSimpleClients() throws Exception {
+        // As HAProxy's health check: HTTP/1.0 without Host.
+        assertThat(agent.exchange("GET /v1/agent/health/service/id/plain?format=text HTTP/1.0\r\n\r\n", false))
+                .startsWith("200")
+                .contains("Connection: close", "Content-Type: text/plain")
+                .endsWith("passing");
+        // As nc: the caller closes its side after the request.
+        assertThat(agent.exchange("GET /v1/catalog/services HTTP/1.1\r\nHost: consul\r\n\r\n", true))
+                .startsWith("200")
+                .contains("plain");
+        assertThat(call("GET http://localhost:8500/v1/catalog/services", "")).startsWith("200");
+    }
+
+    @Test
     void aReloadAppliesAllFilesOrNone() throws Exception {
         write("consul.d/new.json", "{'Service': {'Name': 'new', 'Check': {'AliasService': 'plain'}}}");
         write("consul.d/typo.hcl", "service { name = 'typo'\n prot = 1 }");

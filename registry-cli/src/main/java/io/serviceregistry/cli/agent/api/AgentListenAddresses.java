@@ -15,11 +15,11 @@ import java.util.Set;
 
 /** The addresses on which an API of the agent listens, and the names by which callers may reach it. Always includes 127.0.0.1. */
 public final class AgentListenAddresses {
-    private static final List<String> LOOPBACK_NAMES = List.of("localhost", "127.0.0.1", "[::1]");
+    /** Some clients send {@code consul} whatever they connect to. Public DNS cannot serve that name. */
+    private static final List<String> LOOPBACK_NAMES = List.of("localhost", "127.0.0.1", "[::1]", "consul");
 
     /** The usual names of the agent in a container. Public DNS cannot serve them, so they are of no use for DNS rebinding. */
-    private static final List<String> CONTAINER_NAMES =
-            List.of("consul", "host.docker.internal", "host.containers.internal");
+    private static final List<String> CONTAINER_NAMES = List.of("host.docker.internal", "host.containers.internal");
 
     private final Set<InetAddress> addresses = new LinkedHashSet<>(List.of(NetUtil.LOCALHOST4));
     private final Set<String> names = new HashSet<>(LOOPBACK_NAMES);

@@ -31,7 +31,8 @@ public final class BrowserRequestGuard {
     }
 
     Optional<AgentResponse> findRejection(HttpHeaders headers) {
-        if (!addresses.isOwnHost(String.join(",", headers.getAll("Host")))) {
+        // Browsers always send Host. HTTP/1.0 clients need not, and HAProxy's health checks do not.
+        if (headers.contains("Host") && !addresses.isOwnHost(String.join(",", headers.getAll("Host")))) {
             return Optional.of(AgentResponse.error(
                     403, "FOREIGN_HOST", "Host must be 127.0.0.1 or localhost, or be allowed with --allow-host"));
         }

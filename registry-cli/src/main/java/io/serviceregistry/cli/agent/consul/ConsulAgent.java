@@ -116,8 +116,14 @@ public final class ConsulAgent {
         every(syncThread, SAVE_MILLIS, this::saveIfChanged);
     }
 
+    /** Returns a new reader, which keeps its own record of what callers may see. */
     public ConsulAgentReads reads() {
-        return new ConsulAgentReads(state, identity);
+        return new ConsulAgentReads(state, identity, clock);
+    }
+
+    /** Returns true if the registry accepts the agent's heartbeats. */
+    public boolean isRegistered() {
+        return catalog.isAvailable();
     }
 
     /** Returns true if the registry accepts the agent's heartbeats, or if the first one is still pending. */

@@ -135,18 +135,16 @@ public final class ConsulAgentWrites {
         check.report(result, caller);
     }
 
-    /** Enables maintenance mode, or disables it if the reason is null. An empty service id means the node. Needs the registry. */
+    /** Enables maintenance mode, or disables it if the reason is null. An empty service id means the node. */
     public void setMaintenance(String serviceId, @Nullable String reason, ConsulCredential caller) {
         if (!serviceId.isEmpty() && state.findService(serviceId).isEmpty()) {
             throw ConsulRequestException.unknown("service", serviceId);
         }
-        authorize(
-                serviceId,
-                state.findService(serviceId).map(LocalConsulService::owner).orElse(ConsulCredential.AGENT),
-                caller);
-        ConsulReply reply = withRepair(() -> catalog.setMaintenance(serviceId, reason, caller));
-        if (!reply.isOk()) {
-            throw new ConsulRequestException(reply.status(), reply.body());
+        ConsulCredential owner =
+                state.findService(serviceId).map(LocalConsulService::owner).orElse(ConsulCredential.AGENT);
+        authorize(serviceId, owner, caller);
+        if (!isApplied(withRepair(() -> catalog.setMaintenance(serviceId, reason, caller)), owner, caller)) {
+            antiEntropy.forgetMaintenance(serviceId);
         }
         if (serviceId.isEmpty()) {
             state.setNodeMaintenance(reason);

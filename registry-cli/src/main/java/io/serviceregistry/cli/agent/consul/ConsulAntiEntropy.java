@@ -146,6 +146,15 @@ final class ConsulAntiEntropy {
         inMaintenance.remove(id);
     }
 
+    /** Notes that the catalog has missed a change of the maintenance mode of a service or, if the id is empty, of the node. */
+    void forgetMaintenance(String serviceId) {
+        forgetService(serviceId); // its next registration ends the mode, unless the service is in maintenance
+        if (serviceId.isEmpty()) {
+            mayInheritMaintenance = true;
+            requestComparison();
+        }
+    }
+
     /** Writes all local changes to the catalog, unless the registry is unavailable. */
     void sync() {
         if (!catalog.isAvailable() || clock.monotonicNanos() - pausedUntilNanos < 0) {
@@ -336,7 +345,7 @@ final class ConsulAntiEntropy {
                         "the end of the node's maintenance mode",
                         () -> catalog.setMaintenance("", null, ConsulCredential.AGENT))) {
             log.accept("Disabled the maintenance mode of Consul node " + state.node()
-                    + ", because this agent did not enable it");
+                    + ", because this agent did not enable it, or has disabled it during an outage");
             mayInheritMaintenance = false;
         }
     }

@@ -1,14 +1,14 @@
 package io.serviceregistry.cli.agent.consul.api;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -31,6 +31,7 @@ import io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamResponseListener;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +69,10 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
     private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
     private int reservedBytes;
     private boolean keepAlive;
+    private boolean blockingQuery;
+    private boolean inputClosed;
     private @Nullable UpstreamExchange exchange;
+    private @Nullable OutageTolerantRead read;
     private @Nullable Future<?> timer;
 
     ConsulProxyConnection(ConsulProxyServer server, Channel channel) {
@@ -98,7 +102,18 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
 
     /** Streams the registry's response to a request. */
     void forward(ConsulUpstream upstream, UpstreamRequest forwarded) {
+        blockingQuery = forwarded.isBlockingQuery();
         exchange = upstream.send(forwarded, this);
+    }
+
+    /** Sends the registry's response to a read. Unless it is a blocking query, the response is late after {@code patience}. */
+    void forward(ConsulUpstream upstream, UpstreamRequest forwarded, OutageTolerantRead listener, Duration patience) {
+        read = listener;
+        blockingQuery = forwarded.isBlockingQuery();
+        if (!blockingQuery) {
+            timer = channel.eventLoop().schedule(listener::onLate, patience.toMillis(), TimeUnit.MILLISECONDS);
+        }
+        exchange = upstream.send(forwarded, listener);
     }
 
     @Override
@@ -117,8 +132,23 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
         if (timer != null) {
             timer.cancel(false);
         }
-        if (exchange != null) {
-            exchange.cancel();
+        endExchange();
+    }
+
+    /** Lets a caller that has closed its side read the response, as {@code nc} does. The caller of a blocking query has given up. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (!(event instanceof ChannelInputShutdownEvent)) {
+            context.fireUserEventTriggered(event);
+            return;
+        }
+        inputClosed = true;
+        keepAlive = false;
+        if (phase != Phase.SERVING && phase != Phase.STREAMING) {
+            enter(Phase.CLOSING);
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        } else if (blockingQuery) {
+            var unused = channel.close();
         }
     }
 
@@ -208,19 +238,21 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
     }
 
     void respond(ConsulReply reply) {
+        respond(BufferedResponse.of(reply));
+    }
+
+    /** Sends a response, and cancels the request to the registry if it is still open. */
+    void respond(BufferedResponse buffered) {
         if (phase == Phase.CLOSING) {
             return;
         }
         FullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
-                HttpResponseStatus.valueOf(reply.status()),
-                Unpooled.wrappedBuffer(reply.body().getBytes(UTF_8)));
+                HttpResponseStatus.valueOf(buffered.status()),
+                Unpooled.wrappedBuffer(buffered.body()));
+        response.headers().add(buffered.headers());
+        HOP_BY_HOP_HEADERS.forEach(response.headers()::remove);
         response.headers()
-                .set(
-                        "Content-Type",
-                        reply.isOk() && (reply.body().isEmpty() || reply.body().startsWith("{"))
-                                ? "application/json"
-                                : "text/plain; charset=utf-8")
                 .setInt("Content-Length", response.content().readableBytes())
                 .set("X-Content-Type-Options", "nosniff")
                 .set("Connection", keepAlive ? "keep-alive" : "close");
@@ -228,15 +260,29 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
     }
 
     private void finish(HttpObject last) {
-        exchange = null;
+        endExchange();
         request = null;
         enter(keepAlive ? Phase.IDLE : Phase.CLOSING);
         ChannelFuture written = channel.writeAndFlush(last);
         if (phase == Phase.CLOSING) {
             written.addListener(done -> {
-                var unused = channel instanceof DuplexChannel socket ? socket.shutdownOutput() : channel.close();
+                var unused = !inputClosed && channel instanceof DuplexChannel socket
+                        ? socket.shutdownOutput()
+                        : channel.close();
             });
         }
+    }
+
+    private void endExchange() {
+        if (exchange != null) {
+            exchange.cancel();
+        }
+        if (read != null) {
+            read.onEnd();
+        }
+        exchange = null;
+        read = null;
+        blockingQuery = false;
     }
 
     /** Changes the phase, and limits the time in those phases that wait for the caller. The upstream request limits the others. */

@@ -1,7 +1,6 @@
 package io.serviceregistry.cli.agent.consul.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -13,7 +12,6 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.serviceregistry.cli.agent.api.AgentListenAddresses;
 import io.serviceregistry.cli.agent.api.BrowserRequestGuard;
 import io.serviceregistry.cli.agent.consul.ConsulAgent;
-import io.serviceregistry.cli.agent.consul.ConsulAgentReads;
 import io.serviceregistry.cli.agent.consul.ConsulRequestException;
 import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
 import io.serviceregistry.cli.agent.consul.config.AgentServiceDefinition;
@@ -24,15 +22,12 @@ import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest;
 import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.client.CheckStatus;
-import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -51,7 +46,7 @@ final class ConsulProxyRoutes {
 
     private static final Pattern DOT_SEGMENT = Pattern.compile("(?i)/(\\.|%2e){2}(/|%2f|$)");
     private static final List<String> FORWARDED_HEADERS =
-            List.of("Accept", "Cache-Control", "Content-Type", "User-Agent");
+            List.of("Accept", "Accept-Encoding", "Cache-Control", "Content-Type", "User-Agent");
     /** The registry's limit for a registration. */
     private static final int MAX_DEFINITION_BYTES = 64 << 10;
     /** Longer than the 10 s after which a node reports a timeout itself. */
@@ -60,12 +55,19 @@ final class ConsulProxyRoutes {
     private final AgentListenAddresses addresses;
     private final ConsulAgent agent;
     private final ConsulUpstream upstream;
+    private final ConsulProxyReads reads;
     private final Runnable onLeave;
 
-    ConsulProxyRoutes(AgentListenAddresses addresses, ConsulAgent agent, ConsulUpstream upstream, Runnable onLeave) {
+    ConsulProxyRoutes(
+            AgentListenAddresses addresses,
+            ConsulAgent agent,
+            ConsulUpstream upstream,
+            ConsulProxyReads reads,
+            Runnable onLeave) {
         this.addresses = addresses;
         this.agent = agent;
         this.upstream = upstream;
+        this.reads = reads;
         this.onLeave = onLeave;
     }
 
@@ -89,8 +91,8 @@ final class ConsulProxyRoutes {
         if (headers.containsValue("Via", ConsulUpstream.VIA, false)) {
             throw new ConsulRequestException(502, "This address belongs to an agent, not to a node of the registry");
         }
-        String target = escape(request.uri()).replaceFirst("^/+v1/+", "/v1/");
-        String path = target.split("\\?", 2)[0];
+        RequestTarget target = RequestTarget.parse(request.uri());
+        String path = target.path();
         if (path.equals("/")) { // health checks and start-up scripts probe this page
             connection.respond(new ConsulReply(200, "Consul Agent"));
             return;
@@ -115,22 +117,26 @@ final class ConsulProxyRoutes {
         HttpHeaders forwarded = new DefaultHttpHeaders();
         FORWARDED_HEADERS.forEach(name -> forwarded.add(name, headers.getAll(name)));
         UpstreamRequest upstreamRequest = new UpstreamRequest(
-                request.method(), target, forwarded, body, caller, ATTEMPT_TIMEOUT, ATTEMPT_TIMEOUT.multipliedBy(2));
-        if (request.method().equals(HttpMethod.GET)
-                && body.length == 0
-                && path.matches("/v1/agent/(services|checks)")) {
-            connection.respondWith(() -> list(path.endsWith("checks"), upstreamRequest));
+                request.method(),
+                target.encoded(),
+                forwarded,
+                body,
+                caller,
+                ATTEMPT_TIMEOUT,
+                ATTEMPT_TIMEOUT.multipliedBy(2));
+        if (request.method().equals(HttpMethod.GET)) {
+            reads.serve(target, upstreamRequest, connection);
         } else {
             connection.forward(upstream, upstreamRequest);
         }
     }
 
     private CompletableFuture<ConsulReply> write(
-            String operation, String id, String target, byte[] body, ConsulCredential caller) {
+            String operation, String id, RequestTarget target, byte[] body, ConsulCredential caller) {
         return switch (operation) {
             case "service/register" -> {
                 AgentServiceDefinition service = AgentServiceDefinition.read(fields(body));
-                boolean replace = findParameter(target, "replace-existing-checks")
+                boolean replace = target.findParameter("replace-existing-checks")
                         .filter(value -> !value.equals("false"))
                         .isPresent();
                 yield agent.write(writes -> writes.register(service, replace, caller));
@@ -141,9 +147,9 @@ final class ConsulProxyRoutes {
             }
             case "service/deregister" -> agent.write(writes -> writes.deregister(id, caller));
             case "check/deregister" -> agent.write(writes -> writes.deregisterCheck(id, caller));
-            case "check/pass" -> agent.report(id, CheckStatus.PASSING, parameter(target, "note"), caller);
-            case "check/warn" -> agent.report(id, CheckStatus.WARNING, parameter(target, "note"), caller);
-            case "check/fail" -> agent.report(id, CheckStatus.CRITICAL, parameter(target, "note"), caller);
+            case "check/pass" -> agent.report(id, CheckStatus.PASSING, target.parameter("note"), caller);
+            case "check/warn" -> agent.report(id, CheckStatus.WARNING, target.parameter("note"), caller);
+            case "check/fail" -> agent.report(id, CheckStatus.CRITICAL, target.parameter("note"), caller);
             case "check/update" -> {
                 ConsulFields update = fields(body);
                 CheckStatus status = update.find("status")
@@ -152,7 +158,7 @@ final class ConsulProxyRoutes {
                 yield agent.report(id, status, update.text("output"), caller);
             }
             case "maintenance", "service/maintenance" -> {
-                String reason = isEnabled(parameter(target, "enable")) ? parameter(target, "reason") : null;
+                String reason = isEnabled(target.parameter("enable")) ? target.parameter("reason") : null;
                 yield agent.write(writes -> writes.setMaintenance(id, reason, caller));
             }
             case "reload" -> agent.reload();
@@ -169,23 +175,6 @@ final class ConsulProxyRoutes {
         };
     }
 
-    /** Lists the node's services or checks. As in Consul, that works without the cluster, though then without a filter. */
-    private CompletableFuture<ConsulReply> list(boolean checks, UpstreamRequest request) {
-        ConsulAgentReads reads = agent.reads();
-        boolean filtered = !parameter(request.target(), "filter").isEmpty();
-        Supplier<ConsulReply> local =
-                () -> checks ? reads.ownChecks(request.credential()) : reads.ownServices(request.credential());
-        if (!filtered && !agent.mayReachRegistry()) {
-            return completedFuture(local.get());
-        }
-        return upstream.call(request).thenApply(reply -> {
-            if (reply.status() >= 500 && !filtered) {
-                return local.get();
-            }
-            return checks ? reads.withLocalResults(reply) : reply;
-        });
-    }
-
     /** Returns true for a write by GET that no web page can have sent: a page cannot set the user agent without a preflight. */
     private static boolean isLegacyGet(HttpRequest request, String operation) {
         HttpHeaders headers = request.headers();
@@ -196,9 +185,9 @@ final class ConsulProxyRoutes {
     }
 
     /** Returns the caller's token from any of the places where the registry accepts one, or an empty string. */
-    private static String token(String target, HttpHeaders headers) {
+    private static String token(RequestTarget target, HttpHeaders headers) {
         String authorization = headers.get("Authorization", "").strip();
-        String explicit = Stream.of(parameter(target, "token"), headers.get("X-Consul-Token", ""))
+        String explicit = Stream.of(target.parameter("token"), headers.get("X-Consul-Token", ""))
                 .filter(token -> !token.isBlank())
                 .findFirst()
                 .orElse("");
@@ -233,30 +222,5 @@ final class ConsulProxyRoutes {
             throw new ConsulRequestException(400, "Request decode failed: the body is not UTF-8");
         }
         return ConsulFields.ofRequest(new String(body, UTF_8).replaceFirst("^\uFEFF", ""));
-    }
-
-    private static String parameter(String target, String name) {
-        return findParameter(target, name).orElse("");
-    }
-
-    /** Decodes only the requested parameter, because the node accepts a stray percent sign in the others. */
-    private static Optional<String> findParameter(String target, String name) {
-        int query = target.indexOf('?');
-        return Stream.of(query < 0 ? new String[0] : target.substring(query + 1).split("&", -1))
-                .map(pair -> pair.split("=", 2))
-                .filter(pair -> pair[0].equals(name))
-                .findFirst()
-                .map(pair -> pair.length == 1
-                        ? ""
-                        : URLDecoder.decode(pair[1].replaceAll("%(?!\\p{XDigit}{2})", "%25"), UTF_8));
-    }
-
-    /** Percent-encodes the bytes of a request target that are not visible ASCII. Netty presents each byte as one character. */
-    private static String escape(String target) {
-        StringBuilder escaped = new StringBuilder();
-        target.chars()
-                .forEach(unit -> escaped.append(
-                        unit > ' ' && unit < 0x7F ? String.valueOf((char) unit) : "%%%02X".formatted(unit & 0xFF)));
-        return escaped.toString();
     }
 }

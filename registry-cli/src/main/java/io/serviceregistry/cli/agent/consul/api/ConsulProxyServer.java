@@ -3,6 +3,7 @@ package io.serviceregistry.cli.agent.consul.api;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
@@ -32,6 +33,7 @@ public final class ConsulProxyServer {
 
     final ConsulProxyRoutes routes;
     final Consumer<String> log;
+    private final ConsulProxyReads reads;
     private final EventLoop loop;
     private final AgentListenAddresses addresses;
 
@@ -50,7 +52,8 @@ public final class ConsulProxyServer {
             Consumer<String> log) {
         this.loop = loop;
         this.addresses = addresses;
-        this.routes = new ConsulProxyRoutes(addresses, agent, upstream, onLeave);
+        this.reads = new ConsulProxyReads(agent, upstream);
+        this.routes = new ConsulProxyRoutes(addresses, agent, upstream, reads, onLeave);
         this.log = log;
     }
 
@@ -59,6 +62,7 @@ public final class ConsulProxyServer {
         ServerBootstrap server = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -72,7 +76,9 @@ public final class ConsulProxyServer {
                     }
                 });
         try {
-            return addresses.bind(server, port);
+            String urls = addresses.bind(server, port);
+            reads.keepSelfCached(loop);
+            return urls;
         } catch (IOException e) {
             throw new CliException(
                     CliExitCode.FAILED,

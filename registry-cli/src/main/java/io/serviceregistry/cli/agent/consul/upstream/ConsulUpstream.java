@@ -64,6 +64,10 @@ public final class ConsulUpstream {
         return identity;
     }
 
+    public CliClock clock() {
+        return clock;
+    }
+
     public String consulNode() {
         return consulNode;
     }

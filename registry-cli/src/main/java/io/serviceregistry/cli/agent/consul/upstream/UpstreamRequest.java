@@ -62,6 +62,14 @@ public record UpstreamRequest(
         return URLEncoder.encode(name, UTF_8).replace("+", "%20");
     }
 
+    public UpstreamRequest with(String otherTarget, HttpHeaders otherHeaders) {
+        return new UpstreamRequest(method, otherTarget, otherHeaders, body, credential, attemptTimeout, timeout);
+    }
+
+    public boolean isBlockingQuery() {
+        return waitMillis() > 0;
+    }
+
     boolean isHeartbeat() {
         return target.equals(HEARTBEAT);
     }
