@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.serviceregistry.node.api.validation.WeightValidator;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
+import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
@@ -24,8 +25,10 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.StateMachineDriver;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +60,65 @@ class ShareCorrectorTest {
             assertThat(percentOf("3")).isCloseTo(10, withinPercentage(10));
             assertThat(correct()).as("further corrections").isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {5, 50, 90})
+    void aShareStaysWithinATenthDuringARolloutAndItsRollback(double percent) {
+        scale("1", 149);
+        scale("2", 1);
+        share("2", percent);
+        IntStream.concat(IntStream.range(2, 150), IntStream.range(1, 149).map(i -> 149 - i))
+                .forEach(upgraded -> {
+                    scale("2", upgraded);
+                    scale("1", 150 - upgraded);
+                    correct();
+
+                    assertThat(percentOf("2"))
+                            .as("with %s instances", upgraded)
+                            .isCloseTo(percent, withinPercentage(10));
+                    assertThat(percentOf("1")).isCloseTo(100 - percent, withinPercentage(10));
+                    assertThat(correct()).as("further corrections").isEmpty();
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lateInARolloutOnlyTheRemainingInstancesAreCorrected(boolean bothHaveShares) {
+        scale("1", 100);
+        scale("2", 400);
+        if (bothHaveShares) {
+            share("1", 50);
+        }
+        share("2", 50);
+        correct();
+        List<InstanceChange> rewritten = new ArrayList<>();
+
+        for (int upgraded = 401; upgraded <= 440; upgraded++) {
+            scale("2", upgraded);
+            scale("1", 500 - upgraded);
+            clock.advance(ShareCorrector.INTERVAL);
+            for (Command correction : corrector.dueCommands(view(), registry.timeMillis())) {
+                registry.apply(correction);
+                rewritten.addAll(registry.lastChanges());
+            }
+            assertThat(percentOf("2")).isCloseTo(50, withinPercentage(10));
+        }
+
+        assertThat(rewritten)
+                .hasSizeBetween(1, 9 * 40)
+                .allMatch(change -> change.key().instanceId().startsWith("1-"));
+    }
+
+    @Test
+    void aShareIsMetIfTheOtherInstancesDeclareHighWeights() {
+        registry.apply(register(spec("web/1-0").withWeight(500_000)));
+        scale("2", 50);
+        share("2", 50);
+        scale("2", 80);
+        correct();
+
+        assertThat(percentOf("2")).isCloseTo(50, withinPercentage(10));
     }
 
     @Test

@@ -22,7 +22,7 @@ public record WeightOverride(
      * A share of the calls of a service. The shares of none and of all calls have no weight: they only drain instances.
      *
      * @param basisPoints the share in hundredths of a percent
-     * @param restFactor multiplies the weights that no share decides, if they are too small for an exact share. For the share of all calls, 0
+     * @param restFactor multiplies the weights that no share decides, for an exact share or a cheaper correction. For the share of all calls, 0
      *     drains the instances without a share
      */
     public record Share(int basisPoints, int restFactor) implements Fingerprint.Part {
