@@ -11,7 +11,9 @@ import {readableOrigins} from './watch.js';
 
 /** Maximum number of instances of a service whose remaining lease time is loaded. */
 export const MAX_LEASES = 500;
-/** Maximum number of rows that the /v1/ui endpoints return. */
+/** Maximum number of rows that /v1/ui/services returns. */
+export const MAX_SERVICE_ROWS = 10_000;
+/** Maximum number of rows that the other /v1/ui endpoints return. */
 export const MAX_RESULTS = 1_000;
 
 /** How often pollers check whether a request is due. It also limits the request rate while the user types. */
@@ -35,6 +37,7 @@ export function startPolling() {
   poll('metrics', 10_000, route => showsCluster(route) && '/v1/ui/metrics');
   poll('unhealthy', 3_000, ({page}) => page === 'overview' && catalogQuery('unhealthy', trafficUnsupported() ? {} : {others: true}));
   poll('overview', 3_000, ({page}) => page === 'overview' && catalogQuery('overview', {}));
+  poll('services', 1_000, servicesPath);
   poll('removals', 3_000, removalsPath);
   poll('losses', 3_000, lossesPath);
   poll('holds', 3_000, holdsPath, loadHolds);
@@ -99,9 +102,16 @@ function showsInstances({page, namespace, service}, ...pages) {
   return pages.includes(page) && !homeOf(namespace) && !missingPermission('DISCOVER', service);
 }
 
+function servicesPath(route) {
+  const {text, unhealthy, status} = state.filter;
+  const {by: sort = '', descending = false} = state.sort.Services ?? {};
+  const query = {q: text.trim(), unhealthy, status: status.replace('EFFECTIVE_STATUS_', ''), sort, descending, limit: Math.min(state.rows, MAX_SERVICE_ROWS)};
+  return showsInstances(route, 'services') && `/v1/ui/services?${new URLSearchParams({namespace: route.namespace, ...query})}`;
+}
+
 function removalsPath(route) {
-  const {namespace, service = ''} = route;
-  return showsInstances(route, 'services', 'service') && `/v1/ui/removals?${new URLSearchParams({namespace, service})}`;
+  const {namespace, service} = route;
+  return showsInstances(route, 'service') && `/v1/ui/removals?${new URLSearchParams({namespace, service})}`;
 }
 
 export function lossesPath(route) {

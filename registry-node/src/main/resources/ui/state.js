@@ -44,7 +44,7 @@ export const state = {
   /** A token that was just created, as {name, text}. It is displayed once and never stored. */
   newToken: null,
   filter: EMPTY_FILTER,
-  /** The sort order of each table, as {column, descending}. */
+  /** The sort order of each table, as {column, by, descending}. */
   sort: {},
   rows: PAGE_ROWS,
   dialog: null,

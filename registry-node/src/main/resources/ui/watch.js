@@ -62,7 +62,7 @@ export function isWatched(namespace, service) {
  */
 export function watchRoute(onPermissionChange) {
   const {page, namespace, service} = state.route;
-  const scope = {namespace, service, all: page === 'services' || page === 'overrides'};
+  const scope = {namespace, service, all: page === 'overrides'};
   const needsNothing = !scope.all && service === undefined;
   if (current !== null && isWatched(namespace, needsNothing ? current.scope.service : service)) {
     return;

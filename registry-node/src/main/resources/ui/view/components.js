@@ -333,15 +333,15 @@ function headerCell(label, column, i) {
         type: 'button',
         class: 'sort',
         onClick: () => {
-          state.sort[label] = {column: i, descending: order ? !order.descending : Boolean(column.descending)};
+          state.sort[label] = {column: i, by: column.by, descending: order ? !order.descending : Boolean(column.descending)};
           changed();
         },
       }, text, el.span({'aria-hidden': 'true', class: 'arrow'}, order ? (order.descending ? '▼' : '▲') : '')));
 }
 
 /**
- * Returns a table. A column is a title or {text, class, by, descending}, where `by` returns the sort key and `descending` is the initial
- * direction. On narrow screens each row becomes a card, so each cell is labelled with its column title.
+ * Returns a table. A column is a title or {text, class, by, descending}, where `by` returns the sort key, or names it if the node
+ * sorts, and `descending` is the initial direction. On narrow screens each row becomes a card, so each cell is labelled with its column title.
  */
 export function table(columns, rows, {label, pairs = false}) {
   const titles = columns.map(column => column.text ?? column);

@@ -668,6 +668,26 @@ class PagesInABrowser {
     }
 
     @Test
+    void loadsOnlyTheServicesThatItShowsButFiltersAll() throws Exception {
+        for (int i = 100; i < 310; i++) {
+            register("n1", "s" + i, "i1", "\"tags\": [\"tag-" + i + "\"], " + NO_TTL, "crowded");
+        }
+        Page page = chromium.open(nodes.http("n1") + "/ui/#/services/crowded");
+        assertThat(page.locator("h1 ~ .chips")).containsText("210");
+        assertThat(page.locator(TBODY + " tr")).hasCount(200);
+        page.getByLabel("Filter", exactly()).fill("TAG-309");
+        assertThat(page.locator(TBODY + " th")).hasText(new String[] {"s309"});
+        assertThat(page.locator("header.page")).containsText("1 of 210 services");
+        page.getByLabel("Filter", exactly()).fill("");
+        page.getByText("Show 10 more").click();
+        assertThat(page.locator(TBODY + " tr")).hasCount(210);
+        assertThat(page.waitForRequest(Pattern.compile("/v1/watch"), page::reload)
+                        .url())
+                .as("a watch of no instances")
+                .contains("selector=none");
+    }
+
+    @Test
     void rejectsWritesFromThePageOfAnotherNode() {
         Page page = chromium.open(nodes.http("n1") + "/ui/");
         assertThat(page.locator(".connection")).containsText("Live");

@@ -62,6 +62,7 @@ final class RoutePermissionTable {
             DISCOVER  READ           OUTAGES    GET    /v1/ui/overview
             DISCOVER  READ           OUTAGES    GET    /v1/ui/removals
             DISCOVER  READ           HIDDEN     GET    /v1/ui/removals?namespace=$ns&service=$service
+            DISCOVER  READ           LIST       GET    /v1/ui/services?namespace=$ns
             DISCOVER  READ           OUTAGES    GET    /v1/ui/unhealthy
             PUBLIC    -              NONE       GET    /health
             PUBLIC    -              NONE       GET    /livez

@@ -55,6 +55,13 @@ class UiDataClusterTest {
                         .get("removed")
                         .findValuesAsText("service"))
                 .containsExactly("ui-ledger");
+        JsonNode listed =
+                http.ok("GET", "n1", "/v1/ui/services?namespace=ui-dead&q=LEDG&unhealthy=true&sort=STATUS", "");
+        assertThat(listed.at("/services/0/removal/zone").asText()).isEqualTo("ui-zone");
+        assertThat(listed.get("removed").asInt()).isOne();
+        JsonNode held = http.ok("GET", "n1", "/v1/ui/services?namespace=ui-dead&status=HELD", "");
+        assertThat(held.get("matching").asInt()).isZero();
+        assertThat(held.get("service_count").asInt()).isOne();
     }
 
     @Test
@@ -71,6 +78,10 @@ class UiDataClusterTest {
                 "overview?limit=0",
                 "hosts?names=a&q=b",
                 "removals?service=a%20b",
+                "services?limit=10001",
+                "services?sort=tags",
+                "services?status=GONE",
+                "services?namespace=a%20b",
                 "metrics?hours=2")) {
             HttpResponse<String> response = http.send("GET", "n1", "/v1/ui/" + path, "");
             assertThat(response.statusCode()).as(path).isEqualTo(400);

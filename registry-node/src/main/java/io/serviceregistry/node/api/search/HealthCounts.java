@@ -23,6 +23,7 @@ public final class HealthCounts {
     private int total;
     private int healthy;
     private int held;
+    private int overridden;
     private int warningChecks;
     private int criticalChecks;
 
@@ -40,6 +41,7 @@ public final class HealthCounts {
         total++;
         healthy += instance.status().healthy() ? 1 : 0;
         held += instance.preserved() ? 1 : 0;
+        overridden += instance.override() == null ? 0 : 1;
         byStatus[instance.status().ordinal()]++;
         for (HealthCheck check : instance.instance().spec().checks()) {
             warningChecks += check.status() == CheckStatus.WARNING ? 1 : 0;
@@ -59,6 +61,11 @@ public final class HealthCounts {
     /** Returns the number of expired instances that self-preservation retains. */
     public int held() {
         return held;
+    }
+
+    /** Returns the number of instances to which a status override applies. */
+    public int overridden() {
+        return overridden;
     }
 
     @SuppressWarnings("EnumOrdinal")

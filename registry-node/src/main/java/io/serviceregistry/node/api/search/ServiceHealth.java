@@ -31,6 +31,14 @@ public record ServiceHealth(
         return cause != null && cause != UnavailableService.Cause.MAINTENANCE;
     }
 
+    /** Returns the revision of the latest change, or 0 if none is known. */
+    long lastRevision() {
+        if (lastRemoval != null) {
+            return lastRemoval.revision();
+        }
+        return lastChanged == null ? 0 : lastChanged.modifiedRevision();
+    }
+
     /** Returns the lost instances as a fraction of the lost and the healthy ones. */
     double lostShare() {
         return (double) losses.lost() / Math.max(1, losses.lost() + counts.healthy());

@@ -138,6 +138,18 @@ public final class ServiceHealthScan {
         return first(found);
     }
 
+    /** Lists the services of a namespace, including those that have lost all their instances. */
+    public ServiceList list(String namespace, ServiceList.Query query) {
+        List<ServiceHealth> found = scan(
+                key -> key.namespace().equals(namespace)
+                        && (from.view().sizeOf(key) > 0
+                                || outages.causes().get(key) == UnavailableService.Cause.REMOVED),
+                each -> true);
+        from.requireKnown(() -> !found.isEmpty());
+        Result<ServiceHealth> all = new Result<>(found, found.size(), examined, catalog.timedOut());
+        return ServiceList.of(from.view(), all, query, limit, allCounts, allLosses);
+    }
+
     /** Returns the services in a scope that have recent losses, or whose latest change is a removal. */
     public Result<ServiceHealth> withRemovals(Predicate<ServiceKey> scope) {
         return first(

@@ -12,13 +12,16 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.search.CatalogSearchScan;
+import io.serviceregistry.node.api.search.HealthCounts;
 import io.serviceregistry.node.api.search.OutageIndex;
 import io.serviceregistry.node.api.search.SearchQuery;
 import io.serviceregistry.node.api.search.ServiceHealth;
 import io.serviceregistry.node.api.search.ServiceHealthScan;
+import io.serviceregistry.node.api.search.ServiceList;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogReadSource;
+import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -33,6 +36,7 @@ import io.serviceregistry.node.protocol.http.ResponseBody;
 import io.serviceregistry.node.protocol.http.StalenessHeader;
 import io.serviceregistry.node.time.Clock;
 import java.lang.ref.WeakReference;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +57,9 @@ public final class UiDataRoutes implements HttpRoutes {
     private static final int DEFAULT_ROWS = 200;
     private static final int MAX_ROWS = 1_000;
 
+    /** Higher than {@link #MAX_ROWS}, so that a user can page through all services of a large namespace. */
+    private static final int MAX_SERVICE_ROWS = 10_000;
+
     /** Estimated size of one row of a response, in bytes. */
     private static final int ROW_BYTES = 400;
 
@@ -63,6 +70,9 @@ public final class UiDataRoutes implements HttpRoutes {
     private static final String NAMES = "names";
     private static final String NAMESPACE = "namespace";
     private static final String SERVICE = "service";
+    private static final String STATUS = "status";
+    private static final String SORT = "sort";
+    private static final String DESCENDING = "descending";
 
     private static final ResponseHeaders HEADERS = ResponseHeaders.builder(HttpStatus.OK)
             .contentType(MediaType.JSON)
@@ -73,6 +83,18 @@ public final class UiDataRoutes implements HttpRoutes {
     /** A query whose parameters have been validated. */
     private interface Scan {
         UiJson.Body run(AuthorizedReadView from);
+
+        /** Returns the services of which the caller must be allowed to discover at least one. */
+        default AccessScope scope() {
+            return AccessScope.ANY_SERVICE;
+        }
+    }
+
+    private record ScopedScan(AccessScope scope, Scan scan) implements Scan {
+        @Override
+        public UiJson.Body run(AuthorizedReadView from) {
+            return scan.run(from);
+        }
     }
 
     private final CatalogReadSource catalog;
@@ -99,6 +121,11 @@ public final class UiDataRoutes implements HttpRoutes {
         route(server, "hosts", List.of(QUERY, UNHEALTHY, NAMES, LIMIT), this::hosts);
         route(server, "overview", List.of(LIMIT), this::overview);
         route(server, "unhealthy", List.of(OTHERS, LIMIT), this::unhealthy);
+        route(
+                server,
+                "services",
+                List.of(NAMESPACE, QUERY, UNHEALTHY, STATUS, SORT, DESCENDING, LIMIT),
+                this::services);
         route(server, "removals", List.of(NAMESPACE, SERVICE), this::removals);
     }
 
@@ -135,7 +162,31 @@ public final class UiDataRoutes implements HttpRoutes {
         return from -> UiJson.services(list.apply(health(from, limit)), clock.wallMillis());
     }
 
-    /** Returns all rows, because they complete the list of a whole namespace. The size of the change history limits their number. */
+    private Scan services(QueryParams given) {
+        String namespace = InstanceValidator.namespace(NAMESPACE, given.get(NAMESPACE, ""));
+        int limit = limit(given, MAX_SERVICE_ROWS);
+        ServiceList.Query query = new ServiceList.Query(
+                given.get(QUERY, ""),
+                flag(given, UNHEALTHY),
+                withStatus(given),
+                constant(given, SORT, ServiceList.Order.class),
+                flag(given, DESCENDING));
+        return new ScopedScan(
+                AccessScope.anyServiceIn(namespace),
+                from -> UiJson.namespace(health(from, limit).list(namespace, query), clock.wallMillis()));
+    }
+
+    /** The UI shows the expired instances that self-preservation retains as HELD, and only the other ones as LAPSED. */
+    private static Predicate<HealthCounts> withStatus(QueryParams given) {
+        if (given.get(STATUS, "").equals("HELD")) {
+            return counts -> counts.held() > 0;
+        }
+        EffectiveStatus status = constant(given, STATUS, EffectiveStatus.class);
+        return counts ->
+                status == null || counts.inStatus(status) > (status == EffectiveStatus.LAPSED ? counts.held() : 0);
+    }
+
+    /** Returns all rows. The size of the change history limits their number. */
     private Scan removals(QueryParams given) {
         String namespace = InstanceValidator.namespace(NAMESPACE, given.get(NAMESPACE, ""));
         String service = given.get(SERVICE, "");
@@ -171,7 +222,7 @@ public final class UiDataRoutes implements HttpRoutes {
         return catalog.view(
                         HttpCallerResolver.of(ctx),
                         ReadConsistencyParameters.LOCAL,
-                        RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE))
+                        RequiredPermission.of(AccessVerb.DISCOVER, scan.scope()))
                 .thenCompose(from -> submit(from, scan)
                         .thenCompose(body -> send(ctx, body.rows(), body.writer()))
                         .thenApply(response -> StalenessHeader.addTo(response, from)));
@@ -201,11 +252,27 @@ public final class UiDataRoutes implements HttpRoutes {
     }
 
     private static int limit(QueryParams given) {
+        return limit(given, MAX_ROWS);
+    }
+
+    private static int limit(QueryParams given, int max) {
         String text = given.get(LIMIT, Integer.toString(DEFAULT_ROWS));
-        if (!text.matches("[1-9][0-9]{0,3}") || Integer.parseInt(text) > MAX_ROWS) {
-            throw new FieldValidationException(LIMIT, text, "1.." + MAX_ROWS);
+        if (!text.matches("[1-9][0-9]{0,8}") || Integer.parseInt(text) > max) {
+            throw new FieldValidationException(LIMIT, text, "1.." + max);
         }
         return Integer.parseInt(text);
+    }
+
+    /** Returns the constant that a parameter names, or null if it is empty. */
+    private static <E extends Enum<E>> @Nullable E constant(QueryParams given, String name, Class<E> type) {
+        String text = given.get(name, "");
+        if (text.isEmpty()) {
+            return null;
+        }
+        return EnumSet.allOf(type).stream()
+                .filter(each -> each.name().equals(text))
+                .findAny()
+                .orElseThrow(() -> new FieldValidationException(name, text, "one of " + EnumSet.allOf(type)));
     }
 
     private static boolean flag(QueryParams given, String name) {

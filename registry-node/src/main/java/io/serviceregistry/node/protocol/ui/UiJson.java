@@ -13,6 +13,7 @@ import io.serviceregistry.node.api.search.ServiceHealthScan.Minute;
 import io.serviceregistry.node.api.search.ServiceHealthScan.Overview;
 import io.serviceregistry.node.api.search.ServiceHealthScan.ShareAlert;
 import io.serviceregistry.node.api.search.ServiceHealthScan.ZoneHealth;
+import io.serviceregistry.node.api.search.ServiceList;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -152,6 +153,24 @@ final class UiJson {
             json.writeBooleanField("timed_out", result.timedOut());
             serviceList(json, result);
         });
+    }
+
+    static Body namespace(ServiceList found, long nowWallMillis) {
+        return body(found.matching().rows().size(), found, (json, list) -> {
+            json.writeNumberField("now_unix_millis", nowWallMillis);
+            json.writeBooleanField("timed_out", list.matching().timedOut());
+            json.writeNumberField("service_count", list.services());
+            json.writeNumberField("matching", list.matching().total());
+            health(json, list.counts());
+            losses(json, list.losses());
+            objects(json, "services", list.matching().rows(), UiJson::serviceRow);
+        });
+    }
+
+    private static void serviceRow(JsonGenerator json, ServiceList.Row row) throws IOException {
+        service(json, row.health());
+        json.writeNumberField("overridden", row.health().counts().overridden());
+        strings(json, "tags", row.tags());
     }
 
     private static void serviceList(JsonGenerator json, Result<ServiceHealth> result) throws IOException {

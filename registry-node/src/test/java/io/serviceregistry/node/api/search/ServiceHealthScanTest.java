@@ -12,6 +12,7 @@ import io.serviceregistry.node.api.search.ServiceHealthScan.Minute;
 import io.serviceregistry.node.api.search.ServiceHealthScan.Overview;
 import io.serviceregistry.node.api.search.ServiceHealthScan.ShareAlert;
 import io.serviceregistry.node.api.search.ServiceHealthScan.ZoneHealth;
+import io.serviceregistry.node.api.search.ServiceList.Order;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.StatusCountCache;
 import io.serviceregistry.node.core.access.Grant;
@@ -174,6 +175,53 @@ class ServiceHealthScanTest {
         ageMillis = OptionalLong.of(ViewFreshness.UNKNOWN_AGE_MILLIS);
 
         assertThatThrownBy(() -> scan().overview()).isInstanceOf(NotServingException.class);
+    }
+
+    @Test
+    void theListOfANamespaceStartsWithTheServicesThatLostAllInstances() {
+        lose("ledger/c1", "mail/c1");
+
+        assertThat(listed(query("", false, null, false))).containsExactly("ledger", "cart", "mail");
+        assertThat(listed(query("", true, null, false))).containsExactly("ledger", "mail");
+        assertThat(listed(query("", false, Order.NAME, true))).containsExactly("mail", "ledger", "cart");
+        assertThat(listed(query("", false, Order.HEALTHY, false))).containsExactly("ledger", "mail", "cart");
+        assertThat(listed(query("", false, Order.STATUS, true))).containsExactly("ledger", "mail", "cart");
+        register("cart/a3", "a");
+        assertThat(listed(query("", false, Order.LAST_CHANGE, true))).startsWith("cart");
+        assertThat(scan().list("other", query("", false, null, false)).services())
+                .isZero();
+    }
+
+    @Test
+    void theListHasLimitedRowsAndTagsButSearchesAndCountsAll() {
+        for (int i = 10; i < 40; i++) {
+            register("many-" + i + "/a1", "a");
+            registry.register(Fixtures.register(Fixtures.spec("web/a" + i).toBuilder()
+                    .tags(List.of("Tag-" + i))
+                    .build()));
+        }
+
+        ServiceList all = scan().list("default", query("", false, null, false));
+        ServiceList tagged = scan().list("default", query("tAG-39", false, null, false));
+
+        assertThat(all.matching().rows()).hasSize(10);
+        assertThat(all.matching().total()).isEqualTo(33);
+        assertThat(tagged.services()).isEqualTo(33);
+        assertThat(tagged.counts().total()).isEqualTo(63);
+        assertThat(tagged.matching().rows())
+                .singleElement()
+                .satisfies(row ->
+                        assertThat(row.tags()).hasSize(ServiceList.MAX_TAGS).startsWith("Tag-10", "Tag-11"));
+    }
+
+    private static ServiceList.Query query(String text, boolean unhealthyOnly, Order order, boolean descending) {
+        return new ServiceList.Query(text, unhealthyOnly, counts -> true, order, descending);
+    }
+
+    private List<String> listed(ServiceList.Query query) {
+        return scan().list("default", query).matching().rows().stream()
+                .map(row -> row.health().key().service())
+                .toList();
     }
 
     private void lose(String... paths) {
