@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
+import io.serviceregistry.node.core.catalog.state.HostIndex;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -296,6 +297,7 @@ final class StateImageReader {
                 KernelCodec.scalars(header),
                 TreePMap.fromSortedMap(services),
                 0,
+                HostIndex.EMPTY,
                 PersistentIdMap.from(leases),
                 TreePMap.fromSortedMap(replacedLeases),
                 TreePMap.fromSortedMap(overrides),

@@ -156,6 +156,7 @@ public record MirrorContent(
                         0),
                 services,
                 size,
+                empty.hosts(),
                 empty.leases(),
                 empty.replacedLeases(),
                 overrides,

@@ -1,21 +1,26 @@
 package io.serviceregistry.node.traffic;
 
+import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ServiceWeights;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.StoredSelector;
-import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The effect that a status override would have.
@@ -33,7 +38,7 @@ public record DrainPreview(
     }
 
     /**
-     * Returns the preview for a caller that may operate the whole scope. May read every instance, so it must not run on an event loop.
+     * Returns the preview for a caller that may operate the whole scope. May read every instance unless the scope names a service or a host.
      *
      * @param visible the services that are searched in other namespaces
      * @param discoverable the services whose metadata and zones the caller may read
@@ -51,24 +56,29 @@ public record DrainPreview(
         PreviewGroup requested =
                 PreviewGroup.of(scope instanceof InstanceGroup group ? group.selector() : StoredSelector.ALL);
         int registered = 0;
-        for (Service service : view.servicesOf(scope)) {
-            List<InstanceView> before = view.views(service);
-            List<InstanceView> after = new ArrayList<>(before.size());
-            for (InstanceView now : before) {
-                InstanceView then = now;
-                if (scope.selects(now.instance().spec())) {
-                    registered += override.excepts(service.key()) ? 0 : 1;
-                    then = new InstanceView(
-                            now.instance(), StatusOverride.effectiveFor(overrides, now.instance()), now.preserved());
-                }
-                after.add(then);
-            }
-            ServiceWeights weights = view.weightsOf(service.key());
-            services.add(HealthyChange.of(service.key(), before, weights, after));
+        for (Map.Entry<ServiceKey, Set<String>> selected :
+                idsByService(view, scope).entrySet()) {
+            ServiceKey service = selected.getKey();
+            Set<String> ids = selected.getValue();
+            registered += override.excepts(service) ? 0 : ids.size();
+            ServiceWeights weights = view.weightsOf(service);
             List<PreviewGroup> groups = PreviewGroup.namedBy(weights, requested);
-            if (!groups.isEmpty() && (!after.equals(before) || appliesToAny(override, service))) {
+            if (groups.isEmpty() && keepsHalf(view, service, weights, ids.size())) {
+                continue;
+            }
+            List<InstanceView> before = view.instancesOf(service);
+            List<InstanceView> after = before.stream()
+                    .map(now -> ids.contains(now.instance().key().instanceId())
+                            ? new InstanceView(
+                                    now.instance(),
+                                    StatusOverride.effectiveFor(overrides, now.instance()),
+                                    now.preserved())
+                            : now)
+                    .toList();
+            services.add(HealthyChange.of(service, before, weights, after));
+            if (!groups.isEmpty() && (!override.excepts(service) || !after.equals(before))) {
                 CallDistribution calls = CallDistribution.under(ShareSolver.solve(weights, after), after);
-                splits.add(SplitChange.of(service.key(), groups, before, calls, discoverable.test(service.key())));
+                splits.add(SplitChange.of(service, groups, before, calls, discoverable.test(service)));
             }
         }
         splits.sort(Comparator.comparing(split -> !split.exceedsTarget()));
@@ -82,26 +92,46 @@ public record DrainPreview(
                 splits);
     }
 
-    private static boolean appliesToAny(StatusOverride override, Service service) {
-        return !override.excepts(service.key())
-                && service.instances().values().stream()
-                        .anyMatch(each -> override.scope().selects(each.spec()));
+    private static SortedMap<ServiceKey, Set<String>> idsByService(CatalogView view, OverrideScope scope) {
+        SortedMap<ServiceKey, Set<String>> ids = new TreeMap<>();
+        view.instancesIn(scope)
+                .map(Instance::key)
+                .forEach(key -> ids.computeIfAbsent(key.service(), service -> new HashSet<>())
+                        .add(key.instanceId()));
+        return ids;
+    }
+
+    /** Returns true if a service without shares keeps half of its healthy instances, whichever are drained. Reads no more than it must. */
+    private static boolean keepsHalf(CatalogView view, ServiceKey service, ServiceWeights weights, int drained) {
+        int missing = 2 * drained;
+        if (missing > view.sizeOf(service)) {
+            return false;
+        }
+        Iterator<InstanceView> instances =
+                view.iterate(view.findService(service).orElseThrow());
+        while (missing > 0 && instances.hasNext()) {
+            missing -= weights.justifiesDrain(instances.next()) ? 1 : 0;
+        }
+        return missing == 0;
     }
 
     private static SortedMap<String, Integer> uncovered(
             CatalogView view, OverrideScope scope, Predicate<ServiceKey> visible) {
+        Predicate<ServiceKey> searched = service -> !scope.coversNamespace(service.namespace())
+                && !InstanceGroup.isReserved(service.namespace())
+                && visible.test(service);
+        Stream<InstanceView> candidates = scope.findHost()
+                .map(host -> view.image().hosts().candidatesOn(host).stream()
+                        .filter(key -> searched.test(key.service()))
+                        .flatMap(key -> view.find(key).stream()))
+                .orElseGet(() -> view.image().services().values().stream()
+                        .filter(service -> searched.test(service.key()))
+                        .flatMap(service -> view.views(service).stream()));
         SortedMap<String, Integer> counts = new TreeMap<>();
-        for (Service service : view.image().services().values()) {
-            String namespace = service.key().namespace();
-            if (!scope.coversNamespace(namespace)
-                    && !InstanceGroup.isReserved(namespace)
-                    && visible.test(service.key())) {
-                view.views(service).stream()
-                        .filter(instance -> instance.isOffered()
-                                && scope.selects(instance.instance().spec()))
-                        .forEach(instance -> counts.merge(namespace, 1, Integer::sum));
-            }
-        }
+        candidates
+                .filter(each ->
+                        each.isOffered() && scope.selects(each.instance().spec()))
+                .forEach(each -> counts.merge(each.instance().key().service().namespace(), 1, Integer::sum));
         return counts;
     }
 }

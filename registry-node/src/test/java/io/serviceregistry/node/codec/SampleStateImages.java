@@ -18,6 +18,7 @@ import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.state.DetectedPartition;
+import io.serviceregistry.node.core.catalog.state.HostIndex;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -367,6 +368,7 @@ public final class SampleStateImages {
                     scalars,
                     TreePMap.from(built),
                     0,
+                    HostIndex.EMPTY,
                     PersistentIdMap.from(leases),
                     TreePMap.from(replacedLeases),
                     scalars.featureLevel() >= FeatureLevel.TRAFFIC_CONTROL

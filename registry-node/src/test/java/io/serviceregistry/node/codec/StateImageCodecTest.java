@@ -105,6 +105,7 @@ class StateImageCodecTest {
                     image.scalars(),
                     reinserted(image.services(), random),
                     image.instances(),
+                    image.hosts(),
                     PersistentIdMap.from(image.leases()),
                     reinserted(image.replacedLeases(), random),
                     reinserted(image.overrides(), random),

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.testkit;
 
 import io.serviceregistry.node.core.catalog.StoredSelector;
+import io.serviceregistry.node.core.catalog.state.HostIndex;
 import io.serviceregistry.node.core.common.PersistentSortedMap;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.kv.ByteValue;
@@ -68,6 +69,8 @@ public final class SingleFieldVariants {
             found.accept(path, new StoredSelector(selector.text() + 'x'));
         } else if (value instanceof ByteValue bytes) {
             found.accept(path, ByteValue.wrap(Arrays.copyOf(bytes.array(), bytes.size() + 1)));
+        } else if (value instanceof HostIndex) {
+            found.accept(path, HostIndex.EMPTY);
         } else if (value instanceof TreePSet<?> set) {
             found.accept(path, set.isEmpty() ? set : TreePSet.empty());
         } else if (value instanceof Enum<?> constant) {

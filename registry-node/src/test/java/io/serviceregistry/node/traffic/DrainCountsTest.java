@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
+import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -80,6 +81,25 @@ class DrainCountsTest {
 
         assertThat(preview(OverrideScope.of(register("default", "web", "a"))).uncovered())
                 .isEmpty();
+    }
+
+    @Test
+    void aDrainOfAHostCountsOnlyItsInstancesEvenIfAnotherNameHasTheSameHash() {
+        assertThat("a~".hashCode()).isEqualTo("b_".hashCode());
+        for (String namespace : List.of("default", "team")) {
+            for (String host : List.of("a~", "b_")) {
+                catalog.apply(Fixtures.register(Fixtures.atEndpoint(
+                        "http://" + host + ":80",
+                        InstanceSpec.builder(InstanceKey.of(namespace, "on-" + host, "i"))
+                                .build())));
+            }
+        }
+
+        DrainPreview preview = preview(InstanceGroup.first("default", "", "b_"));
+
+        assertThat(preview.registered()).isOne();
+        assertThat(preview.services()).extracting(HealthyChange::service).containsExactly(Fixtures.service("on-b_"));
+        assertThat(preview.uncovered()).isEqualTo(Map.of("team", 1));
     }
 
     private ServiceKey register(String namespace, String name, String... zones) {

@@ -83,6 +83,7 @@ public final class HeartbeatBenchmarkCommand extends BenchmarkCommand {
         report(probe, "list keys", repeat(12, requests::listKeys));
         report(probe, "rejected deletions of all keys", repeat(60, requests::deleteKeysAndFail));
         report(probe, "renew 10,000 leases per request", repeat(60, requests::renewMany));
+        report(probe, "drain and undrain 50 hosts at once", repeat(50, requests::drainHost));
         report(probe, "override a service with half of the instances", repeat(12, requests::overrideService));
         report(probe, "override a zone with all instances", repeat(12, requests::overrideZone));
         report(

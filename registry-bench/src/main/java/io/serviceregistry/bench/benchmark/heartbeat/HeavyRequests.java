@@ -9,7 +9,9 @@ import io.serviceregistry.bench.load.UnaryCalls;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.CloseSessionRequest;
 import io.serviceregistry.proto.v1.DeleteKeyRequest;
+import io.serviceregistry.proto.v1.DrainRequest;
 import io.serviceregistry.proto.v1.EffectiveStatus;
+import io.serviceregistry.proto.v1.InstanceGroup;
 import io.serviceregistry.proto.v1.InstanceSpec;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.ListKeysRequest;
@@ -20,7 +22,9 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
+import io.serviceregistry.proto.v1.TrafficServiceGrpc;
 import io.serviceregistry.proto.v1.TransactRequest;
+import io.serviceregistry.proto.v1.UndrainRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -142,6 +146,24 @@ final class HeavyRequests {
                 number,
                 KeyValueServiceGrpc.getDeleteKeyMethod(),
                 DeleteKeyRequest.newBuilder().setKey(PREFIX).setPrefix(true).build());
+    }
+
+    /** Drains the host of one instance unless that would empty a service, and then undrains it, as a patch run does. */
+    CompletableFuture<?> drainHost(int number) {
+        InstanceGroup host = InstanceGroup.newBuilder()
+                .setAllNamespaces(true)
+                .setHost(BenchmarkInstanceData.address(number % leases.length()))
+                .build();
+        DrainRequest drain = DrainRequest.newBuilder()
+                .setGroup(host)
+                .setOwner("bench")
+                .setIfAvailable(true)
+                .build();
+        return call(number, TrafficServiceGrpc.getDrainMethod(), drain)
+                .thenCompose(drained -> call(
+                        number,
+                        TrafficServiceGrpc.getUndrainMethod(),
+                        UndrainRequest.newBuilder().setGroup(host).build()));
     }
 
     CompletableFuture<?> overrideService(int number) {

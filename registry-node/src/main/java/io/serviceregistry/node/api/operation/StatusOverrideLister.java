@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -47,8 +48,12 @@ public final class StatusOverrideLister {
 
     private final String clusterId;
     private final AuthorizedCatalogReader reads;
+    private final Executor scans;
 
-    public StatusOverrideLister(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
+    /** @param scans counts the instances of a service or a zone, which would delay other calls on a shared thread */
+    public StatusOverrideLister(
+            String clusterId, ConsistentViewProvider consistency, AdmissionControl admission, Executor scans) {
+        this.scans = scans;
         this.clusterId = clusterId;
         this.reads = new AuthorizedCatalogReader(consistency, admission);
     }
@@ -109,9 +114,11 @@ public final class StatusOverrideLister {
                             shortTimeout,
                             checked.requiredPermission(),
                             new ReadConsistencyParameters(Level.AT_LEAST, revision, 0))
-                    .handle((from, failure) -> failure == null
-                            ? OptionalInt.of(from.view().countInstances(checked))
-                            : OptionalInt.empty());
+                    .handleAsync(
+                            (from, failure) -> failure == null
+                                    ? OptionalInt.of(from.view().countInstances(checked))
+                                    : OptionalInt.empty(),
+                            checked.isWide() ? scans : Runnable::run);
         } catch (NotServingException | RateLimitExceededException e) {
             return CompletableFuture.completedFuture(OptionalInt.empty()); // the status override is set regardless
         }

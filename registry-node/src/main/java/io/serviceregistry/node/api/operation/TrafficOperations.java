@@ -9,7 +9,6 @@ import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
-import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
@@ -44,7 +43,7 @@ public final class TrafficOperations {
     private final ApiCommandSubmitter submissions;
     private final Executor scans;
 
-    /** @param scans computes the previews, which takes too long for an event loop */
+    /** @param scans computes the previews, which would delay other calls on a shared thread */
     public TrafficOperations(
             ConsistentViewProvider consistency,
             AdmissionControl admission,
@@ -57,9 +56,7 @@ public final class TrafficOperations {
 
     /** Returns the lifetime of a status override whose request names none. */
     public static long defaultLifetimeMillis(OverrideScope scope) {
-        return scope instanceof InstanceGroup group && !group.host().isEmpty()
-                ? HOST_LIFETIME.toMillis()
-                : StatusOverride.NEVER;
+        return scope.findHost().isPresent() ? HOST_LIFETIME.toMillis() : StatusOverride.NEVER;
     }
 
     /** Sets a status override, whose scope and status have been validated. */

@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param metrics renders {@code /metrics}, and nothing else; rejects tasks if its queue is full
  * @param compression compresses large HTTP responses; the response memory bounds its queue
  * @param searches scans the catalog for the web UI, one query at a time; rejects tasks if its queue is full
+ * @param scans computes previews, explanations and histories, which may read the whole catalog
  * @param backups streams up to two backups, each as fast as its client reads; rejects a third
  * @param feeds sends the log to replicas, with one thread for each; rejects tasks beyond their limit
  * @param scheduledBackups writes to {@code backup.dir}, which may hang; its thread starts only if that is set
@@ -64,6 +65,7 @@ public record NodeThreads(
         ExecutorService metrics,
         ExecutorService compression,
         ExecutorService searches,
+        ExecutorService scans,
         ExecutorService backups,
         ExecutorService feeds,
         ScheduledThreadPoolExecutor scheduledBackups,
@@ -105,6 +107,7 @@ public record NodeThreads(
                 singleThread(named(nodeId + "-metrics"), MAX_WAITING_SCRAPES),
                 Executors.newSingleThreadExecutor(named(nodeId + "-compression")),
                 singleThread(named(nodeId + "-search"), UiDataRoutes.MAX_WAITING_SCANS),
+                pool(named(nodeId + "-scan")),
                 onDemand(named(nodeId + "-backup"), MAX_BACKUPS),
                 onDemand(named(nodeId + "-feed"), 2 * ReplicasConfig.MAX_REPLICAS),
                 scheduler(nodeId + "-scheduled-backup", faults),
@@ -186,6 +189,7 @@ public record NodeThreads(
         metrics.shutdownNow();
         compression.shutdownNow();
         searches.shutdownNow();
+        scans.shutdownNow();
         feeds.shutdownNow();
         backups.shutdownNow();
         scheduledBackups.shutdownNow();

@@ -30,7 +30,7 @@ public final class EndpointAddresses {
     }
 
     /** Returns the hosts at which an instance accepts requests, including loopback addresses. */
-    static List<String> hostsOf(InstanceSpec spec) {
+    public static List<String> hostsOf(InstanceSpec spec) {
         List<String> hosts = new ArrayList<>(spec.endpoints().size());
         for (Endpoint endpoint : spec.endpoints()) {
             if (!endpoint.name().startsWith(CHECK_PREFIX)) {

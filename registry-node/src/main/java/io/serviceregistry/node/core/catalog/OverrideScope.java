@@ -106,6 +106,18 @@ public sealed interface OverrideScope extends Comparable<OverrideScope>, Fingerp
                         : Optional.of(new ServiceKey(group.namespace(), group.service())));
     }
 
+    /** Returns the one host that contains the scope, or empty if it names none. */
+    default Optional<String> findHost() {
+        return this instanceof InstanceGroup group && !group.host().isEmpty()
+                ? Optional.of(group.host())
+                : Optional.empty();
+    }
+
+    /** Returns true if the service may have instances in this scope. */
+    default boolean coversService(ServiceKey key) {
+        return findService().map(key::equals).orElseGet(() -> coversNamespace(key.namespace()));
+    }
+
     default boolean coversNamespace(String name) {
         return namespace().equals(name)
                 || (this instanceof InstanceGroup

@@ -110,6 +110,7 @@ public final class BackupRestorer {
                 scalars,
                 mapped(backup.services(), this::restored),
                 backup.instances(),
+                backup.hosts(),
                 PersistentIdMap.from(mapped(backup.leases(), this::restored)),
                 backup.replacedLeases(),
                 mapped(backup.overrides(), this::restored),

@@ -141,6 +141,7 @@ public final class RegistryState implements ReplicatedState {
                 scalars,
                 catalog.services(),
                 catalog.size(),
+                catalog.hosts(),
                 leases.table().leases(),
                 leases.table().replaced(),
                 catalog.overrides(),

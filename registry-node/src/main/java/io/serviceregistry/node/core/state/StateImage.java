@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.WeightScope;
+import io.serviceregistry.node.core.catalog.state.HostIndex;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -33,12 +34,14 @@ import org.pcollections.TreePMap;
  * snapshots, to restore the state machine, and to serve reads.
  *
  * @param instances the number of instances; derived
+ * @param hosts the instances by host; derived, and empty in a mirror, whose instances cannot be drained
  * @param digest the state digest; derived, and equal on all nodes at the same log index
  */
 public record StateImage(
         Scalars scalars,
         TreePMap<ServiceKey, Service> services,
         int instances,
+        HostIndex hosts,
         PersistentIdMap<Lease> leases,
         TreePMap<Long, ReplacedLease> replacedLeases,
         TreePMap<OverrideScope, StatusOverride> overrides,
@@ -87,6 +90,7 @@ public record StateImage(
                 new Scalars(0, 0, 0, 0, 1, 0, 0, 0, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0, 0),
                 TreePMap.empty(),
                 0,
+                HostIndex.EMPTY,
                 PersistentIdMap.empty(),
                 TreePMap.empty(),
                 TreePMap.empty(),
@@ -127,6 +131,7 @@ public record StateImage(
                 scalars,
                 services,
                 instances,
+                hosts,
                 leases,
                 replacedLeases,
                 overrides,

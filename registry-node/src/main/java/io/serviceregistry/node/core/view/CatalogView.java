@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.view;
 
+import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -123,6 +124,7 @@ public record CatalogView(StateImage image) {
                 image.scalars(),
                 image.services(),
                 image.instances(),
+                image.hosts(),
                 PersistentIdMap.empty(),
                 TreePMap.empty(),
                 image.overrides(),
@@ -147,6 +149,7 @@ public record CatalogView(StateImage image) {
                 image.scalars(),
                 image.services(),
                 image.instances(),
+                image.hosts(),
                 image.leases(),
                 image.replacedLeases(),
                 image.overrides(),
@@ -180,22 +183,31 @@ public record CatalogView(StateImage image) {
 
     /** Returns the number of registered instances in the scope of a status override. */
     public int countInstances(OverrideScope scope) {
-        if (scope instanceof OverrideScope.InstanceScope one) {
-            return find(one.key()).isPresent() ? 1 : 0;
-        }
-        return (int) servicesOf(scope).stream()
-                .flatMap(service -> service.instances().values().stream())
-                .filter(instance -> scope.selects(instance.spec()))
-                .count();
+        return (int) instancesIn(scope).count();
     }
 
-    /** Returns the services that may have an instance in the scope of a status override. */
-    public List<Service> servicesOf(OverrideScope scope) {
+    /** Returns the instances in the scope of a status override, sorted. Scans whole services unless it names an instance or a host. */
+    public Stream<Instance> instancesIn(OverrideScope scope) {
+        return image.hosts()
+                .findCandidates(scope)
+                .map(this::registered)
+                .orElseGet(() -> servicesOf(scope).flatMap(service -> service.instances().values().stream()))
+                .filter(instance -> scope.selects(instance.spec()));
+    }
+
+    private Stream<Instance> registered(List<InstanceKey> keys) {
+        return keys.stream()
+                .flatMap(key ->
+                        findService(key.service())
+                                .map(service -> service.instances().get(key.instanceId()))
+                                .stream());
+    }
+
+    private Stream<Service> servicesOf(OverrideScope scope) {
         return scope.findService()
                 .map(key -> findService(key).stream())
                 .orElseGet(() -> image.services().values().stream()
-                        .filter(service -> scope.coversNamespace(service.key().namespace())))
-                .toList();
+                        .filter(service -> scope.coversNamespace(service.key().namespace())));
     }
 
     /** Returns the lease, whether live or expired, or empty if it does not exist. */

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.replication.write;
 
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.WeightOverride;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
@@ -18,13 +20,16 @@ import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.state.LockDomain;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.WritePriority;
+import java.util.Iterator;
+import java.util.List;
 
 /**
  * An estimate of the work that a command causes, made from this node's state when the command is submitted. It decides only when the
  * command is proposed, never its result.
  *
- * @param rows an upper bound on the instances, keys and locks that apply visits
+ * @param rows the instances, keys and locks that apply visits at most, unless other commands come first
  */
 record WriteCost(Kind kind, long rows) {
     /** The cost of a command whose work does not depend on the stored data. */
@@ -35,6 +40,9 @@ record WriteCost(Kind kind, long rows) {
 
     /** Maximum size of a key write that is exempt from the rate limit of bytes. It fits the longest key and the description of a lock. */
     static final int MAX_SMALL_BYTES = 4 << 10;
+
+    /** How many instances of a service are searched for one that a drain leaves. Bounds the work of the estimate itself. */
+    private static final int MAX_SEARCHED = 100;
 
     /** Each kind has its own queue, so that a write never waits behind one that a different limit delays. */
     enum Kind {
@@ -60,7 +68,7 @@ record WriteCost(Kind kind, long rows) {
             return priority == WritePriority.KEY_VALUE ? ofKeys(transaction, bytes, state.keys()) : FIXED;
         }
         if (command instanceof SetOverride set) {
-            return set.ifAvailable() ? ofServices(set.scope(), state) : ofScope(set.scope(), state);
+            return set.ifAvailable() ? ofConditional(set.scope(), state) : ofScope(set.scope(), state);
         }
         if (command instanceof ClearOverride clear) {
             return ofScope(clear.scope(), state);
@@ -117,7 +125,42 @@ record WriteCost(Kind kind, long rows) {
     }
 
     private static WriteCost ofScope(OverrideScope scope, StateImage state) {
-        return scope.isWide() ? ofServices(scope, state) : FIXED;
+        if (!scope.isWide()) {
+            return FIXED;
+        }
+        return state.hosts()
+                .findCandidates(scope)
+                .map(keys -> variable(keys.size()))
+                .orElseGet(() -> ofServices(scope, state));
+    }
+
+    /** A conditional drain also searches each affected service for an instance that remains. */
+    private static WriteCost ofConditional(OverrideScope scope, StateImage state) {
+        List<InstanceKey> keys = state.hosts().findCandidates(scope).orElse(null);
+        if (keys == null) {
+            return ofServices(scope, state);
+        }
+        int rows = keys.size();
+        CatalogView view = new CatalogView(state);
+        Iterator<ServiceKey> services =
+                keys.stream().map(InstanceKey::service).distinct().iterator();
+        while (rows <= MAX_LIGHT_ROWS && services.hasNext()) {
+            rows += view.findService(services.next())
+                    .map(service -> rowsUntilRemaining(view, service, scope))
+                    .orElse(0);
+        }
+        return variable(rows);
+    }
+
+    private static int rowsUntilRemaining(CatalogView view, Service service, OverrideScope scope) {
+        Iterator<InstanceView> instances = view.iterate(service);
+        for (int rows = 1; rows <= MAX_SEARCHED && instances.hasNext(); rows++) {
+            InstanceView each = instances.next();
+            if (each.isKnownAlive() && !scope.selects(each.instance().spec())) {
+                return rows;
+            }
+        }
+        return service.instances().size();
     }
 
     private static WriteCost ofServices(OverrideScope scope, StateImage state) {

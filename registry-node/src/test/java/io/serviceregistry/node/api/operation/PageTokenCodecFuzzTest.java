@@ -99,7 +99,7 @@ class PageTokenCodecFuzzTest {
 
     @Test
     void fuzzesOverrideTokens() {
-        StatusOverrideLister overrides = new StatusOverrideLister("test", reads, admission);
+        StatusOverrideLister overrides = new StatusOverrideLister("test", reads, admission, Runnable::run);
 
         fuzz(
                 PageTokenCodec.ofOverrides("test", ""),

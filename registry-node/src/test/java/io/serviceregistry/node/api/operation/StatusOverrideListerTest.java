@@ -49,7 +49,8 @@ class StatusOverrideListerTest {
                     log.views(),
                     OptionalLong::empty,
                     timer),
-            AuthFixtures.open(new ManualReadiness()));
+            AuthFixtures.open(new ManualReadiness()),
+            Runnable::run);
 
     StatusOverrideListerTest() {
         log.change(registry -> registry.apply(new RaiseFeatureLevel(registry.term(), 2)));

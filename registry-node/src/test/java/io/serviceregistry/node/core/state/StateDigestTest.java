@@ -19,6 +19,7 @@ import io.serviceregistry.node.core.catalog.InstanceTrace;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.state.DetectedPartition;
+import io.serviceregistry.node.core.catalog.state.HostIndex;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
@@ -59,6 +60,7 @@ class StateDigestTest {
     /** The fields excluded from the digest: derived values, and the log position at which digests are compared. */
     private static final Set<String> NOT_DIGESTED = Set.of(
             "StateImage.instances",
+            "StateImage.hosts",
             "StateImage.digest",
             "Service.lapsed",
             "Service.heapBytes",
@@ -144,6 +146,7 @@ class StateDigestTest {
                 new StateImage.Scalars(1, 2, 3, 4, 5, 6, 7, 8, ClusterSettings.DEFAULT, 2, 9, 10),
                 table(service, new Service(service, PersistentSortedMap.from(table("i-3", instance)), 1, 4)),
                 1,
+                HostIndex.EMPTY,
                 PersistentIdMap.from(table(1L, new Lease(1, key, 15_000, 20_000, 2))),
                 table(2L, new ReplacedLease(2, key)),
                 overrides(OverrideScope.of(key), OverrideScope.of(service), zone("zone-a"))

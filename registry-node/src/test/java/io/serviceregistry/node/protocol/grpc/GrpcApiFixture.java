@@ -244,7 +244,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                         (node, range, timeout) -> CompletableFuture.failedFuture(new TimeoutException()),
                         Runnable::run),
                 administration,
-                new StatusOverrideLister("local", reads, admission),
+                new StatusOverrideLister("local", reads, admission, Runnable::run),
                 new TrafficOperations(reads, admission, submissions, Runnable::run),
                 new BackupOperations("1.2.3", reads, admission, new ManualClock()),
                 new NamespaceLister("local", reads, admission),

@@ -3,10 +3,12 @@ package io.serviceregistry.node.replication.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
+import io.serviceregistry.node.core.catalog.InstanceGroup;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
+import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.SetWeightOverride;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
@@ -67,6 +69,28 @@ class WriteCostTest {
                 .allMatch(WriteCost::isHeavy);
         assertThat(cost(Fixtures.override("pay/last", DeclaredInstanceStatus.DOWN)))
                 .isEqualTo(WriteCost.FIXED);
+    }
+
+    @Test
+    void aDrainOfAHostCostsItsInstancesAndTheSearchForOneThatRemains() {
+        for (int i = 0; i <= LIMIT; i++) {
+            log.apply(
+                    0,
+                    Fixtures.register(
+                            Fixtures.atEndpoint("http://h" + i / 5 + ":80", Fixtures.spec("pay/i-" + (1_000 + i)))));
+        }
+        OverrideScope host = InstanceGroup.first(InstanceGroup.ALL_NAMESPACES, "", "h0");
+        Command conditional = new SetOverride(host, DeclaredInstanceStatus.DRAINING, "", "", 0, List.of(), true);
+
+        assertThat(cost(Fixtures.override(host, DeclaredInstanceStatus.DRAINING))
+                        .rows())
+                .isEqualTo(5);
+        assertThat(cost(new ClearOverride(host)).rows()).isEqualTo(5);
+        assertThat(cost(conditional)).isEqualTo(new WriteCost(WriteCost.Kind.VARIABLE, 5 + 6));
+
+        log.apply(0, Fixtures.override(OverrideScope.of(PAY), DeclaredInstanceStatus.DOWN));
+
+        assertThat(cost(conditional).isHeavy()).isTrue();
     }
 
     @Test

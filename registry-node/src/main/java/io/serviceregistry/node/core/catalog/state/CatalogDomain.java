@@ -148,6 +148,10 @@ public final class CatalogDomain implements Domain {
         return catalog.services();
     }
 
+    public HostIndex hosts() {
+        return catalog.hosts();
+    }
+
     /** Returns the number of instances. */
     public int size() {
         return catalog.size();

@@ -26,6 +26,7 @@ final class InstanceCatalog {
     private static final int INSTANCE = 2;
 
     private TreePMap<ServiceKey, Service> services;
+    private HostIndex hosts;
     private final ZoneIndex zones = new ZoneIndex();
     private final ZoneLiveness liveness = new ZoneLiveness();
     private final ExpiredInstanceIndex expiredIndex = new ExpiredInstanceIndex();
@@ -40,6 +41,7 @@ final class InstanceCatalog {
 
     InstanceCatalog(TreePMap<ServiceKey, Service> services, QuotaDomain quotas) {
         this.services = services;
+        this.hosts = HostIndex.of(services.values());
         this.quotas = quotas;
         for (Service service : services.values()) {
             sum += fingerprint(service);
@@ -107,18 +109,16 @@ final class InstanceCatalog {
      */
     void touchWithin(List<OverrideScope> scopes, Function<Instance, @Nullable Instance> touch) {
         SortedSet<ServiceKey> whole = new TreeSet<>();
+        SortedSet<InstanceKey> single = new TreeSet<>();
         for (OverrideScope scope : scopes) {
-            whole.addAll(scope.isWide() ? servicesOf(scope) : List.of());
+            hosts.findCandidates(scope).ifPresentOrElse(single::addAll, () -> whole.addAll(servicesOf(scope)));
         }
         whole.forEach(service -> touchAll(service, touch));
-        for (OverrideScope scope : scopes) {
-            if (scope instanceof OverrideScope.InstanceScope one
-                    && !whole.contains(one.key().service())) {
-                Instance instance = find(one.key());
-                Instance touched = instance == null ? null : touch.apply(instance);
-                if (touched != null) {
-                    put(touched);
-                }
+        for (InstanceKey key : single) {
+            Instance instance = whole.contains(key.service()) ? null : find(key);
+            Instance touched = instance == null ? null : touch.apply(instance);
+            if (touched != null) {
+                put(touched);
             }
         }
     }
@@ -130,9 +130,23 @@ final class InstanceCatalog {
         }
         return scope.findService()
                 .map(List::of)
+                .or(() -> hosts.findCandidates(scope)
+                        .map(keys -> keys.stream()
+                                .map(InstanceKey::service)
+                                .distinct()
+                                .toList()))
                 .orElseGet(() -> services.keySet().stream()
                         .filter(key -> scope.coversNamespace(key.namespace()))
                         .toList());
+    }
+
+    /** Returns the instances that may be in the scope. */
+    private Stream<Instance> candidatesOf(OverrideScope scope) {
+        return hosts.findCandidates(scope)
+                .map(keys -> keys.stream().flatMap(key -> Stream.ofNullable(find(key))))
+                .orElseGet(() -> servicesOf(scope).stream()
+                        .flatMap(key -> Stream.ofNullable(find(key)))
+                        .flatMap(service -> service.instances().values().stream()));
     }
 
     /** Rebuilds a service in one pass. A touched instance keeps its liveness, and its spec apart from the weight, so no index changes. */
@@ -186,10 +200,7 @@ final class InstanceCatalog {
                 key -> find(key) != null,
                 service -> find(service) != null,
                 zone -> !zones.services(zone).isEmpty(),
-                group -> servicesOf(group).stream()
-                        .flatMap(key -> Stream.ofNullable(find(key)))
-                        .anyMatch(service -> service.instances().values().stream()
-                                .anyMatch(instance -> group.selects(instance.spec()))));
+                group -> candidatesOf(group).anyMatch(instance -> group.selects(instance.spec())));
         return quotas.check(scope.namespace(), 0, bytes, applies ? Growth.UPKEEP : Growth.NEW_DATA);
     }
 
@@ -211,6 +222,7 @@ final class InstanceCatalog {
         Instance previous = members.get(instance.key().instanceId());
         sum += fingerprint(instance) - (previous == null ? 0 : fingerprint(previous));
         instances += previous == null ? 1 : 0;
+        hosts = hosts.withChange(previous == null ? null : previous.spec(), instance.spec());
         zones.onInstanceChanged(key, previous, instance);
         liveness.onInstanceChanged(key, previous, instance);
         expiredIndex.onInstanceChanged(key, previous, instance);
@@ -229,6 +241,7 @@ final class InstanceCatalog {
         }
         sum -= fingerprint(previous);
         instances--;
+        hosts = hosts.withChange(previous.spec(), null);
         zones.onInstanceChanged(key.service(), previous, null);
         liveness.onInstanceChanged(key.service(), previous, null);
         expiredIndex.onInstanceChanged(key.service(), previous, null);
@@ -241,6 +254,10 @@ final class InstanceCatalog {
     /** Returns an immutable map of the current services, sorted by key. */
     TreePMap<ServiceKey, Service> services() {
         return services;
+    }
+
+    HostIndex hosts() {
+        return hosts;
     }
 
     long sum() {

@@ -335,6 +335,7 @@ class KeyValueDomainTest {
                 old.scalars(),
                 old.services(),
                 old.instances(),
+                old.hosts(),
                 old.leases(),
                 old.replacedLeases(),
                 old.overrides(),

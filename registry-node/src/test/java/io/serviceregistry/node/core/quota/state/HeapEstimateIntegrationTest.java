@@ -167,6 +167,7 @@ class HeapEstimateIntegrationTest {
                 full.scalars(),
                 full.services(),
                 full.instances(),
+                full.hosts(),
                 full.leases(),
                 full.replacedLeases(),
                 full.overrides(),
