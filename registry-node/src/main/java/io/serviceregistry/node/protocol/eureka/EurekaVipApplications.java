@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.eureka;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.core.catalog.InstanceChange;
@@ -80,7 +81,7 @@ final class EurekaVipApplications extends DerivedCatalogIndex<EurekaVipApplicati
         if (!from.origin().isLocal()) {
             return completedFuture(Optional.of(apps)); // in a mirror, every VIP is the name of its service
         }
-        long revision = from.view().image().revision();
+        long revision = from.state().revision();
         return atLeast(revision).thenApply(index -> {
             apps.addAll(index.of(vip).keySet());
             apps.addAll(index.of(ANY_VIP).keySet());
@@ -90,7 +91,7 @@ final class EurekaVipApplications extends DerivedCatalogIndex<EurekaVipApplicati
 
     @Override
     protected Index build(CatalogView view) {
-        long revision = view.image().revision();
+        long revision = StateVersion.of(view).revision();
         Index index = new Index(TreePMap.empty(), revision);
         for (Iterator<InstanceView> all = view.instances(namespace).iterator(); all.hasNext(); ) {
             index = index.add(all.next(), 1, revision);
