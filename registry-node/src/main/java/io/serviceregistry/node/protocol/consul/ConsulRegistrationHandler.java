@@ -253,7 +253,10 @@ public record ConsulRegistrationHandler(
             Instance stored =
                     catalog.view().find(draft.key()).map(InstanceView::instance).orElse(null);
             return stored != null
-                            && RepeatedRegistration.changesNothing(stored, InstanceValidator.spec("instance", draft))
+                            && RepeatedRegistration.changesNothing(
+                                    stored,
+                                    InstanceValidator.spec("instance", draft),
+                                    catalog.view().image().timeMillis())
                     ? renew(call.caller(), stored)
                     : replace(registrations, call.caller(), catalog, draft);
         } catch (FieldValidationException e) {

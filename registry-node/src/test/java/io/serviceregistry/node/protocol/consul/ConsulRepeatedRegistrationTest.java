@@ -56,6 +56,21 @@ class ConsulRepeatedRegistrationTest {
     }
 
     @Test
+    void aRepetitionIsWrittenOnceATenthOfTheTtlOfAFurtherCheckHasPassed() {
+        String registration = SERVICE + ",'Checks':[{'TTL':'24h'},{'TTL':'1h'}]}";
+        agent.put(registration);
+        long leaseId = instance().leaseId();
+
+        agent.advanceAndExpire(Duration.ofMinutes(5));
+        agent.put(registration);
+        assertThat(instance().leaseId()).isEqualTo(leaseId);
+
+        agent.advanceAndExpire(Duration.ofMinutes(1));
+        agent.put(registration);
+        assertThat(instance().leaseId()).isNotEqualTo(leaseId);
+    }
+
+    @Test
     void aRepetitionDoesNotReviveAnExpiredCheck() throws Exception {
         String registration = SERVICE + ",'Check':{'TTL':'10s','Status':'passing'}}";
         agent.put(registration);

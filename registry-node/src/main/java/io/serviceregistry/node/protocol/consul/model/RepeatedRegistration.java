@@ -11,19 +11,32 @@ import java.util.List;
  * an index nor wake a blocking query.
  */
 public final class RepeatedRegistration {
+    /** A repetition leaves a timer running until the TTL divided by this has passed, so a long TTL causes few writes. */
+    private static final int TIMER_DIVISOR = 10;
+
+    /** The most by which registry time is behind on a healthy node. */
+    private static final long REGISTRY_TIME_LAG_MILLIS = 1_000;
+
     private RepeatedRegistration() {}
 
     /**
      * Returns true if storing a validated spec would only renew the lease of the instance. A registration also restarts the delay of
      * {@code DeregisterCriticalServiceAfter}, which needs a write: a restarted service would otherwise be removed before its first probe.
      */
-    public static boolean changesNothing(Instance stored, InstanceSpec requested) {
+    public static boolean changesNothing(Instance stored, InstanceSpec requested, long registryMillis) {
         InstanceSpec current = stored.declaredSpec();
         return !stored.expired()
                 && current.origin().protocol().equals(ConsulInstanceData.PROTOCOL)
                 && current.checks().stream().noneMatch(HealthCheck::isPendingRemoval)
                 && commonFields(current).equals(commonFields(requested))
-                && consulFields(current).equals(consulFields(requested));
+                && consulFields(current).equals(consulFields(requested))
+                && !hasTimerToRestart(current, registryMillis + REGISTRY_TIME_LAG_MILLIS - stored.registeredAtMillis());
+    }
+
+    /** A TTL check that is not backed by the lease has a timer on every node, which only a write restarts. */
+    private static boolean hasTimerToRestart(InstanceSpec spec, long ageMillis) {
+        return ConsulInstanceData.of(spec).checks().stream()
+                .anyMatch(label -> label.hasTimer() && ageMillis >= label.ttlMillis() / TIMER_DIVISOR);
     }
 
     private static InstanceSpec commonFields(InstanceSpec spec) {

@@ -11,6 +11,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the TTL check timers of one node, tick by tick. The fixture's own timers never fire, because its clock does not advance. */
 class TtlCheckTimersTest {
+    private static final String WEB =
+            "'Name':'web','Checks':[{'TTL':'1h'},{'CheckID':'job','TTL':'10s','Status':'passing'}]";
+
     private final ConsulApiFixture agent = new ConsulApiFixture();
     private final ManualClock clock = new ManualClock();
     private long registryMillis;
@@ -22,7 +25,7 @@ class TtlCheckTimersTest {
             () -> registryMillis);
 
     TtlCheckTimersTest() throws Exception {
-        agent.register("'Name':'web','Checks':[{'TTL':'1h'},{'CheckID':'job','TTL':'10s','Status':'passing'}]");
+        agent.register(WEB);
         timers.tick(catalog());
     }
 
@@ -43,6 +46,16 @@ class TtlCheckTimersTest {
 
         agent.put("agent/check/pass/job");
         assertThat(statusAfter(1, catalog())).isEqualTo(CheckStatus.PASSING);
+    }
+
+    @Test
+    void aRepeatedRegistrationRestartsTheTimer() {
+        assertThat(statusAfter(9, catalog())).isEqualTo(CheckStatus.PASSING);
+        agent.register(WEB);
+        timers.tick(catalog());
+
+        assertThat(statusAfter(9, catalog())).isEqualTo(CheckStatus.PASSING);
+        assertThat(statusAfter(2, catalog())).isEqualTo(CheckStatus.CRITICAL);
     }
 
     @Test
