@@ -28,7 +28,6 @@ import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.WritePriority;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -93,7 +92,11 @@ public final class KeyValueOperations {
     public CompletableFuture<Written> transact(
             ApiCaller caller, @Nullable RequestId request, String namespace, List<KeyOperation> operations) {
         requireEnabled();
-        requireValuesFit(operations);
+        for (KeyOperation operation : operations) {
+            if (operation.value().size() > LockAndKeyValidator.MAX_TRANSACTION_BYTES) {
+                return rejectOversized(caller, new QualifiedName(namespace, operation.key()));
+            }
+        }
         KeyTransaction command = LockAndKeyValidator.transaction(namespace, operations);
         requireReadableByAllNodes(operations);
         KeyOperation first = operations.get(0);
@@ -275,16 +278,19 @@ public final class KeyValueOperations {
         }
     }
 
-    /** Rejects a value that is too large to be proposed in the same way as apply rejects a smaller one that exceeds the limit. */
-    private void requireValuesFit(List<KeyOperation> operations) {
-        if (operations.stream().anyMatch(each -> each.value().size() > LockAndKeyValidator.MAX_TRANSACTION_BYTES)) {
-            CatalogView view = reads.localView();
-            StateVersion state = StateVersion.of(view);
+    /**
+     * Rejects a value that is too large to be proposed in the same way as apply rejects a smaller one that exceeds the limit. Authorizes the
+     * caller first, because the error has the position of the log.
+     */
+    private CompletableFuture<Written> rejectOversized(ApiCaller caller, QualifiedName name) {
+        RequiredPermission need = RequiredPermission.onName(AccessVerb.KV_WRITE, LockAndKeyValidator.key("key", name));
+        return reads.view(caller, need, ReadConsistencyParameters.LOCAL, null).thenApply(from -> {
+            StateVersion state = from.state();
             throw new CommandRejectedException(
                     new CommandPosition(state.revision(), state.logIndex(), 0, state.timeMillis()),
                     RejectionReason.VALUE_TOO_LARGE,
-                    view.keys().scalars().limits().maxValueBytes());
-        }
+                    from.view().keys().scalars().limits().maxValueBytes());
+        });
     }
 
     private void requireEnabled() {

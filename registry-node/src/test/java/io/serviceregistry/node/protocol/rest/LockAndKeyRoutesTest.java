@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.feed.TopicWaiters;
@@ -61,6 +62,16 @@ class LockAndKeyRoutesTest {
             socket.getOutputStream().write(asCurlSendsIt.getBytes(StandardCharsets.UTF_8));
             assertThat(socket.getInputStream()).asString(StandardCharsets.UTF_8).contains("\"key\":\"zürich/");
         }
+    }
+
+    @Test
+    void anOversizedValueRevealsNothingToACallerWithoutPermission() throws Exception {
+        rest.node.applyAsOperator(new SetClosed(true));
+
+        var response = put("A".repeat(800_000));
+
+        assertThat(response.statusCode()).isEqualTo(put("AAAA").statusCode()).isEqualTo(401);
+        assertThat(response.body()).doesNotContain("log_index");
     }
 
     @Test
