@@ -47,8 +47,8 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
         this.result = result;
     }
 
-    void start(Channel channel, ProbeTarget target) {
-        ProbeTls.addTo(channel, target, metadata, "h2");
+    void start(Channel channel, ProbeTarget target, ProbeTls tls) {
+        tls.addTo(channel, target, metadata, "h2");
         var codec = Http2FrameCodecBuilder.forClient()
                 .initialSettings(Http2Settings.defaultSettings().pushEnabled(false))
                 .gracefulShutdownTimeoutMillis(0);

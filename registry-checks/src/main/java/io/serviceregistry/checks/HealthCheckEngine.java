@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs thousands of health checks on one thread, with non-blocking I/O. Thread-safe.
@@ -82,21 +83,31 @@ public final class HealthCheckEngine implements AutoCloseable {
         return connector.prober(target, (channel, result) -> result.complete(ProbeResult.passing("connected")));
     }
 
-    /** Returns a prober that sends an HTTP/1.1 request. The address filter also applies to the target of each redirect. */
-    public HealthProber http(ProbeTarget target, HttpProbeSpec request) {
+    /** Returns a prober that passes if the TLS handshake succeeds. The target must use TLS. */
+    public HealthProber handshake(ProbeTarget target, Supplier<ProbeTls> tls) {
         return connector.prober(
-                target, HttpProbe.protocol(new HttpRedirectHop(target, request, 0), connector.redirects()));
+                target, (channel, result) -> new TlsHandshakeProbe(result).start(channel, target, tls.get()));
     }
 
-    /** Returns a prober that passes if {@code grpc.health.v1.Health} reports SERVING. An empty service name means the whole server. */
-    public HealthProber grpc(ProbeTarget target, String service) {
-        return grpc(target, service, Map.of());
+    /**
+     * Returns a prober that sends an HTTP/1.1 request. The address filter also applies to the target of each redirect.
+     *
+     * @param tls called for each connection, so that a running check uses new certificates
+     */
+    public HealthProber http(ProbeTarget target, HttpProbeSpec request, Supplier<ProbeTls> tls) {
+        return connector.prober(
+                target, HttpProbe.protocol(new HttpRedirectHop(target, request, 0), connector.redirects(), tls));
     }
 
-    /** Returns a gRPC health prober that sends the given metadata. A {@code Host} entry replaces the authority. */
-    public HealthProber grpc(ProbeTarget target, String service, Map<String, String> headers) {
+    /**
+     * Returns a prober that passes if {@code grpc.health.v1.Health} reports SERVING.
+     *
+     * @param service empty for the whole server
+     * @param headers the metadata to send. A {@code Host} entry replaces the authority
+     */
+    public HealthProber grpc(ProbeTarget target, String service, Map<String, String> headers, Supplier<ProbeTls> tls) {
         return connector.prober(
-                target, (channel, result) -> new GrpcProbe(service, headers, result).start(channel, target));
+                target, (channel, result) -> new GrpcProbe(service, headers, result).start(channel, target, tls.get()));
     }
 
     /**
@@ -128,8 +139,8 @@ public final class HealthCheckEngine implements AutoCloseable {
 
     /** Runs a single HTTP probe like {@link #once}, but returns its status code or error. */
     public CompletableFuture<HttpOutcome> request(
-            ProbeTarget target, HttpProbeSpec request, ProbeGroup group, Duration timeout) {
-        HealthProber prober = http(target, request);
+            ProbeTarget target, HttpProbeSpec request, ProbeTls tls, ProbeGroup group, Duration timeout) {
+        HealthProber prober = http(target, request, () -> tls);
         AtomicReference<CompletableFuture<ProbeResult>> started = new AtomicReference<>();
         HealthProber recording = () -> {
             CompletableFuture<ProbeResult> probe = prober.probe();

@@ -16,6 +16,7 @@ import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpVersion;
 import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 
 /**
  * Sends one HTTP health check request. The body is read to its end and discarded, so that the service logs no broken pipe. As in Consul,
@@ -28,6 +29,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     private final HttpRedirectHop hop;
     private final HttpProbeSpec spec;
     private final ProbeConnector.RedirectConnector redirects;
+    private final Supplier<ProbeTls> tls;
     private final ProbeFuture result;
     private final LenientHttpResponseParser response;
     /** The expected body text with one char per UTF-8 byte, like {@link #tail}, because a chunk may end within a multi-byte character. */
@@ -38,8 +40,13 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     private boolean redirected;
     private int bodyBytes;
 
-    private HttpProbe(HttpRedirectHop hop, ProbeConnector.RedirectConnector redirects, ProbeFuture result) {
+    private HttpProbe(
+            HttpRedirectHop hop,
+            ProbeConnector.RedirectConnector redirects,
+            Supplier<ProbeTls> tls,
+            ProbeFuture result) {
         this.hop = hop;
+        this.tls = tls;
         this.spec = hop.request();
         this.redirects = redirects;
         this.result = result;
@@ -48,8 +55,9 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         this.found = expectedText.isEmpty();
     }
 
-    static ProbeConnector.Protocol protocol(HttpRedirectHop hop, ProbeConnector.RedirectConnector redirects) {
-        return (channel, result) -> new HttpProbe(hop, redirects, result).sendRequest(channel, hop.target());
+    static ProbeConnector.Protocol protocol(
+            HttpRedirectHop hop, ProbeConnector.RedirectConnector redirects, Supplier<ProbeTls> tls) {
+        return (channel, result) -> new HttpProbe(hop, redirects, tls, result).sendRequest(channel, hop.target());
     }
 
     private void sendRequest(Channel channel, ProbeTarget target) {
@@ -69,7 +77,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
                         && !request.method().equals(HttpMethod.HEAD))) {
             headers.set("Content-Length", request.content().readableBytes());
         }
-        ProbeTls.addTo(channel, target, spec.headers(), "http/1.1");
+        tls.get().addTo(channel, target, spec.headers(), "http/1.1");
         channel.pipeline().addLast(new HttpRequestEncoder(), this, new ProbeConnectionErrorHandler(result));
         channel.writeAndFlush(request).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
@@ -130,7 +138,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
             result.complete(ProbeResult.critical(output + " after " + HttpRedirectHop.MAX_REDIRECTS + " redirects"));
         } else {
             result.setProgress(output);
-            redirects.follow(next.target(), protocol(next, redirects), result);
+            redirects.follow(next.target(), protocol(next, redirects, tls), result);
         }
     }
 

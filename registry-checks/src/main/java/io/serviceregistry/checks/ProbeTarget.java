@@ -4,7 +4,7 @@ package io.serviceregistry.checks;
  * The server that a probe connects to.
  *
  * @param host an IP address (IPv6 without brackets), or a host name, whose addresses the JVM caches
- * @param skipVerify true to accept any TLS certificate; otherwise it must match the host and be trusted by the JVM's trust store
+ * @param skipVerify true to accept any TLS certificate; otherwise it must match the host and be trusted by the {@link ProbeTls}
  * @param serverName the name for SNI and certificate verification; empty to derive it from the host
  */
 public record ProbeTarget(String host, int port, boolean tls, boolean skipVerify, String serverName) {

@@ -6,34 +6,64 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import java.io.UncheckedIOException;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SNIHostName;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 
-/** Adds TLS to the connections of probes. The SSL contexts are created on first use. */
-final class ProbeTls {
+/**
+ * The roots that a probe trusts, and the client certificate that it presents, if any. The SSL contexts are created on first use.
+ * Thread-safe.
+ *
+ * <p>A probe must find what a new caller would. A resumed session verifies no certificate, and would hide one that has expired or been
+ * replaced. Sessions are therefore resumed only if neither side verifies one.
+ */
+public final class ProbeTls {
     private static final int MAX_SESSIONS = 4_096; // cached for resumption; a few kilobytes each
-    private static final Map<Boolean, SslContext> BY_SKIP_VERIFY = new ConcurrentHashMap<>();
 
-    private ProbeTls() {}
+    /** The JDK caches sessions by host and port, and none for this port. */
+    private static final int UNKNOWN_PORT = -1;
 
-    /** Adds a TLS handler if the target uses TLS, and offers the protocol through ALPN. */
-    static void addTo(Channel channel, ProbeTarget target, Map<String, String> headers, String protocol) {
+    private final Map<Boolean, SslContext> bySkipVerify = new ConcurrentHashMap<>();
+    private final Callable<TrustManager> verifier;
+    private final List<X509Certificate> chain;
+    private final @Nullable PrivateKey key;
+
+    private ProbeTls(Callable<TrustManager> verifier, List<X509Certificate> chain, @Nullable PrivateKey key) {
+        this.verifier = verifier;
+        this.chain = List.copyOf(chain);
+        this.key = key;
+    }
+
+    /** Returns settings without a client certificate. {@code verifier} is called by the first probe that verifies a server. */
+    public static ProbeTls verifyingWith(Callable<TrustManager> verifier) {
+        return new ProbeTls(verifier, List.of(), null);
+    }
+
+    /** Returns a copy that presents a client certificate. Whoever may define a check can then send requests under its identity. */
+    public ProbeTls withCertificate(List<X509Certificate> certificates, PrivateKey privateKey) {
+        return new ProbeTls(verifier, certificates, privateKey);
+    }
+
+    /** Adds a TLS handler if the target uses TLS, and offers the protocols through ALPN. */
+    void addTo(Channel channel, ProbeTarget target, Map<String, String> headers, String... protocols) {
         if (!target.tls()) {
             return;
         }
         String name = target.serverName().isEmpty() ? serverName(target, headers) : target.serverName();
-        SslHandler tls = BY_SKIP_VERIFY
-                .computeIfAbsent(target.skipVerify(), ProbeTls::context)
-                .newHandler(channel.alloc(), name, target.port());
+        SslHandler tls = bySkipVerify
+                .computeIfAbsent(target.skipVerify(), this::context)
+                .newHandler(channel.alloc(), name, resumes(target.skipVerify()) ? target.port() : UNKNOWN_PORT);
         SSLParameters parameters = tls.engine().getSSLParameters();
         // Netty 4.2 verifies host names by default, but 4.1 does not.
         parameters.setEndpointIdentificationAlgorithm(target.skipVerify() ? "" : "HTTPS");
-        parameters.setApplicationProtocols(new String[] {protocol});
+        parameters.setApplicationProtocols(protocols);
         if (!ProbeHostResolver.isAddress(name) && name.matches("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?")) {
             // By default, the JDK sends SNI only for host names that contain a dot.
             parameters.setServerNames(List.of(new SNIHostName(name)));
@@ -53,13 +83,24 @@ final class ProbeTls {
                 .orElse(target.host());
     }
 
-    private static SslContext context(boolean skipVerify) {
-        SslContextBuilder builder =
-                SslContextBuilder.forClient().sslProvider(SslProvider.JDK).sessionCacheSize(MAX_SESSIONS);
+    private boolean resumes(boolean skipVerify) {
+        return skipVerify && key == null;
+    }
+
+    private SslContext context(boolean skipVerify) {
+        SslContextBuilder builder = SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .sessionCacheSize(resumes(skipVerify) ? MAX_SESSIONS : 1);
+        if (key != null) {
+            builder.keyManager(key, chain);
+        }
         try {
-            return (skipVerify ? builder.trustManager(InsecureTrustManagerFactory.INSTANCE) : builder).build();
-        } catch (SSLException e) {
-            throw new UncheckedIOException(e);
+            return (skipVerify
+                            ? builder.trustManager(InsecureTrustManagerFactory.INSTANCE)
+                            : builder.trustManager(verifier.call()))
+                    .build();
+        } catch (Exception e) {
+            throw new IllegalStateException("TLS cannot be set up", e);
         }
     }
 }

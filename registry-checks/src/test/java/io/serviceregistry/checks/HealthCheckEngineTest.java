@@ -20,16 +20,15 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,8 +36,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManagerFactory;
@@ -46,12 +45,11 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
-import org.junit.jupiter.api.AfterAll;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,37 +62,18 @@ class HealthCheckEngineTest {
     private static final String OK = "HTTP/1.1 200 OK\r\n\r\n";
 
     private static X509Bundle root;
-    private static Properties propertiesBefore;
 
     private final HealthCheckEngine engine = new HealthCheckEngine("checks", AddressFilter.ALLOW_ALL, warning -> {});
     private final List<String> request = new ArrayList<>();
     private ServerSocket server;
+    private ProbeTls tlsSettings = ProbeTls.verifyingWith(() -> root.toTrustManager());
 
-    /**
-     * Adds a root CA to the JVM's trust store, as an operator would. Probes load it only once, and no other test in this module does so
-     * first.
-     */
     @BeforeAll
-    static void trustTestCa(@TempDir Path directory) throws Exception {
+    static void createCa() throws Exception {
         root = new CertificateBuilder()
                 .subject("CN=root")
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
-        KeyStore roots = KeyStore.getInstance("JKS"); // JKS certificates are readable without the password
-        roots.load(null, null);
-        roots.setCertificateEntry("root", root.getCertificate());
-        Path file = directory.resolve("roots.jks");
-        try (OutputStream out = Files.newOutputStream(file)) {
-            roots.store(out, "unused".toCharArray());
-        }
-        propertiesBefore = (Properties) System.getProperties().clone();
-        System.setProperty("javax.net.ssl.trustStore", file.toString());
-        System.clearProperty("javax.net.ssl.trustStorePassword");
-    }
-
-    @AfterAll
-    static void restoreTrustStore() {
-        System.setProperties(propertiesBefore);
     }
 
     @BeforeEach
@@ -186,7 +165,8 @@ class HealthCheckEngineTest {
 
     @Test
     void aResetAfterTheHeadersDoesNotChangeTheResult() throws IOException {
-        var probe = (ProbeFuture) engine.http(target(), HttpProbeSpec.get("")).probe();
+        var probe = (ProbeFuture)
+                engine.http(target(), HttpProbeSpec.get(""), () -> tlsSettings).probe();
         try (Socket connection = accept()) {
             connection.setSoLinger(true, 0);
             connection.getOutputStream().write(OK.getBytes(UTF_8));
@@ -249,7 +229,11 @@ class HealthCheckEngineTest {
                         address ->
                                 Optional.of("not probed").filter(why -> address.getPort() == forbidden.getLocalPort()),
                         warning -> {})) {
-            var result = strict.once(strict.http(target(), HttpProbeSpec.get("")), GROUP, TIMEOUT, ProbeStatus.PASSING);
+            var result = strict.once(
+                    strict.http(target(), HttpProbeSpec.get(""), () -> tlsSettings),
+                    GROUP,
+                    TIMEOUT,
+                    ProbeStatus.PASSING);
             respond(redirect(302, "/next"));
             respond(redirect(302, "//localhost:" + forbidden.getLocalPort()));
             assertThat(result.join()).isEqualTo(ProbeResult.critical("redirect not probed"));
@@ -258,7 +242,9 @@ class HealthCheckEngineTest {
 
     @Test
     void aCancelledProbeClosesItsConnection() throws IOException {
-        for (HealthProber prober : List.of(engine.http(target(), HttpProbeSpec.get("")), engine.grpc(target(), ""))) {
+        for (HealthProber prober : List.of(
+                engine.http(target(), HttpProbeSpec.get(""), () -> tlsSettings),
+                engine.grpc(target(), "", Map.of(), () -> tlsSettings))) {
             CompletableFuture<ProbeResult> result =
                     engine.once(prober, GROUP, TIMEOUT.multipliedBy(2), ProbeStatus.PASSING);
             try (Socket connection = accept()) {
@@ -290,7 +276,10 @@ class HealthCheckEngineTest {
 
         var named = new HttpProbeSpec("", "", Map.of("host", "shop:443"), List.of(), "");
         var unused = engine.once(
-                engine.http(target(server.getLocalPort(), true, true), named), GROUP, TIMEOUT, ProbeStatus.PASSING);
+                engine.http(target(server.getLocalPort(), true, true), named, () -> tlsSettings),
+                GROUP,
+                TIMEOUT,
+                ProbeStatus.PASSING);
         try (SSLSocket connection = (SSLSocket) accept()) {
             assertThat(((ExtendedSSLSession) connection.getSession()).getRequestedServerNames())
                     .containsExactly(new SNIHostName("shop"));
@@ -320,6 +309,49 @@ class HealthCheckEngineTest {
         var named = new ProbeTarget(LOOPBACK.getHostAddress(), server.getLocalPort(), true, false, host);
         assertThat(probeWithResponses(named, HttpProbeSpec.get(""), OK).output())
                 .startsWith(output);
+    }
+
+    @Test
+    void everyProbeVerifiesTheCertificateAlthoughTheServerWouldResumeTheSession() throws Exception {
+        AtomicBoolean expired = new AtomicBoolean();
+        tlsSettings = ProbeTls.verifyingWith(() -> new X509TrustManager() {
+            @Override
+            public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+                if (expired.get()) {
+                    throw new CertificateExpiredException();
+                }
+            }
+
+            @Override
+            public void checkClientTrusted(X509Certificate[] chain, String authType) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public X509Certificate[] getAcceptedIssuers() {
+                return new X509Certificate[0];
+            }
+        });
+        listenWith(issued("shop").toKeyManagerFactory());
+        var shop = new ProbeTarget(LOOPBACK.getHostAddress(), server.getLocalPort(), true, false, "shop");
+        assertThat(probeWithResponses(shop, HttpProbeSpec.get(""), OK)).isEqualTo(ProbeResult.passing("HTTP 200"));
+
+        expired.set(true);
+
+        assertThat(probeWithResponses(shop, HttpProbeSpec.get(""), OK).output())
+                .startsWith("TLS: the certificate has expired");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shop,connected with TLS", "other,TLS: the certificate is for another host"})
+    void aHandshakeProbeVerifiesTheCertificate(String serverName, String output) throws Exception {
+        listenWith(issued("shop").toKeyManagerFactory());
+        var target = new ProbeTarget(LOOPBACK.getHostAddress(), server.getLocalPort(), true, false, serverName);
+        var result = engine.once(engine.handshake(target, () -> tlsSettings), GROUP, TIMEOUT, ProbeStatus.PASSING);
+        respond("");
+
+        assertThat(result.join().output()).isEqualTo(output);
+        assertThat(request).isEmpty();
     }
 
     @Test
@@ -359,13 +391,15 @@ class HealthCheckEngineTest {
         Server grpc = builder.addService(health.getHealthService()).build().start();
         try {
             ProbeTarget target = target(grpc.getPort(), tls, true);
-            assertThat(probeOnce(engine.grpc(target, "", Map.of("X-Key", "k", "Host", "shop"))))
+            assertThat(probeOnce(engine.grpc(target, "", Map.of("X-Key", "k", "Host", "shop"), () -> tlsSettings)))
                     .isEqualTo(ProbeResult.passing("gRPC SERVING"));
             assertThat(received.get()).startsWith("shop ").contains("x-key=k");
-            assertThat(probeOnce(engine.grpc(target, "payments"))).isEqualTo(ProbeResult.critical("gRPC NOT_SERVING"));
-            assertThat(probeOnce(engine.grpc(target, "orders"))).isEqualTo(ProbeResult.critical("gRPC NOT_FOUND"));
+            assertThat(probeOnce(engine.grpc(target, "payments", Map.of(), () -> tlsSettings)))
+                    .isEqualTo(ProbeResult.critical("gRPC NOT_SERVING"));
+            assertThat(probeOnce(engine.grpc(target, "orders", Map.of(), () -> tlsSettings)))
+                    .isEqualTo(ProbeResult.critical("gRPC NOT_FOUND"));
             if (tls) {
-                assertThat(probeOnce(engine.grpc(target(grpc.getPort(), true, false), ""))
+                assertThat(probeOnce(engine.grpc(target(grpc.getPort(), true, false), "", Map.of(), () -> tlsSettings))
                                 .output())
                         .startsWith("TLS: the certificate");
             }
@@ -379,6 +413,13 @@ class HealthCheckEngineTest {
         tls.init(certificate.getKeyManagers(), null, null);
         server.close();
         server = tls.getServerSocketFactory().createServerSocket(0, 8, LOOPBACK);
+    }
+
+    private static X509Bundle issued(String host) throws Exception {
+        return new CertificateBuilder()
+                .subject("CN=service")
+                .addSanDnsName(host)
+                .buildIssuedBy(root);
     }
 
     private static KeyManagerFactory selfSigned() throws Exception {
@@ -408,7 +449,8 @@ class HealthCheckEngineTest {
     private ProbeFuture afterHeaders(HttpProbeSpec spec) {
         ProbeFuture result = new ProbeFuture();
         EmbeddedChannel channel = new EmbeddedChannel();
-        HttpProbe.protocol(new HttpRedirectHop(target(), spec, 0), null).start(channel, result);
+        HttpProbe.protocol(new HttpRedirectHop(target(), spec, 0), null, () -> tlsSettings)
+                .start(channel, result);
         channel.writeInbound(Unpooled.copiedBuffer(OK, UTF_8));
         channel.releaseOutbound();
         return result;
@@ -421,7 +463,7 @@ class HealthCheckEngineTest {
     private ProbeResult probeWithResponses(ProbeTarget target, HttpProbeSpec spec, String... responses)
             throws IOException {
         CompletableFuture<ProbeResult> result =
-                engine.once(engine.http(target, spec), GROUP, TIMEOUT, ProbeStatus.PASSING);
+                engine.once(engine.http(target, spec, () -> tlsSettings), GROUP, TIMEOUT, ProbeStatus.PASSING);
         for (String rawResponse : responses) {
             respond(rawResponse);
         }

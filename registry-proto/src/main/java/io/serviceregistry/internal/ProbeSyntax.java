@@ -1,7 +1,11 @@
 package io.serviceregistry.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.Set;
 
@@ -37,7 +41,29 @@ public final class ProbeSyntax {
             "transfer-encoding",
             "upgrade");
 
+    /** The scheme of an endpoint for which a TCP probe also completes a TLS handshake. With any other scheme, it only connects. */
+    public static final String TCP_WITH_TLS = "tcp+tls";
+
+    private static final String SERVER_NAME_QUERY = "/?tls-server-name=";
+
     private ProbeSyntax() {}
+
+    /** Returns the endpoint {@code scheme://host:port} with the name that its certificate must have, unless that name is empty. */
+    public static String withServerName(String endpoint, String serverName) {
+        return serverName.isEmpty() ? endpoint : endpoint + SERVER_NAME_QUERY + URLEncoder.encode(serverName, UTF_8);
+    }
+
+    /** Returns the name that {@link #withServerName} has added to a valid endpoint, or an empty string. */
+    public static String serverName(String endpoint) {
+        int query = endpoint.indexOf(SERVER_NAME_QUERY);
+        return query < 0 ? "" : URLDecoder.decode(endpoint.substring(query + SERVER_NAME_QUERY.length()), UTF_8);
+    }
+
+    /** Reverses {@link #withServerName}. */
+    public static String withoutServerName(String endpoint) {
+        int query = endpoint.indexOf(SERVER_NAME_QUERY);
+        return query < 0 ? endpoint : endpoint.substring(0, query);
+    }
 
     /** Returns true if the text is an absolute URL path with an optional query. */
     public static boolean isPathAndQuery(String text) {

@@ -10,8 +10,12 @@ import java.util.List;
 
 /** The kind of a health check and its target. Compared by value, so an unchanged check keeps running after a reload. */
 public sealed interface CheckKind {
-    /** A check that a TCP port accepts connections. */
-    record Tcp(ProbeTarget target) implements CheckKind {}
+    /** A check that a TCP port accepts connections and, if {@code handshake} is true, completes a TLS handshake. */
+    record Tcp(ProbeTarget target, boolean handshake) implements CheckKind {
+        public Tcp(ProbeTarget target) {
+            this(target, false);
+        }
+    }
 
     /** A check of the response to an HTTP request. */
     record Http(ProbeTarget target, HttpProbeSpec request) implements CheckKind {}

@@ -5,21 +5,31 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.serviceregistry.cli.agent.consul.upstream.AgentIdentity;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamNodeFinder;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest;
+import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.certs.NodeSubjectAltNames;
 import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.internal.port.FreePorts;
+import io.serviceregistry.internal.tls.ClientCertificateAndKey;
+import io.serviceregistry.internal.tls.PemCertificateReader;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.LongForm;
@@ -36,6 +46,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -43,6 +54,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -69,6 +81,7 @@ class ConsulAgentClusterTest {
     /** Four ports for each node, and the dedicated Consul port of n1. */
     private static List<Integer> ports;
 
+    private static CertsFolder certs;
     private static AgentProcess agent;
 
     @BeforeAll
@@ -85,6 +98,12 @@ class ConsulAgentClusterTest {
         write(
                 "consul.d/disk.json",
                 "{'check': {'name': 'disk', 'args': ['true'], 'interval': '1m'}, 'service': {'name': 'plain'}}");
+        certs = new CertsFolder(folder.resolve("agent/certs"));
+        certs.init(List.of(new NodeSubjectAltNames("pki", "pay", List.of("pay_api"))), Instant.now());
+        write(
+                "consul.d/tls.hcl",
+                "enable_agent_tls_for_checks = true, ca_file = 'certs/ca.pem'\n"
+                        + "tls { defaults { cert_file = 'certs/pay/node.pem', key_file = 'certs/pay/node.key' } }");
         startAgent();
         List<FutureTask<Node>> starts = Stream.of(0, 1, 2)
                 .map(index -> inBackground(() -> startNode(index)))
@@ -205,6 +224,81 @@ class ConsulAgentClusterTest {
             });
             put("/v1/agent/service/deregister/hung", "");
         }
+    }
+
+    @Test
+    void checksUseTheCaAndTheClientCertificateOfTheFiles() throws Exception {
+        var own = ClientCertificateAndKey.read(certs.certificateOf("pay"), certs.keyOf("pay"));
+        var tls = (JdkSslContext) SslContextBuilder.forServer(own.key(), own.chain())
+                .sslProvider(SslProvider.JDK)
+                .trustManager(PemCertificateReader.read(certs.roots()))
+                .build();
+        HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(tls.context()) {
+            @Override
+            public void configure(HttpsParameters connection) {
+                SSLParameters parameters = getSSLContext().getDefaultSSLParameters();
+                parameters.setNeedClientAuth(true);
+                connection.setSSLParameters(parameters);
+            }
+        });
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(204, -1);
+            }
+        });
+        server.start();
+        try {
+            String check = "'HTTP': 'https://127.0.0.1:%d/', 'Interval': '1s', 'Timeout': '1m'"
+                    .formatted(server.getAddress().getPort());
+            register(("{'Name': 'pay', 'Checks': [{'ID': 'named', 'TLSServerName': 'pay_api', %1$s},"
+                            + "{'ID': 'other', 'TLSServerName': 'other_api', 'Status': 'passing', %1$s},"
+                            + "{'ID': 'unverified', 'TLSSkipVerify': true, %1$s}]}")
+                    .formatted(check));
+
+            awaitChecks("pay", "disk=passing named=passing other=critical serfHealth=passing unverified=passing");
+            assertThat(call("GET /v1/agent/checks", "")).contains("the certificate is for another host");
+            put("/v1/agent/service/deregister/pay", "");
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void checksMayNotPresentTheCertificateWithWhichTheAgentAuthenticates() throws Exception {
+        AgentProcess other = new AgentProcess(
+                folder.resolve("other"),
+                List.of(
+                        "--address=127.0.0.1:" + ports.get(8),
+                        "--ca=" + certs.roots(),
+                        "--cert=" + certs.certificateOf("pay"),
+                        "--key=" + certs.keyOf("pay"),
+                        "--consul-config="
+                                + Files.writeString(
+                                        folder.resolve("other.hcl"),
+                                        "enable_agent_tls_for_checks = true, cert_file = \"%s\", key_file = \"%s\""
+                                                .formatted(certs.certificateOf("pay"), certs.keyOf("pay"))),
+                        "--consul-node=other",
+                        "--consul-port=0",
+                        "--consul-data-dir=data"));
+        try {
+            other.awaitLog("is also the agent's certificate for the registry");
+            assertThat(other.process.waitFor()).isEqualTo(2);
+        } finally {
+            other.process.destroyForcibly();
+        }
+    }
+
+    @Test
+    void logsARegistrationThatItOrTheRegistryRejects() throws Exception {
+        assertThat(call("PUT /v1/agent/service/register", "{'Name': 'a\\nb', 'Prot': 1}"))
+                .startsWith("400");
+        agent.awaitLog("Rejected the Consul registration of \"a\\nb\": the key Prot is unknown");
+
+        eventually()
+                .untilAsserted(() -> assertThat(call("PUT /v1/agent/service/register", "{'Name': 'slash/'}"))
+                        .startsWith("400"));
+        agent.awaitLog("Rejected the Consul registration of \"slash/\": Invalid Name");
     }
 
     @Test

@@ -64,7 +64,7 @@ public final class BalancerProbe implements AutoCloseable {
         BalancerState state = state();
         ProbeTarget target = new ProbeTarget(address.get().host(), address.get().port(), tls, true);
         var unused = probes.engine()
-                .request(target, REQUEST, GROUP, TIMEOUT)
+                .request(target, REQUEST, LazyCheckEngine.TLS, GROUP, TIMEOUT)
                 .thenApply(BalancerProbe::stateOf)
                 .exceptionally(skipped -> BalancerState.MAY_SERVE)
                 .thenAccept(this::onResult);

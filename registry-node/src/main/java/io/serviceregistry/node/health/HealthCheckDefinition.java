@@ -8,6 +8,8 @@ import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeSchedule;
 import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.checks.ProbeTarget;
+import io.serviceregistry.checks.ProbeTls;
+import io.serviceregistry.internal.ProbeSyntax;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
@@ -33,7 +35,7 @@ import java.util.concurrent.CompletableFuture;
  * @param uri the address of the probed endpoint; empty if the instance no longer has that endpoint
  */
 record HealthCheckDefinition(InstanceKey key, String name, ProbeSpec probe, String uri) {
-    private static final Set<String> TLS_SCHEMES = Set.of("https", "grpcs", "wss");
+    private static final Set<String> TLS_SCHEMES = Set.of("https", "grpcs", "wss", ProbeSyntax.TCP_WITH_TLS);
 
     /** Returns the health checks of an instance that have a probe. */
     static List<HealthCheckDefinition> of(Instance instance) {
@@ -65,21 +67,29 @@ record HealthCheckDefinition(InstanceKey key, String name, ProbeSpec probe, Stri
                 interval, Duration.ofMillis(probe.timeoutMillis()), probe.successes(), probe.failures());
     }
 
-    HealthProber prober(HealthCheckEngine engine) {
+    HealthProber prober(HealthCheckEngine engine, ProbeTls tls) {
         if (uri.isEmpty()) {
             return () -> CompletableFuture.completedFuture(ProbeResult.critical("the instance has no such endpoint"));
         }
         ParsedEndpoint endpoint = ParsedEndpoint.of(uri);
         ProbeTarget target = new ProbeTarget(
-                endpoint.host(), endpoint.port(), TLS_SCHEMES.contains(endpoint.scheme()), probe.skipVerify());
+                endpoint.host(),
+                endpoint.port(),
+                TLS_SCHEMES.contains(endpoint.scheme()),
+                probe.skipVerify(),
+                ProbeSyntax.serverName(uri));
         return switch (probe.kind()) {
-            case TCP -> engine.tcp(target);
+            case TCP ->
+                endpoint.scheme().equals(ProbeSyntax.TCP_WITH_TLS)
+                        ? engine.handshake(target, () -> tls)
+                        : engine.tcp(target);
             case HTTP ->
                 engine.http(
                         target,
                         new HttpProbeSpec(
-                                probe.method(), probe.path(), probe.headers(), probe.statuses(), probe.bodyContains()));
-            case GRPC -> engine.grpc(target, probe.path(), probe.headers());
+                                probe.method(), probe.path(), probe.headers(), probe.statuses(), probe.bodyContains()),
+                        () -> tls);
+            case GRPC -> engine.grpc(target, probe.path(), probe.headers(), () -> tls);
         };
     }
 

@@ -6,6 +6,8 @@ import io.serviceregistry.checks.HealthCheckEngine.ProbeCounters;
 import io.serviceregistry.checks.PeriodicHealthCheck;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeStatus;
+import io.serviceregistry.checks.ProbeTls;
+import io.serviceregistry.internal.tls.ServerTrustManager;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.net.limits.PortLimits;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +18,9 @@ import org.slf4j.LoggerFactory;
 
 /** The health check engine of a node, created when the first probe needs it. Thread-safe. */
 final class LazyCheckEngine {
+    /** Callers choose the targets of probes, so a node must never present its own certificate to them. */
+    static final ProbeTls TLS = ProbeTls.verifyingWith(() -> new ServerTrustManager(null));
+
     private static final Logger LOG = LoggerFactory.getLogger(LazyCheckEngine.class);
 
     private final NodeConfig config;
@@ -31,12 +36,15 @@ final class LazyCheckEngine {
     }
 
     PeriodicHealthCheck start(HealthCheckDefinition check, ProbeStatus initial, Consumer<ProbeResult> listener) {
-        return engine().start(check.prober(engine()), check.group(), check.schedule(), initial, listener);
+        return engine().start(check.prober(engine(), TLS), check.group(), check.schedule(), initial, listener);
     }
 
     CompletableFuture<ProbeResult> once(HealthCheckDefinition check, ProbeStatus logged) {
         return engine().once(
-                        check.prober(engine()), check.group(), check.schedule().timeout(), logged);
+                        check.prober(engine(), TLS),
+                        check.group(),
+                        check.schedule().timeout(),
+                        logged);
     }
 
     synchronized void close() {

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
@@ -38,6 +39,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,6 +72,7 @@ class HealthChecksClusterTest {
     @TempDir
     private static Path directory;
 
+    private static TestCertificateAuthority authority;
     private static InProcessCluster nodes;
     private static ClusterHttpClient http;
     private static HttpServer fleet;
@@ -71,7 +80,7 @@ class HealthChecksClusterTest {
 
     @BeforeAll
     static void startClusterAndFleet() throws Exception {
-        TestCertificateAuthority authority = new TestCertificateAuthority();
+        authority = new TestCertificateAuthority();
         for (String id : List.of("n1", "n2", "n3")) {
             NodeTlsFiles.issued(directory, authority, InProcessCluster.CLUSTER_ID, id);
         }
@@ -150,6 +159,47 @@ class HealthChecksClusterTest {
                                 .extracting(Instance::getStatus)
                                 .containsExactly(EffectiveStatus.EFFECTIVE_STATUS_DOWN);
                     });
+            eventually(() -> nodes.registration(contactNode)
+                    .deregister(DeregisterRequest.newBuilder()
+                            .setKey(request.getInstance().getKey())
+                            .build()));
+        }
+    }
+
+    @Test
+    @Order(3)
+    void aTlsProbeSendsTheServerNameOfItsEndpointAndNeverTheCertificateOfTheNode() throws Exception {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(
+                authority
+                        .issue(TestCertificateAuthority.request())
+                        .toKeyManagerFactory()
+                        .getKeyManagers(),
+                new TrustManager[] {authority.root().toTrustManager()},
+                null);
+        try (var server = (SSLServerSocket)
+                tls.getServerSocketFactory().createServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            server.setWantClientAuth(true);
+            server.setSoTimeout((int) TIMEOUT.toMillis());
+            RegisterRequest.Builder request = probed("tls", "t", server.getLocalPort(), TIMEOUT).toBuilder();
+            request.getInstanceBuilder()
+                    .getEndpointsBuilder(0)
+                    .setUri("tcp+tls://127.0.0.1:" + server.getLocalPort() + "/?tls-server-name=db.test");
+            request.getInstanceBuilder()
+                    .getChecksBuilder(0)
+                    .getProbeBuilder()
+                    .setKind(ProbeKind.PROBE_KIND_TCP)
+                    .setSkipVerify(true);
+            eventually(() -> nodes.registration(contactNode).register(request.build()));
+
+            try (var connection = (SSLSocket) server.accept()) {
+                // In TLS 1.3, the probe could close the connection before the server has finished its handshake.
+                connection.setEnabledProtocols(new String[] {"TLSv1.2"});
+                connection.startHandshake();
+                var session = (ExtendedSSLSession) connection.getSession();
+                assertThat(session.getRequestedServerNames()).containsExactly(new SNIHostName("db.test"));
+                assertThatThrownBy(session::getPeerCertificates).isInstanceOf(SSLPeerUnverifiedException.class);
+            }
             eventually(() -> nodes.registration(contactNode)
                     .deregister(DeregisterRequest.newBuilder()
                             .setKey(request.getInstance().getKey())

@@ -81,6 +81,7 @@ class SecuredMirrorClusterTest {
         remoteCa = new TestCertificateAuthority();
         NodeTlsFiles localFiles = NodeTlsFiles.issued(directory, localCa, "importer", NODE);
         NodeTlsFiles remoteFiles = NodeTlsFiles.issued(directory, remoteCa, "exporter", NODE);
+        remoteFiles.use(remoteCa.nodeWithHost("exporter", NODE, "registry_west"));
         localFiles.trust(localCa, remoteCa);
         remoteFiles.trust(localCa, remoteCa);
         Files.writeString(directory.resolve("operators"), "root " + hash("root"));
@@ -240,6 +241,14 @@ class SecuredMirrorClusterTest {
         assertThatThrownBy(() ->
                         FederationServiceGrpc.newBlockingStub(asOperator()).setRemote(request))
                 .hasMessageContaining("this cluster itself");
+    }
+
+    @Test
+    void aHostNameMayContainAnUnderscore() {
+        set(link().setServerName("registry_west"));
+
+        awaitMirror(mirror -> mirror.getState() == MirrorState.MIRROR_STATE_FRESH);
+        assertRejected(link().setServerName("registry_east"), "not valid for the host name registry_east");
     }
 
     @Test

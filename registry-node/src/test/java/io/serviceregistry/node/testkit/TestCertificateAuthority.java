@@ -1,7 +1,11 @@
 package io.serviceregistry.node.testkit;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -41,6 +45,19 @@ public final class TestCertificateAuthority {
         return issue(request("spiffe://" + clusterId + "/node/" + nodeId));
     }
 
+    /** Like {@link #node}, with a further host name. The names are encoded here, because Netty's builder rejects an underscore. */
+    public X509Bundle nodeWithHost(String clusterId, String nodeId, String host) throws Exception {
+        ByteArrayOutputStream names = new ByteArrayOutputStream();
+        names.writeBytes(der(0x82, "localhost".getBytes(US_ASCII)));
+        names.writeBytes(der(0x82, host.getBytes(US_ASCII)));
+        names.writeBytes(der(0x86, ("spiffe://" + clusterId + "/node/" + nodeId).getBytes(US_ASCII)));
+        names.writeBytes(der(0x87, new byte[] {127, 0, 0, 1}));
+        return issue(valid().subject("CN=leaf")
+                .addExtendedKeyUsageServerAuth()
+                .addExtendedKeyUsageClientAuth()
+                .addExtensionOctetString("2.5.29.17", false, der(0x30, names.toByteArray())));
+    }
+
     public X509Bundle issue(CertificateBuilder request) throws Exception {
         return request.buildIssuedBy(bundle);
     }
@@ -56,6 +73,15 @@ public final class TestCertificateAuthority {
             request.addSanUriName(uri);
         }
         return request;
+    }
+
+    /** Encodes a DER element of fewer than 128 bytes. */
+    private static byte[] der(int tag, byte[] contents) {
+        return ByteBuffer.allocate(contents.length + 2)
+                .put((byte) tag)
+                .put((byte) contents.length)
+                .put(contents)
+                .array();
     }
 
     private static CertificateBuilder valid() {

@@ -9,12 +9,15 @@ import io.serviceregistry.checks.ProbeGroup;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeSchedule;
 import io.serviceregistry.checks.ProbeStatus;
+import io.serviceregistry.checks.ProbeTls;
 import io.serviceregistry.cli.definition.CheckDefinition;
 import io.serviceregistry.cli.definition.CheckKind;
 import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.internal.tls.ServerTrustManager;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -22,11 +25,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Starts the agent's health checks, and owns the check engine and the threads that run them. */
 public final class AgentCheckRunner implements AutoCloseable {
     /** Maximum number of concurrent check commands. Each needs about six threads and processes, and the container allows 1,024. */
     private static final int MAX_COMMANDS = 128;
+
+    /** Trusts the JVM's roots, and presents no certificate. */
+    public static final ProbeTls DEFAULT_TLS = ProbeTls.verifyingWith(() -> new ServerTrustManager(null));
 
     private final RegistryClient client;
     private final Consumer<String> log;
@@ -52,17 +59,27 @@ public final class AgentCheckRunner implements AutoCloseable {
 
     /** Starts a health check with the given initial status, and returns an action that stops it. */
     public Runnable start(CheckDefinition check, ProbeGroup group, CheckStatus status, Consumer<ProbeResult> listener) {
+        return start(check, group, status, () -> DEFAULT_TLS, listener);
+    }
+
+    /** Starts a health check that gets its TLS settings anew for each connection. */
+    public Runnable start(
+            CheckDefinition check,
+            ProbeGroup group,
+            CheckStatus status,
+            Supplier<ProbeTls> tls,
+            Consumer<ProbeResult> listener) {
         Function<HealthProber, PeriodicHealthCheck> run =
                 prober -> engine.start(prober, group, check.schedule(), ProbeStatus.valueOf(status.name()), listener);
         CheckKind kind = check.kind();
         if (kind instanceof CheckKind.Tcp tcp) {
-            return run.apply(engine.tcp(tcp.target()))::close;
+            return run.apply(tcp.handshake() ? engine.handshake(tcp.target(), tls) : engine.tcp(tcp.target()))::close;
         }
         if (kind instanceof CheckKind.Http http) {
-            return run.apply(engine.http(http.target(), http.request()))::close;
+            return run.apply(engine.http(http.target(), http.request(), tls))::close;
         }
         if (kind instanceof CheckKind.Grpc grpc) {
-            return run.apply(engine.grpc(grpc.target(), grpc.service()))::close;
+            return run.apply(engine.grpc(grpc.target(), grpc.service(), Map.of(), tls))::close;
         }
         if (kind instanceof CheckKind.Command command) {
             return run.apply(new ScriptCheckProber(command, commands, log))::close;

@@ -12,6 +12,7 @@ import io.serviceregistry.cli.agent.consul.upstream.UpstreamNodeFinder;
 import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.internal.output.LogRateLimiter;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -57,6 +58,7 @@ public final class ConsulAgent {
     private final ConsulAntiEntropy antiEntropy;
     private final ConsulAgentWrites writes;
     private final ConsulNodeHeartbeat heartbeat;
+    private final RejectedRegistrationLog rejections;
     private volatile ConsulAgentConfig config;
     private volatile String address = "";
     private volatile boolean stopping;
@@ -88,12 +90,14 @@ public final class ConsulAgent {
         writes = new ConsulAgentWrites(
                 state, catalog, antiEntropy, identity, options.remoteScripts() || config.remoteScripts());
         heartbeat = new ConsulNodeHeartbeat(upstream, clock, options.ttl());
+        rejections = new RejectedRegistrationLog(new LogRateLimiter(clock::monotonicNanos), log);
     }
 
     /**
      * Loads the definitions and the saved state, and starts the threads. Writes wait until then.
      *
      * @throws IOException if the state file is damaged or cannot be written
+     * @throws DefinitionException if checks would present the agent's certificate for the registry
      */
     public void start(UpstreamNodeFinder finder) throws IOException {
         try {
@@ -134,6 +138,10 @@ public final class ConsulAgent {
     /** Returns the credential of a request, which has the default token if it brings none. */
     public ConsulCredential credential(String token) {
         return ConsulCredential.ofCaller(token.isEmpty() ? config.defaultToken() : token);
+    }
+
+    public RejectedRegistrationLog rejections() {
+        return rejections;
     }
 
     /** Runs a change on the sync thread, and saves the state before the future completes. */
@@ -216,7 +224,14 @@ public final class ConsulAgent {
     }
 
     private void apply(ConsulAgentConfig next) {
+        if (next.checkTls().findCertificate().filter(identity::isOwnCertificate).isPresent()) {
+            throw new DefinitionException(
+                    "cert_file",
+                    "is also the agent's certificate for the registry, so any caller could use its permissions through a"
+                            + " check; give the checks another certificate, or authenticate the agent with --token-file");
+        }
         config = next;
+        state.setTls(next.checkTls().toProbeTls());
         writes.define(next);
         if (!options.configPaths().isEmpty()) {
             next.warnings().forEach(warning -> log.accept("warning: " + warning));

@@ -4,6 +4,7 @@ import io.serviceregistry.checks.HealthProber;
 import io.serviceregistry.checks.ProbeGroup;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeSchedule;
+import io.serviceregistry.checks.ProbeTls;
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
 import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
@@ -41,6 +42,7 @@ final class LocalConsulState {
     private final String node;
     private final CliClock clock;
     private volatile @Nullable String nodeMaintenance;
+    private volatile ProbeTls tls = AgentCheckRunner.DEFAULT_TLS;
 
     LocalConsulState(AgentCheckRunner runner, ConsulUpstream upstream, String node, CliClock clock) {
         this.runner = runner;
@@ -93,6 +95,11 @@ final class LocalConsulState {
         nodeMaintenance = reason;
     }
 
+    /** Sets the roots and the client certificate of all checks, including the running ones. */
+    void setTls(ProbeTls next) {
+        tls = next;
+    }
+
     /** Returns a check that does not run yet, with the result of the check that it would replace. */
     LocalConsulCheck prepare(AgentCheckDefinition definition, ConsulCredential owner, boolean fromFile) {
         LocalConsulCheck check = new LocalConsulCheck(definition, owner, fromFile, clock);
@@ -143,6 +150,7 @@ final class LocalConsulState {
                 new CheckDefinition(definition.id(), definition.kind(), definition.schedule(), CheckStatus.CRITICAL),
                 group,
                 CheckStatus.CRITICAL,
+                () -> tls,
                 listener);
     }
 

@@ -153,6 +153,8 @@ final class ConsulAgentRunner {
                     CliExitCode.USAGE,
                     "USAGE",
                     "cannot use " + e.getMessage() + "; delete the file, or pass another --consul-data-dir");
+        } catch (DefinitionException e) {
+            throw new CliException(CliExitCode.USAGE, "USAGE", e.getMessage());
         }
         agent = created;
         log.accept(urls.map(bound -> "Consul API at " + bound).orElse("The Consul API is off"));

@@ -1,8 +1,8 @@
 package io.serviceregistry.client.internal.channel;
 
 import io.serviceregistry.client.internal.concurrent.ClientLog;
-import io.serviceregistry.client.internal.tls.CredentialFile;
 import io.serviceregistry.internal.TokenExtractor;
+import io.serviceregistry.internal.tls.CredentialFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;

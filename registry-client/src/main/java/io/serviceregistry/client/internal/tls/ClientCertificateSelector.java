@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.tls;
 
+import io.serviceregistry.internal.tls.ClientCertificateAndKey;
 import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;

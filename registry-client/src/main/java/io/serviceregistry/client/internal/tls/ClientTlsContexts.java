@@ -5,6 +5,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.serviceregistry.client.internal.concurrent.ClientLog;
+import io.serviceregistry.internal.tls.ClientCertificateAndKey;
+import io.serviceregistry.internal.tls.PemCertificateReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +75,7 @@ public final class ClientTlsContexts {
                     new TrustManager[] {verifier(tls, readRoots(tls))},
                     null);
             return context;
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException("TLS cannot be set up: " + e.getMessage(), e);
         }
     }
@@ -131,7 +133,7 @@ public final class ClientTlsContexts {
     }
 
     private static ServerCertificateVerifier verifier(ClientTlsFiles tls, List<X509Certificate> roots)
-            throws GeneralSecurityException, IOException {
+            throws GeneralSecurityException {
         Path file = tls.roots();
         return file == null ? ServerCertificateVerifier.ofJvm() : ServerCertificateVerifier.of(roots, file);
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.pkitesting.X509Bundle;
+import io.serviceregistry.internal.tls.ClientCertificateAndKey;
+import io.serviceregistry.internal.tls.PemCertificateReader;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

@@ -1,6 +1,8 @@
 package io.serviceregistry.client.internal.tls;
 
 import io.netty.pkitesting.X509Bundle;
+import io.serviceregistry.internal.tls.ClientCertificateAndKey;
+import io.serviceregistry.internal.tls.PemCertificateReader;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import java.io.IOException;

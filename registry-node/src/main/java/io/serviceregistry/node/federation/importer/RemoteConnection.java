@@ -13,6 +13,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.serviceregistry.internal.AddressOrder;
 import io.serviceregistry.internal.ConsumerHeader;
 import io.serviceregistry.internal.HostNameResolver;
+import io.serviceregistry.internal.tls.ServerTrustManager;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.mirror.LinkFailure;
@@ -32,20 +33,18 @@ import io.serviceregistry.proto.v1.ReadOptions;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 
 /** A gRPC channel to one node of a remote cluster, with that remote's CA and token. Confined to the thread of the links. */
 final class RemoteConnection {
@@ -93,7 +92,7 @@ final class RemoteConnection {
             var destination = new HostNameResolver.Destination(node.host(), node.port(), authority.toString(), false);
             NettyChannelBuilder builder = NettyChannelBuilder.forTarget(HostNameResolver.target(destination));
             if (remote.tls()) {
-                builder.sslContext(ReloadingSslContext.toRemote(sslContext(withCertificate)));
+                builder.sslContext(ReloadingSslContext.toRemote(sslContext(withCertificate), authority));
             } else {
                 builder.usePlaintext();
             }
@@ -106,7 +105,7 @@ final class RemoteConnection {
                     .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                     .disableRetry()
                     .build();
-        } catch (GeneralSecurityException | IOException e) {
+        } catch (GeneralSecurityException e) {
             throw new MirrorImportException(
                     LinkFailure.Kind.TLS, "the CA of the remote cannot be loaded; give its certificate in PEM format");
         } catch (RuntimeException e) {
@@ -247,25 +246,18 @@ final class RemoteConnection {
         call.halfClose();
     }
 
-    private SSLContext sslContext(boolean withCertificate) throws GeneralSecurityException, IOException {
+    private SSLContext sslContext(boolean withCertificate) throws GeneralSecurityException {
         SSLContext ssl = SSLContext.getInstance("TLS");
         ssl.init(withCertificate ? context.tls().keyManagers() : new KeyManager[0], trustManagers(), null);
         return ssl;
     }
 
-    private TrustManager[] trustManagers() throws GeneralSecurityException, IOException {
-        KeyStore roots = null; // selects the trust store of the JVM
-        if (!remote.caPem().isEmpty()) {
-            roots = KeyStore.getInstance(KeyStore.getDefaultType());
-            roots.load(null, null);
-            for (Certificate root : CertificateFactory.getInstance("X.509")
-                    .generateCertificates(
-                            new ByteArrayInputStream(remote.caPem().getBytes(StandardCharsets.UTF_8)))) {
-                roots.setCertificateEntry("root-" + roots.size(), root);
-            }
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(roots);
-        return factory.getTrustManagers();
+    private TrustManager[] trustManagers() throws GeneralSecurityException {
+        Collection<? extends Certificate> roots = remote.caPem().isEmpty()
+                ? null // selects the trust store of the JVM
+                : CertificateFactory.getInstance("X.509")
+                        .generateCertificates(
+                                new ByteArrayInputStream(remote.caPem().getBytes(StandardCharsets.UTF_8)));
+        return new TrustManager[] {new ServerTrustManager(roots)};
     }
 }

@@ -6,12 +6,14 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.net.tls.NodeTls;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Netty {@code SslContext} that uses the current certificates for each new connection. gRPC accepts a context only once, but requests a
@@ -20,8 +22,16 @@ import javax.net.ssl.SSLSessionContext;
 public final class ReloadingSslContext extends SslContext {
     private final Supplier<SslContext> current;
 
+    /** The server that a client connects to, or null to take the one that gRPC names. */
+    private final @Nullable HostPort server;
+
     private ReloadingSslContext(Supplier<SslContext> current) {
+        this(current, null);
+    }
+
+    private ReloadingSslContext(Supplier<SslContext> current, @Nullable HostPort server) {
         this.current = current;
+        this.server = server;
     }
 
     private static SslContext jdk(SSLContext material, boolean client, ClientAuth certificate, String... protocols) {
@@ -52,9 +62,12 @@ public final class ReloadingSslContext extends SslContext {
         return new ReloadingSslContext(() -> jdk(tls.forNodes(), true, ClientAuth.NONE, "h2"));
     }
 
-    /** Returns a client context for a connection to a remote cluster, which trusts only the CAs of {@code context}. */
-    public static SslContext toRemote(SSLContext context) {
-        return new ReloadingSslContext(() -> jdk(context, true, ClientAuth.NONE, "h2"));
+    /**
+     * Returns a client context for a connection to a remote cluster, which trusts only the CAs of {@code context}. The certificate must
+     * name {@code server}: for a host with an underscore, gRPC would take the port as part of the name.
+     */
+    public static SslContext toRemote(SSLContext context, HostPort server) {
+        return new ReloadingSslContext(() -> jdk(context, true, ClientAuth.NONE, "h2"), server);
     }
 
     @Override
@@ -85,6 +98,8 @@ public final class ReloadingSslContext extends SslContext {
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator alloc, String host, int port) {
-        return current.get().newEngine(alloc, host, port);
+        return server == null
+                ? current.get().newEngine(alloc, host, port)
+                : current.get().newEngine(alloc, server.host(), server.port());
     }
 }

@@ -186,12 +186,13 @@ public final class ConsulApiServer implements ProtocolServer {
         ConsulHeartbeatHandler heartbeats = new ConsulHeartbeatHandler(retrier, registrations, nodes, outputs);
         ConsulMaintenanceHandler maintenance = new ConsulMaintenanceHandler(
                 retrier, registrations, node.operations().administration(), nodes);
+        RejectedRegistrationLog rejections = new RejectedRegistrationLog(new RateLimitedLog(LOG::warn, node.clock()));
         ConsulOperation.Methods put = ConsulOperation.Methods.PUT;
         ConsulOperation.Methods putOrGet = ConsulOperation.Methods.PUT_OR_PYTHONS_GET;
         return Stream.of(
-                ConsulOperation.write(put, "agent/service/register", services::register),
+                ConsulOperation.write(put, "agent/service/register", rejections.around(services::register)),
                 ConsulOperation.write(putOrGet, "agent/service/deregister/", services::deregister),
-                ConsulOperation.write(put, "agent/check/register", services::registerCheck),
+                ConsulOperation.write(put, "agent/check/register", rejections.around(services::registerCheck)),
                 ConsulOperation.write(putOrGet, "agent/check/deregister/", services::deregisterCheck),
                 ConsulOperation.write(
                         putOrGet, "agent/check/pass/", call -> heartbeats.setStatus(call, CheckStatus.PASSING)),
@@ -205,7 +206,7 @@ public final class ConsulApiServer implements ProtocolServer {
                 ConsulOperation.write(put, "agent/heartbeat", nodes::heartbeat),
                 ConsulOperation.write(put, "agent/monitored", nodes::failUnmonitored),
                 ConsulOperation.write(put, "agent/leave", nodes::leave),
-                ConsulOperation.write(put, "catalog/register", catalog::register),
+                ConsulOperation.write(put, "catalog/register", rejections.around(catalog::register)),
                 ConsulOperation.write(put, "catalog/deregister", catalog::deregister));
     }
 

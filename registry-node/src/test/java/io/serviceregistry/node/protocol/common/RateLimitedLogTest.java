@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.internal.output.LogRateLimiter;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ class RateLimitedLogTest {
     @Test
     void suppressesRepeatedWarningsForAnHourAndLogsOthers() {
         logFifteenWarnings();
-        assertThat(lines).hasSize(RateLimitedLog.MAX_LINES_PER_MINUTE);
+        assertThat(lines).hasSize(LogRateLimiter.MAX_LINES_PER_MINUTE);
 
         clock.advance(Duration.ofMinutes(1));
         logFifteenWarnings();

@@ -33,12 +33,10 @@ class ConsulFieldErrorsTest {
         CHECK 'Args':['ls']}}   | Scripts are disabled on this agent: the registry runs no commands. Replace Args with TTL
         PROBE 'HTTP':'http://h/<1100:a>'}}                    | Invalid check HTTP: '/aaa
         PROBE 'GRPC':'h:1/a b'}}                              | Invalid check GRPC: 'a b'
-        PROBE 'TCP':'h:1','Method':'GET'}}                    | Invalid check Method: present (expected: absent with TCP)
+        PROBE 'HTTP':'http://h','Method':'PUT'}}              | Invalid check Method: 'PUT' (expected: one of
         PROBE 'HTTP':'http://h','Header':{'a b':['c']}}}      | Invalid check Header: 'a b'
         PROBE 'HTTP':'http://h','Header':{'a':['(hidden)']}}} | Invalid check Header: a value is (hidden) (expected: the real
         PROBE 'HTTP':'http://h','Header':{'a':['<9000:b>']}}} | Invalid check Header, HTTP or GRPC: 90
-        PROBE 'TCP':'h:1','SuccessBeforePassing':101}}        | Invalid check SuccessBeforePassing: '101' (expected: 1..100)
-        PROBE 'TCP':'h:1','FailuresBeforeCritical':101}}      | Invalid check FailuresBeforeCritical: '101' (expected: 1..100)
         AGENT {'Name':'a','Checks':[<17:{'TTL':'1s'},>{}]}    | Invalid Checks: 17 of them (expected: at most 16)
         AGENT {'Name':'a','Checks':[<16:{'TCP':'h#:1','Interval':'1s'},>{}]} | Invalid Checks: too many (expected: at most 15
         PUT agent/check/register {'Name':'c/','ServiceID':'a','TTL':'1s'}    | Invalid Name: 'c/'

@@ -266,6 +266,41 @@ class ConsulWritesTest {
     }
 
     @Test
+    void tlsOptionsBecomePartOfTheProbedEndpoint() {
+        agent.register("""
+                'Name':'web','Address':'h','Port':82,'Checks':[{'HTTP':'https://h','TLSServerName':'db.test','Interval':'3s'},
+                {'TCP':'h:81','TCPUseTLS':true,'Interval':'3s'},{'GRPC':'h:82','GRPCUseTLS':true,'TLSServerName':'a&b','Interval':'3s'}]""");
+
+        assertThat(agent.spec("web").endpoints())
+                .extracting(endpoint -> endpoint.uri())
+                .containsExactly(
+                        "grpcs://h:82",
+                        "https://h:443/?tls-server-name=db.test",
+                        "tcp+tls://h:81",
+                        "grpcs://h:82/?tls-server-name=a%26b");
+    }
+
+    @Test
+    void logsEachRejectedRegistrationOnceAndWithoutSecrets() {
+        try (LogCapture log = new LogCapture(ConsulApiServer.class.getName())) {
+            for (int i = 0; i < 2; i++) {
+                agent.send("PUT agent/service/register {'Name':'a\\nb'}");
+                agent.send("PUT agent/service/register {'Name':");
+                agent.send(
+                        "PUT agent/check/register {'Name':'c','HTTP':'http://h','Interval':'1s','Header':{'K':'secret'}}");
+                agent.send("PUT catalog/register {'Node':'n','Service':{'Service':'db'}}");
+                agent.register(WEB);
+            }
+
+            assertThat(log.lines).hasSize(4).noneMatch(line -> line.contains("\n") || line.contains("secret"));
+            assertThat(log.lines.get(0))
+                    .startsWith("Rejected the Consul registration of \"a\\nb\" from 127.0.0.1")
+                    .contains("400 Invalid Name");
+            assertThat(log.lines.get(3)).contains("\"db\"", "Must provide address");
+        }
+    }
+
+    @Test
     void aNewRegistrationKeepsStatusMaintenanceAndAddedChecks() throws Exception {
         agent.register(WEB);
         agent.put("agent/check/pass/service:web");
@@ -455,7 +490,7 @@ class ConsulWritesTest {
         REGISTER {'Name':'a','Namespace':'other'}             | 400 The field 'Namespace'
         CHECKS {'HTTP':'http://h'}]}                          | 400 Invalid check: Interval
         CHECKS {'TCP':'h','Interval':'1s'}]}                  | 400 Invalid check: TCP
-        CHECKS {'HTTP':'http://h','Interval':'1s','Body':'x'}]} | 400 The field 'Body'
+        CHECKS {'HTTP':'http://h','Interval':'1s','Body':'x'}]} | 400 Invalid check Body
         PUT agent/check/register {'Name':'serfHealth','TTL':'1s'} | 400 Invalid check: the CheckID serfHealth is reserved
         PUT agent/check/register {'Name':'c','TTL':'1s','ServiceID':'x'} | 400 ServiceID 'x' does not exist
         PUT agent/service/deregister/x                        | 200

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -111,7 +112,11 @@ final class ConsulProxyRoutes {
             if (write.group(2) != null && id.isEmpty()) {
                 throw new ConsulRequestException(400, "Missing ID");
             }
-            connection.respondWith(() -> write(operation, id, target, body, caller));
+            Supplier<CompletableFuture<ConsulReply>> change = () -> write(operation, id, target, body, caller);
+            connection.respondWith(
+                    operation.endsWith("/register")
+                            ? () -> agent.rejections().around(() -> fields(body), change)
+                            : change);
             return;
         }
         HttpHeaders forwarded = new DefaultHttpHeaders();

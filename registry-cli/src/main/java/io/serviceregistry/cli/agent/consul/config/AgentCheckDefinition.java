@@ -5,9 +5,11 @@ import io.serviceregistry.cli.definition.CheckKind;
 import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.definition.YamlValue;
 import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.internal.consul.ConsulCheckTarget;
 import io.serviceregistry.internal.consul.ConsulCheckTiming;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * A Consul health check of the agent, as a file or a request defines it.
@@ -66,18 +68,8 @@ public record AgentCheckDefinition(
                 Duration.ofMillis(ConsulCheckTiming.deregisterAfterMillis(check)),
                 check.text("token"),
                 check.toJson());
-        // As in Consul, the options of another kind of check have no effect.
-        check.rejectUnread(
-                "service_id",
-                "shell",
-                "output_max_size",
-                "method",
-                "header",
-                "body",
-                "disable_redirects",
-                "tls_skip_verify",
-                "tls_server_name",
-                "grpc_use_tls");
+        check.rejectUnread(Stream.concat(ConsulCheckTarget.OPTIONS.stream(), Stream.of("service_id"))
+                .toArray(String[]::new));
         return definition;
     }
 

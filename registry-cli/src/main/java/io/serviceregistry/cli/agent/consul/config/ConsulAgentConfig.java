@@ -46,6 +46,7 @@ public final class ConsulAgentConfig {
     private final Map<String, YamlValue> settings = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
     private final IgnoredConsulSettings ignored = new IgnoredConsulSettings();
+    private final CheckTlsSettings checkTls = new CheckTlsSettings();
     private String address = "";
     private int httpPort = 8500; // 0 if disabled
     private boolean remoteScripts;
@@ -129,6 +130,10 @@ public final class ConsulAgentConfig {
         return remoteScripts;
     }
 
+    public CheckTlsSettings checkTls() {
+        return checkTls;
+    }
+
     public boolean leaveOnTerminate() {
         return leaveOnTerminate;
     }
@@ -189,6 +194,7 @@ public final class ConsulAgentConfig {
         }
         root.objects("check", "checks").forEach(fields -> add(fields, AgentCheckDefinition.read(fields)));
         addSettings(root);
+        checkTls.add(file, root);
         ignored.addUnread(file, root);
     }
 
@@ -233,6 +239,7 @@ public final class ConsulAgentConfig {
         leaveOnTerminate = flag("leave_on_terminate", true);
         address = address(settings.containsKey("advertise_addr") ? "advertise_addr" : "bind_addr");
         resolveHttpAddress();
+        checkTls.load(ignored);
         String wanAddress = address("advertise_addr_wan");
         if (!wanAddress.isEmpty()) {
             taggedAddresses.put("wan", wanAddress);

@@ -5,23 +5,18 @@ import io.serviceregistry.checks.ProbeTarget;
 import io.serviceregistry.cli.definition.CheckKind;
 import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.definition.YamlValue;
+import io.serviceregistry.internal.consul.ConsulCheckTarget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Reads the kind and the target of a Consul health check. */
 final class ConsulCheckKindReader {
-    private static final String HOST = "(?:\\[([^\\]]+)]|([^:/?#@\\[\\]\\s]*))";
-    private static final Pattern URL =
-            Pattern.compile("(?is)(https?)://(?:([^/?#]*)@)?" + HOST + "(?::([0-9]{0,5}))?([/?][^#]*)?(?:#.*)?");
-    private static final Pattern ADDRESS = Pattern.compile(HOST + ":([0-9]{1,5})(?:/(.*))?");
     private static final Pattern HTTP_TOKEN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
 
     private ConsulCheckKindReader() {}
@@ -40,11 +35,14 @@ final class ConsulCheckKindReader {
         }
         List<CheckKind> kinds = new ArrayList<>();
         check.find("http").ifPresent(url -> kinds.add(http(check, url)));
-        check.find("tcp").ifPresent(address -> kinds.add(new CheckKind.Tcp(target(check, address, false))));
-        check.find("grpc")
-                .ifPresent(address -> kinds.add(new CheckKind.Grpc(
-                        target(check, address, check.flag("grpc_use_tls")),
-                        address.text().strip().replaceFirst("^[^/]*/?", ""))));
+        check.find("tcp").ifPresent(given -> {
+            ConsulCheckTarget address = address(check, "tcp", given);
+            kinds.add(new CheckKind.Tcp(target(address), address.tls()));
+        });
+        check.find("grpc").ifPresent(given -> {
+            ConsulCheckTarget address = address(check, "grpc", given);
+            kinds.add(new CheckKind.Grpc(target(address), address.path()));
+        });
         if (check.has("args") || check.has("script_args")) {
             kinds.add(new CheckKind.Command(
                     check.items("args", "script_args").stream()
@@ -77,13 +75,13 @@ final class ConsulCheckKindReader {
     }
 
     private static CheckKind http(ConsulFields check, YamlValue given) {
-        Matcher url = URL.matcher(given.text().strip());
-        if (!url.matches()) {
-            throw given.invalid("a URL, such as http://localhost:8080/health");
+        ConsulCheckTarget url = ConsulCheckTarget.findHttp(check)
+                .orElseThrow(() -> given.invalid("a URL, such as http://localhost:8080/health"));
+        if (check.items("header").stream()
+                .anyMatch(item -> item.isText() && !item.text().isEmpty())) {
+            throw check.error(
+                    "header: text (expected: a map of names to lists)"); // omits the text, which may be a secret
         }
-        boolean tls = url.group(1).equalsIgnoreCase("https");
-        String port = Objects.requireNonNullElse(url.group(5), "");
-        String defaultPort = tls ? "443" : "80";
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         check.object("header").entries().forEach((name, values) -> {
             String value = values.list(100).stream().map(YamlValue::text).collect(Collectors.joining(", "));
@@ -94,8 +92,8 @@ final class ConsulCheckKindReader {
             }
             headers.put(name, value);
         });
-        if (url.group(2) != null) {
-            headers.putIfAbsent("Authorization", HttpProbeSpec.basicAuthorization(url.group(2)));
+        if (url.userInfo() != null) {
+            headers.putIfAbsent("Authorization", HttpProbeSpec.basicAuthorization(url.userInfo()));
         }
         check.find("method")
                 .filter(method -> !HTTP_TOKEN.matcher(method.text()).matches())
@@ -103,41 +101,28 @@ final class ConsulCheckKindReader {
                     throw method.invalid("an HTTP method, such as GET");
                 });
         return new CheckKind.Http(
-                target(
-                        check,
-                        given,
-                        url.group(3) == null ? url.group(4) : url.group(3),
-                        port.isEmpty() ? defaultPort : port,
-                        tls),
+                target(url),
                 new HttpProbeSpec(
                         check.text("method"),
-                        Objects.requireNonNullElse(url.group(6), ""),
+                        url.path(),
                         headers,
                         check.flag("disable_redirects") ? HttpProbeSpec.SUCCESSFUL : List.of(),
                         "",
                         check.text("body")));
     }
 
-    private static ProbeTarget target(ConsulFields check, YamlValue given, boolean tls) {
-        Matcher address = ADDRESS.matcher(given.text().strip());
-        if (!address.matches()) {
-            throw given.invalid("host:port");
-        }
-        return target(
-                check, given, address.group(1) == null ? address.group(2) : address.group(1), address.group(3), tls);
+    private static ConsulCheckTarget address(ConsulFields check, String field, YamlValue given) {
+        return ConsulCheckTarget.findAddress(check, field)
+                .orElseThrow(() -> given.invalid("host:port, with a port from 1 to 65535"));
     }
 
     /** Returns the target of a probe. As in Go, an empty or unspecified host is the local one. */
-    private static ProbeTarget target(ConsulFields check, YamlValue given, String host, String port, boolean tls) {
-        int number = Integer.parseInt(port);
-        if (number < 1 || number > 65_535) {
-            throw given.invalid("a port from 1 to 65535");
-        }
+    private static ProbeTarget target(ConsulCheckTarget given) {
         return new ProbeTarget(
-                host.matches("|0\\.0\\.0\\.0|::") ? "localhost" : host,
-                number,
-                tls,
-                check.flag("tls_skip_verify"),
-                check.text("tls_server_name"));
+                given.host().matches("|0\\.0\\.0\\.0|::") ? "localhost" : given.host(),
+                given.port(),
+                given.tls(),
+                given.skipVerify(),
+                given.serverName());
     }
 }

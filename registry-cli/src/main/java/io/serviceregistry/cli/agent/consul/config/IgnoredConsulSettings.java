@@ -40,7 +40,8 @@ final class IgnoredConsulSettings {
                 .toList();
     }
 
-    private void add(Path file, String name, YamlValue value) {
+    /** Adds a setting, or the settings within it. */
+    void add(Path file, String name, YamlValue value) {
         if (!value.isText() && ConsulSettingConsequences.hasRulesWithin(name)) {
             value.children()
                     .forEach(child ->

@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.serviceregistry.cli.text.UserTextFileReader;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.internal.TokenExtractor;
+import io.serviceregistry.internal.tls.PemCertificateReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,14 @@ public final class AgentIdentity {
         return (first.ofAgent() == second.ofAgent() || !hasCertificate)
                 && MessageDigest.isEqual(
                         tokenOf(first).getBytes(UTF_8), tokenOf(second).getBytes(UTF_8));
+    }
+
+    /** Returns true if the agent authenticates to the registry with this certificate. Blocks. */
+    public boolean isOwnCertificate(X509Certificate certificate) {
+        return Optional.ofNullable(tls)
+                .flatMap(ClientTls::certificate)
+                .filter(file -> PemCertificateReader.read(file).contains(certificate))
+                .isPresent();
     }
 
     /** Reads the token file again. If it is invalid, the previous token stays in use. Blocks. */

@@ -84,7 +84,7 @@ public final class ConsulApiException extends RuntimeException {
                 problem.detail());
     }
 
-    int status() {
+    public int status() {
         return status;
     }
 

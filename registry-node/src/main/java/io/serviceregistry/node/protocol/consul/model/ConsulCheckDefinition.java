@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.consul.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.serviceregistry.internal.consul.ConsulCheckTarget;
 import io.serviceregistry.internal.consul.ConsulCheckTiming;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The definition and current result of a Consul health check.
  *
- * @param target {@code scheme://host:port} of the probe; empty if the check has no probe
+ * @param target the endpoint of the probe; empty if the check has no probe
  * @param ttlMillis the TTL of a TTL check; otherwise 0
  */
 public record ConsulCheckDefinition(
@@ -44,8 +45,12 @@ public record ConsulCheckDefinition(
             }
         }
         List<String> types = Stream.of(ConsulInstanceData.CheckLabel.TTL, "http", "tcp", "grpc")
-                .filter(check::has)
+                .filter(kind ->
+                        kind.equals(ConsulInstanceData.CheckLabel.TTL) ? check.millis("TTL") != 0 : check.has(kind))
                 .toList();
+        if (types.isEmpty() && check.has("TTL")) {
+            throw ConsulApiException.invalid("Invalid check: TTL must be > 0 for TTL checks");
+        }
         if (types.size() != 1) {
             throw ConsulApiException.invalid(
                     "Invalid check: one of TTL, HTTP, TCP and GRPC is expected; other kinds are not supported");
@@ -53,9 +58,6 @@ public record ConsulCheckDefinition(
         String type = types.get(0);
         ConsulProbeDefinition probed =
                 type.equals(ConsulInstanceData.CheckLabel.TTL) ? null : ConsulProbeDefinition.read(type, check, agent);
-        if (probed == null && check.millis("TTL") == 0) {
-            throw ConsulApiException.invalid("Invalid check: TTL must be > 0 for TTL checks");
-        }
         long removeAfter = Math.min(MAX_REMOVE_AFTER_MILLIS, ConsulCheckTiming.deregisterAfterMillis(check));
         ConsulCheckDefinition definition = new ConsulCheckDefinition(
                 new ConsulInstanceData.CheckLabel(
@@ -70,15 +72,8 @@ public record ConsulCheckDefinition(
                 probed == null ? "" : probed.target(),
                 check.millis("TTL"),
                 removeAfter);
-        check.requireAllRead(
-                "Timeout",
-                "TLSSkipVerify",
-                "GRPCUseTLS",
-                "Shell",
-                "OutputMaxSize",
-                "DisableRedirects",
-                "Token",
-                "ServiceID");
+        check.requireAllRead(Stream.concat(ConsulCheckTarget.OPTIONS.stream(), Stream.of("Token", "ServiceID"))
+                .toArray(String[]::new));
         String idField =
                 Stream.of("CheckID", "ID").filter(check::has).findFirst().orElse("Name");
         ConsulRegistration.requirePathSafe(idField, definition.label.id());

@@ -81,8 +81,6 @@ public final class ConsulFieldErrors {
         return switch (name) {
             case "method" -> "Method";
             case "headers" -> "Header";
-            case "successes" -> "SuccessBeforePassing";
-            case "failures" -> "FailuresBeforeCritical";
             default -> check.label().type().toUpperCase(Locale.ROOT); // the field with the URL or address
         };
     }

@@ -192,8 +192,10 @@ public final class ConsulJsonObject implements ConsulObject {
     }
 
     private static ConsulApiException typeError(String name, JsonNode value, String expected) {
+        // The error is logged, and a header may be a secret.
+        String found = name.equals("Header") ? "another type" : describe(value);
         return ConsulApiException.invalid(
-                "Request decode failed: " + name + ": " + describe(value) + " (expected: " + expected + ')');
+                "Request decode failed: " + name + ": " + found + " (expected: " + expected + ')');
     }
 
     /** Describes a value for an error message, so that a number can be told from a string of digits. */

@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.consul.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.serviceregistry.internal.ProbeSyntax;
 import io.serviceregistry.internal.consul.ConsulServiceDefinition;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
@@ -307,7 +308,7 @@ public record ConsulRegistration(
         int port = given.port() == 0 ? service.port() : given.port();
         String at = "://" + new HostPort(host, port == 0 ? defaultPort : port);
         return checks.stream()
-                .map(ConsulCheckDefinition::target)
+                .map(check -> ProbeSyntax.withoutServerName(check.target()))
                 .filter(target -> target.startsWith("grpc") && target.endsWith(at))
                 .findFirst()
                 .orElse(scheme + at);

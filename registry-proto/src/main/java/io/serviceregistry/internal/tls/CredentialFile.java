@@ -1,4 +1,4 @@
-package io.serviceregistry.client.internal.tls;
+package io.serviceregistry.internal.tls;
 
 import java.io.IOException;
 import java.io.InputStream;

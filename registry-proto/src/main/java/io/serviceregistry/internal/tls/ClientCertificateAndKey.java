@@ -1,4 +1,4 @@
-package io.serviceregistry.client.internal.tls;
+package io.serviceregistry.internal.tls;
 
 import io.serviceregistry.internal.Certificates;
 import io.serviceregistry.internal.PrivateKeyParser;
@@ -14,16 +14,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The client's certificate chain and private key for mTLS. */
-record ClientCertificateAndKey(List<X509Certificate> chain, PrivateKey key) {
+public record ClientCertificateAndKey(List<X509Certificate> chain, PrivateKey key) {
     /** Matches an unencrypted PEM key. An encrypted key has a different label, or headers that contain a hyphen. */
     private static final Pattern KEY = Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([^-]*)-----END");
 
     /** Reads both files, and throws IllegalArgumentException if they are unusable. A node would abort the handshake without a reason. */
-    static ClientCertificateAndKey read(Path certificate, Path key) {
+    public static ClientCertificateAndKey read(Path certificate, Path key) {
+        return read(certificate, key, Instant.now());
+    }
+
+    /** Like {@link #read(Path, Path)}, for a program that must start even if the certificate has expired. */
+    public static ClientCertificateAndKey readIgnoringExpiry(Path certificate, Path key) {
+        return read(certificate, key, Instant.MIN);
+    }
+
+    private static ClientCertificateAndKey read(Path certificate, Path key, Instant now) {
         CredentialFile file = new CredentialFile("TLS certificate", certificate, "a valid certificate in PEM");
         List<X509Certificate> chain = Certificates.leafFirst(PemCertificateReader.read(file));
         X509Certificate leaf = chain.get(0);
-        if (leaf.getNotAfter().toInstant().isBefore(Instant.now())) {
+        if (leaf.getNotAfter().toInstant().isBefore(now)) {
             throw file.invalid("expired at " + leaf.getNotAfter().toInstant());
         }
         Certificates.findUnsupportedKey(leaf).ifPresent(unsupported -> {

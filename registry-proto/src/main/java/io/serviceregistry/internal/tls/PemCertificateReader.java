@@ -1,4 +1,4 @@
-package io.serviceregistry.client.internal.tls;
+package io.serviceregistry.internal.tls;
 
 import io.serviceregistry.internal.Certificates;
 import java.nio.file.Path;
@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads certificates from PEM files, and tolerates the formatting that editors, shells and OpenSSL produce. */
-final class PemCertificateReader {
+public final class PemCertificateReader {
     /** Matches the start of a PEM certificate. The trust settings that OpenSSL appends to a TRUSTED CERTIFICATE are ignored. */
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----");
 
@@ -22,7 +22,7 @@ final class PemCertificateReader {
      *
      * @throws IllegalArgumentException naming the file and the problem, if it is unusable
      */
-    static List<X509Certificate> read(Path file) {
+    public static List<X509Certificate> read(Path file) {
         return read(new CredentialFile("TLS roots", file, "CA certificates in PEM"));
     }
 
