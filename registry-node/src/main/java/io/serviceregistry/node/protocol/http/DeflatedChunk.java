@@ -24,8 +24,6 @@ public final class DeflatedChunk {
     private static final byte[] EMPTY_LAST_BLOCK = {3, 0};
     private static final int MAX_STORED_BYTES = 0xFFFF;
 
-    private static final int FAST_LEVEL = 3;
-
     // The CRC-32 polynomial. Polynomials in this class are bit-reversed: the highest bit is the coefficient of x^0.
     private static final int MODULUS = 0xEDB88320;
     private static final int ONE = 1 << 31;
@@ -59,9 +57,9 @@ public final class DeflatedChunk {
         this.shift = power(ONE_BYTE, uncompressedBytes);
     }
 
-    /** Compresses the concatenation of the parts, for a response that the next change replaces. */
-    public static DeflatedChunk of(List<byte[]> parts) {
-        return new DeflatedChunk(parts, FAST_LEVEL);
+    /** Compresses the concatenation of the parts, at a level from 1 (fastest) to 9. */
+    public static DeflatedChunk of(List<byte[]> parts, int level) {
+        return new DeflatedChunk(parts, level);
     }
 
     /** Wraps less than 64 KiB without compressing them, which needs no compressor. */

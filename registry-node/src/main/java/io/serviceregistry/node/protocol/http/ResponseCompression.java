@@ -29,7 +29,7 @@ public record ResponseCompression(Executor thread) implements HttpRoutes {
     /** Smaller responses take a few packets anyway, and are not worth the cost of setting up a compressor. */
     public static final int MIN_BYTES = 4 << 10;
 
-    /** The chunks of a slice: 256 KiB, which take about two milliseconds. Each slice starts with an empty dictionary. */
+    /** The chunks of a slice: 256 KiB, which take a few milliseconds. Each slice starts with an empty dictionary. */
     private static final int SLICE_CHUNKS = 8;
 
     private static final Pattern GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
@@ -56,17 +56,17 @@ public record ResponseCompression(Executor thread) implements HttpRoutes {
     }
 
     /** Returns the compressed body, or the same one if it is small. Fails as soon as the result is no longer {@code wanted}. */
-    CompletableFuture<ResponseBody> compress(ResponseBody plain, BooleanSupplier wanted) {
+    CompletableFuture<ResponseBody> compress(ResponseBody plain, int level, BooleanSupplier wanted) {
         if (plain.length() < MIN_BYTES) {
             return completedFuture(plain);
         }
         return plain.chunks().size() == 1
-                ? completedFuture(ResponseBody.gzip(List.of(deflate(plain.chunks()))))
-                : compressRest(plain.chunks(), new ArrayList<>(), wanted);
+                ? completedFuture(ResponseBody.gzip(List.of(deflate(plain.chunks(), level))))
+                : compressRest(plain.chunks(), level, new ArrayList<>(), wanted);
     }
 
     private CompletableFuture<ResponseBody> compressRest(
-            List<HttpData> rest, List<DeflatedChunk> slices, BooleanSupplier wanted) {
+            List<HttpData> rest, int level, List<DeflatedChunk> slices, BooleanSupplier wanted) {
         if (rest.isEmpty()) {
             return completedFuture(ResponseBody.gzip(slices));
         }
@@ -74,11 +74,11 @@ public record ResponseCompression(Executor thread) implements HttpRoutes {
             return failedFuture(new CancellationException("all readers have disconnected"));
         }
         int count = Math.min(SLICE_CHUNKS, rest.size());
-        return CompletableFuture.runAsync(() -> slices.add(deflate(rest.subList(0, count))), thread)
-                .thenCompose(done -> compressRest(rest.subList(count, rest.size()), slices, wanted));
+        return CompletableFuture.runAsync(() -> slices.add(deflate(rest.subList(0, count), level)), thread)
+                .thenCompose(done -> compressRest(rest.subList(count, rest.size()), level, slices, wanted));
     }
 
-    private static DeflatedChunk deflate(List<HttpData> chunks) {
-        return DeflatedChunk.of(chunks.stream().map(HttpData::array).toList());
+    private static DeflatedChunk deflate(List<HttpData> chunks, int level) {
+        return DeflatedChunk.of(chunks.stream().map(HttpData::array).toList(), level);
     }
 }

@@ -29,6 +29,9 @@ public final class SharedResponseCache {
     /** Heap overhead of a cache entry in bytes, excluding its key and body. */
     private static final int ENTRY_BYTES = 1 << 10;
 
+    /** The gzip level unless a route chooses another. Lower ones take half the time, but give Consul's lists up to a fifth more bytes. */
+    private static final int DENSE = 5;
+
     /** A response whose body has not been serialized yet. */
     public record Content(long version, ResponseHeaders headers, ResponseBody.Writer body) {}
 
@@ -62,6 +65,7 @@ public final class SharedResponseCache {
     private record Build(MemoryReservation memory, Map<CompletableFuture<Response>, Request> waiting) {}
 
     private final Executor thread;
+    private final int gzipLevel;
     private final Map<Object, Build> builds = new HashMap<>();
 
     /** The keys whose response is being built or compressed. Their next build is scheduled when that ends. */
@@ -69,7 +73,12 @@ public final class SharedResponseCache {
 
     /** Responses are built on {@code thread}, one at a time. */
     public SharedResponseCache(Executor thread) {
+        this(thread, DENSE);
+    }
+
+    public SharedResponseCache(Executor thread, int gzipLevel) {
         this.thread = thread;
+        this.gzipLevel = gzipLevel;
     }
 
     /** Returns a response of at least this version, for {@link MemoryLimitedResponses#sendShared}. */
@@ -196,8 +205,9 @@ public final class SharedResponseCache {
             return completedFuture(null);
         }
         ResponseCompression compression = request.compression();
-        CompletableFuture<ResponseBody> encoded =
-                compression == null ? completedFuture(plain) : compression.compress(plain, () -> isWanted(build));
+        CompletableFuture<ResponseBody> encoded = compression == null
+                ? completedFuture(plain)
+                : compression.compress(plain, gzipLevel, () -> isWanted(build));
         return encoded.thenAccept(body -> memory.publish(
                 key, new Entry(version, new Response(version, headers, body), null), bytes + body.length()));
     }

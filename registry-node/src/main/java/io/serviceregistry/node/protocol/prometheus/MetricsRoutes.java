@@ -18,6 +18,7 @@ import io.serviceregistry.node.protocol.http.ResponseCompression;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.zip.Deflater;
 
 /** Serves this node's metrics at {@code /metrics}, in the Prometheus text format or as OpenMetrics, depending on {@code Accept}. */
 public final class MetricsRoutes implements HttpRoutes {
@@ -51,7 +52,7 @@ public final class MetricsRoutes implements HttpRoutes {
         byte[] body = exposition.body();
         if (gzip) {
             headers.set(HttpHeaderNames.CONTENT_ENCODING, "gzip");
-            body = DeflatedChunk.gzip(List.of(DeflatedChunk.of(List.of(body))));
+            body = DeflatedChunk.gzip(List.of(DeflatedChunk.of(List.of(body), Deflater.BEST_SPEED)));
         }
         return HttpResponse.of(headers.build(), HttpData.wrap(body));
     }

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.zip.Deflater;
 
 /**
  * Serves {@code /prometheus/sd}, which lists the registered instances for Prometheus HTTP service discovery.
@@ -59,7 +60,8 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
     /** Creates the route. {@code executor} renders the responses, and may reject tasks. */
     public ScrapeTargetRoutes(DiscoveryOperations discovery, Executor executor) {
         this.discovery = discovery;
-        this.lists = new SharedResponseCache(executor);
+        // The label names repeat so often that the fastest level is enough.
+        this.lists = new SharedResponseCache(executor, Deflater.BEST_SPEED);
     }
 
     @Override
