@@ -31,7 +31,9 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
     private final BidiStreamMethod.Call transport;
     private final CompletableFuture<Void> sentAway = new CompletableFuture<>(); // cancelled when the call ends
 
-    /** Confined to the transport's callbacks. */
+    /** Confined to the transport's callbacks, like the next field. */
+    private final XdsRequestParser parser = new XdsRequestParser();
+
     private boolean hadRequest;
 
     /** True from the arrival of a request until it has been applied. */
@@ -59,7 +61,7 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
         requestPending = true;
         try {
             XdsMessageReader message = new XdsMessageReader(encoded);
-            XdsRequest request = XdsRequest.parse(message);
+            XdsRequest request = parser.parse(message);
             if (hadRequest) {
                 Runnable releaseRequest = server.reserveRequest(request);
                 server.execute(() -> {

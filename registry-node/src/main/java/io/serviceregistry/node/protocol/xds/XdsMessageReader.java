@@ -59,6 +59,29 @@ record XdsMessageReader(ByteString encoded) {
         return values;
     }
 
+    /** Returns the encoded bytes from the first to the last occurrence of a field, without copying them. */
+    ByteString span(XdsField field) {
+        CodedInputStream input = encoded.newCodedInput();
+        int start = 0;
+        int end = 0;
+        try {
+            while (!input.isAtEnd()) {
+                int offset = input.getTotalBytesRead();
+                int tag = input.readTag();
+                if (!input.skipField(tag)) {
+                    throw malformed();
+                }
+                if (WireFormat.getTagFieldNumber(tag) == field.number()) {
+                    start = end == 0 ? offset : start;
+                    end = input.getTotalBytesRead();
+                }
+            }
+        } catch (IOException e) {
+            throw malformed();
+        }
+        return encoded.substring(start, end);
+    }
+
     /** Returns these bytes as the value of a string field. */
     String asString(XdsField field) {
         if (!encoded.isValidUtf8()) {

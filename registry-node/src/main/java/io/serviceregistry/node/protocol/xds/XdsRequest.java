@@ -8,11 +8,13 @@ import java.util.stream.Collectors;
 /**
  * A {@code DiscoveryRequest}.
  *
- * @param names all resources of the type that the client subscribes to
+ * @param names all resources of the type that the client subscribes to, or none if {@code repeatsNames} is true
+ * @param repeatsNames true if the names are those of the previous request of this type
  * @param nonce the nonce of the response that this request acknowledges or rejects, or empty
  * @param rejection the client's reason if it rejects that response (a NACK)
  */
-record XdsRequest(XdsResourceType type, Set<String> names, String nonce, Optional<String> rejection) {
+record XdsRequest(
+        XdsResourceType type, Set<String> names, boolean repeatsNames, String nonce, Optional<String> rejection) {
     /** Maximum number of names of one type. Envoy subscribes to the new clusters of a wildcard before it drops the removed ones. */
     static final int MAX_NAMES = 2 * XdsWildcard.MAX_SERVICES;
 
@@ -21,11 +23,22 @@ record XdsRequest(XdsResourceType type, Set<String> names, String nonce, Optiona
 
     /** Parses a request, or throws {@link FieldValidationException} if it is malformed. */
     static XdsRequest parse(XdsMessageReader request) {
+        Set<String> names = request.repeated(XdsField.REQUEST_NAMES, MAX_NAMES).stream()
+                .map(name -> name.asString(XdsField.REQUEST_NAMES))
+                .collect(Collectors.toSet());
+        return of(request, names, false);
+    }
+
+    static XdsResourceType typeOf(XdsMessageReader request) {
+        return XdsResourceType.of(request.string(XdsField.REQUEST_TYPE));
+    }
+
+    /** Parses all fields except the names. */
+    static XdsRequest of(XdsMessageReader request, Set<String> names, boolean repeatsNames) {
         return new XdsRequest(
-                XdsResourceType.of(request.string(XdsField.REQUEST_TYPE)),
-                request.repeated(XdsField.REQUEST_NAMES, MAX_NAMES).stream()
-                        .map(name -> name.asString(XdsField.REQUEST_NAMES))
-                        .collect(Collectors.toSet()),
+                typeOf(request),
+                names,
+                repeatsNames,
                 truncate(request.string(XdsField.REQUEST_NONCE)),
                 request.find(XdsField.REQUEST_ERROR).map(status -> truncate(status.string(XdsField.STATUS_MESSAGE))));
     }

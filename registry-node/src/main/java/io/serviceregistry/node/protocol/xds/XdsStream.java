@@ -56,7 +56,9 @@ final class XdsStream {
     void onRequest(XdsRequest request) {
         AuthorizedReadView from = authorize();
 
-        nameBytes.put(request.type(), XdsSubscription.estimatedBytes(request.names()));
+        if (!request.repeatsNames()) {
+            nameBytes.put(request.type(), XdsSubscription.estimatedBytes(request.names()));
+        }
         XdsSubscription subscription = subscriptions.computeIfAbsent(request.type(), this::newSubscription);
         boolean added = subscription.onRequest(request);
         long previousBytes = heapBytes;

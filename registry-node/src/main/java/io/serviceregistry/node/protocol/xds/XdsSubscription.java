@@ -62,7 +62,7 @@ abstract sealed class XdsSubscription implements FairPushQueue.Push
         }
         request.rejection().ifPresent(reason -> stream.counters().onNack(stream.client(), type, reason));
         // New names do not wait: gRPC does not acknowledge a response that arrives while it subscribes to nothing.
-        boolean added = subscribe(request.names());
+        boolean added = !request.repeatsNames() && subscribe(request.names());
         if (added) {
             awaitedNonce = null;
         }

@@ -20,7 +20,10 @@ class XdsRequestFuzzTest {
             XdsMessageReader node = request.message(XdsField.REQUEST_NODE);
             XdsClientInfo client = XdsClientInfo.parse(node, "127.0.0.1");
             XdsClientInfo.token(node);
-            XdsRequest.parse(request).names().forEach(name -> XdsResourceName.parse(name, client.namespace()));
+            new XdsRequestParser()
+                    .parse(request)
+                    .names()
+                    .forEach(name -> XdsResourceName.parse(name, client.namespace()));
         });
     }
 }
