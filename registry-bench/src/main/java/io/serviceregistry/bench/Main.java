@@ -11,6 +11,7 @@ import io.serviceregistry.bench.benchmark.heartbeat.HeartbeatBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.load.LoadCommand;
 import io.serviceregistry.bench.benchmark.profile.ProfileCommand;
 import io.serviceregistry.bench.benchmark.replica.ReplicaBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.scaling.ScalingBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.security.SecurityBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.size.SizeBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.visibility.KubernetesBenchmarkCommand;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Command;
             CompatBenchmarkCommand.class,
             DnsBenchmarkCommand.class,
             GrowthBenchmarkCommand.class,
+            ScalingBenchmarkCommand.class,
             CheckHistoryCommand.class
         },
         description = "Runs benchmarks and fault injection tests on clusters that it starts on this machine.")

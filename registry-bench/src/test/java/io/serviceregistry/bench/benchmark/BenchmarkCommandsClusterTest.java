@@ -45,6 +45,12 @@ class BenchmarkCommandsClusterTest {
     }
 
     @Test
+    void scalingReportsEachOperationAtBothSizes() {
+        assertThat(run("scaling --small 20 --large 40 --rounds 1 --seconds 0.01 --heap 256m --max-factor 1e9"))
+                .contains("drain hosts", "catalog/nodes", "/prometheus/sd", "Eureka VIP", "rollout", "Services page");
+    }
+
+    @Test
     void checksReportsHowSoonEachSettingNoticesACrash() {
         assertThat(run("checks --quick --crashes 2")).contains("default TTL", "TTL of 3 s", "TCP check");
     }
