@@ -33,7 +33,7 @@ final class ConsulSettingConsequences {
         acl_replication_token acl_ttl addresses advertise_reconnect_timeout auto_config auto_encrypt autopilot bootstrap bootstrap_expect
         ca_file ca_path cache cert_file check_output_max_size check_update_interval cloud connect data_dir default_intention_policy
         default_query_time disable_anonymous_signature disable_coordinates disable_host_node_id disable_http_unprintable_char_filter
-        disable_keyring_file disable_update_check enable_acl_replication enable_agent_tls_for_checks enable_central_service_config
+        disable_keyring_file disable_update_check enable_acl_replication enable_central_service_config
         enable_debug enable_xds_load_balancing encrypt encrypt_verify_incoming encrypt_verify_outgoing experiments gossip_lan gossip_wan
         http_config key_file license_path limits log_level log_rotate_bytes log_rotate_duration log_rotate_max_files max_query_time
         non_voting_server peering performance ports primary_datacenter primary_gateways primary_gateways_interval protocol raft_boltdb
