@@ -49,8 +49,8 @@ final class ConsulAntiEntropy {
     private final Map<String, ObjectNode> services = new HashMap<>();
     private final Map<String, AgentCheckDefinition> checks = new HashMap<>();
     private final Map<String, Reported> reported = new HashMap<>();
-    /** The services with which the agent has started, until the first comparison or until they are registered again. */
-    private final Set<String> fromLastRun = new HashSet<>();
+    /** The unchanged services that must be written again after a start or an outage, but not before a comparison has read their tags. */
+    private final Set<String> awaitingTags = new HashSet<>();
     /** The ids of the services in maintenance, and an empty string for the node. */
     private final Set<String> inMaintenance = new HashSet<>();
 
@@ -91,7 +91,7 @@ final class ConsulAntiEntropy {
 
     /** Notes that the local state has been loaded. The catalog may have newer tags for these services. */
     void onLoaded() {
-        state.services().forEach(service -> fromLastRun.add(service.id()));
+        state.services().forEach(service -> awaitingTags.add(service.id()));
     }
 
     void requestComparison() {
@@ -113,7 +113,7 @@ final class ConsulAntiEntropy {
         }
         ofService.forEach(this::onRegistered);
         services.put(service.id(), service.json());
-        fromLastRun.remove(service.id());
+        awaitingTags.remove(service.id());
         rejected.remove("service " + service.id());
     }
 
@@ -142,17 +142,20 @@ final class ConsulAntiEntropy {
     /** Forgets that the catalog has a service, so that it is written again if the local state has it. */
     void forgetService(String id) {
         services.remove(id);
-        fromLastRun.remove(id);
+        awaitingTags.remove(id);
         inMaintenance.remove(id);
     }
 
     /** Notes that the catalog has missed a change of the maintenance mode of a service or, if the id is empty, of the node. */
     void forgetMaintenance(String serviceId) {
+        boolean adoptsTags =
+                state.findService(serviceId).filter(this::mayAdoptTags).isPresent();
         forgetService(serviceId); // its next registration ends the mode, unless the service is in maintenance
-        if (serviceId.isEmpty()) {
-            mayInheritMaintenance = true;
-            requestComparison();
+        if (adoptsTags) {
+            awaitingTags.add(serviceId);
         }
+        mayInheritMaintenance |= serviceId.isEmpty();
+        requestComparison();
     }
 
     /** Writes all local changes to the catalog, unless the registry is unavailable. */
@@ -162,7 +165,7 @@ final class ConsulAntiEntropy {
         }
         if (comparisonRequested.getAndSet(false) || clock.monotonicNanos() - comparedNanos >= compareIntervalNanos) {
             comparedNanos = clock.monotonicNanos();
-            if (!compare() && !fromLastRun.isEmpty()) {
+            if (!compare() && !awaitingTags.isEmpty()) {
                 return; // a write could replace tags that the agent has yet to adopt
             }
         }
@@ -315,7 +318,7 @@ final class ConsulAntiEntropy {
         rejected.clear();
         failed = null;
         state.services().forEach(service -> adoptTags(service, found.services.get(service.id())));
-        fromLastRun.clear();
+        awaitingTags.clear();
         services.keySet().removeIf(id -> !matches(state.findService(id).orElse(null), found.services.get(id)));
         checks.keySet()
                 .removeIf(id ->
@@ -355,11 +358,15 @@ final class ConsulAntiEntropy {
         ObjectNode json = local.json();
         if (remote != null
                 && json.path("EnableTagOverride").asBoolean()
-                && (fromLastRun.contains(local.id()) || json.equals(services.get(local.id())))
+                && mayAdoptTags(local)
                 && local.name().equals(remote.path("Service").asText())
                 && !json.path("Tags").equals(remote.path("Tags"))) {
             state.put(local.withTags(remote.path("Tags")));
         }
+    }
+
+    private boolean mayAdoptTags(LocalConsulService local) {
+        return awaitingTags.contains(local.id()) || local.json().equals(services.get(local.id()));
     }
 
     private static boolean matches(@Nullable LocalConsulService local, @Nullable JsonNode remote) {
