@@ -192,12 +192,14 @@ record EurekaInstanceWriter(EurekaInstanceStore stored, boolean fromPeer, Eureka
         }));
     }
 
-    /** Removes the overridden status. With UNKNOWN, the next heartbeat gets 404, so the client re-registers with its real status. */
+    /**
+     * Replaces the overridden status, if there is one, with a plain status. With UNKNOWN, the next heartbeat gets 404, so the client
+     * re-registers with its real status.
+     */
     CompletableFuture<HttpStatus> clearOverride(EurekaStatus status) {
         return stored.readAndWrite(ifPresent(stored::clearOverride))
-                .thenCompose(cleared -> edit(current -> current.override() == UNKNOWN && status == UNKNOWN
-                        ? current
-                        : current.withStatus(status, UNKNOWN)));
+                .thenCompose(cleared ->
+                        edit(current -> current.override() == UNKNOWN ? current : current.withStatus(status, UNKNOWN)));
     }
 
     CompletableFuture<HttpStatus> addMetadata(Map<String, String> entries) {

@@ -98,7 +98,7 @@ class EurekaReplicationTest {
         client.register("ORDERS/here", "");
         replicate("Register cancelled 100", "Cancel cancelled null");
         api.apply(new SetClosed(true));
-        List.of("ORDERS/new", "ORDERS/cancelled", "NO NAME/x").forEach(path -> eureka.addLiveInstance(path, ""));
+        List.of("ORDERS/new", "ORDERS/cancelled", "NO\tNAME/x").forEach(path -> eureka.addLiveInstance(path, ""));
         eureka.addLiveInstance("ORDERS/here", "'lastDirtyTimestamp': 200");
         eureka.addLiveInstance("ORDERS/broken", "'hostName': null");
         eureka.addLiveInstance("ORDERS/echo", "'metadata': {'registry.cluster': 'local'}");

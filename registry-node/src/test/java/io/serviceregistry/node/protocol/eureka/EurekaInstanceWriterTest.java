@@ -406,6 +406,15 @@ class EurekaInstanceWriterTest {
     }
 
     @Test
+    void removingAnAbsentOverrideKeepsTheReportedStatus() {
+        client.register("ORDERS/a", "'status': 'DOWN'");
+
+        assertThat(client.status("DELETE", "/apps/ORDERS/a/status?value=UP")).isEqualTo(200);
+
+        assertThat(api.listedStatus("ORDERS/a")).isEqualTo("DOWN UNKNOWN");
+    }
+
+    @Test
     void anErrorHasTheFullPathOfANestedField() {
         Map.of(
                         "'port': {'$': 'http'}",
