@@ -59,7 +59,8 @@ record ConsulCatalogHandler(
             ConsulRegistration service = request.service() == null
                     ? null
                     : request.service()
-                            .withNode(new ConsulInstanceData.Node(name, node.address(), node.meta()).asExternal(true));
+                            .withNode(new ConsulInstanceData.Node(name, node.address(), node.meta())
+                                    .asExternal(isExternal(authorized, request, request.service())));
             if (service != null && !mayRegister(authorized, service)) {
                 return services.register(call, authorized, service, check -> true); // fails with the missing permission
             }
@@ -143,6 +144,16 @@ record ConsulCatalogHandler(
             throw ConsulApiException.invalid("Must provide address: set Address");
         }
         return node;
+    }
+
+    /** Returns false if the request only edits a service of an agent endpoint, which must keep its node's {@code serfHealth}. */
+    private static boolean isExternal(AuthorizedConsulCatalog authorized, Request request, ConsulRegistration service) {
+        return !request.skipNode()
+                || authorized
+                        .find(request.node().name(), service.service().id())
+                        .filter(ConsulInstance::followsNode)
+                        .map(old -> old.document().node().external())
+                        .orElse(true);
     }
 
     /** Returns true if the request has no effect unless the node is stored. */

@@ -79,6 +79,16 @@ class ConsulServiceFieldsTest {
     }
 
     @Test
+    void aServiceKeepsSerfHealthWhenItsTagsAreChangedInTheCatalog() throws Exception {
+        api.register("'Name':'db','Tags':['writer'],'EnableTagOverride':true");
+
+        api.put("catalog/register {'Node':'127.0.0.1','SkipNodeUpdate':true,'Service':{'Service':'db','Tags':['r']}}");
+
+        assertThat(api.get("health/service/db").at("/0/Service/Tags")).isEqualTo(json("['r']"));
+        assertThat(api.findValues("CheckID", "health/service/db")).containsExactly("serfHealth");
+    }
+
+    @Test
     void aCallerWithoutServicesFindsItsOwnNodeAndOthersDoNot() throws Exception {
         assertThat(api.send("GET /_node/other/v1/catalog/node/127.0.0.1")).isEqualTo("200 null");
 
