@@ -11,7 +11,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 BUILT = HERE / "target"
-CHECKOUT = HERE.parents[2]
+CHECKOUT = Path(os.environ.get("CHECKOUT", HERE.parents[2]))  # provides the node and registryctl
 HOST = "10.0.0.10"  # the address of all service instances
 PATIENCE_SECONDS = 150  # on an overloaded machine Spring takes more than a minute to start
 SILENT_SECONDS = 12
