@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.consul;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
@@ -256,7 +257,7 @@ public record ConsulRegistrationHandler(
                             && RepeatedRegistration.changesNothing(
                                     stored,
                                     InstanceValidator.spec("instance", draft),
-                                    catalog.view().image().timeMillis())
+                                    StateVersion.of(catalog.view()).timeMillis())
                     ? renew(call.caller(), stored)
                     : replace(registrations, call.caller(), catalog, draft);
         } catch (FieldValidationException e) {
