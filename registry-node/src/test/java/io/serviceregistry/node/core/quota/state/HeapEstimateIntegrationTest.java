@@ -66,6 +66,7 @@ class HeapEstimateIntegrationTest {
     static Stream<Arguments> kinds() {
         return Stream.of(
                 kind("ordinary instances", i -> register(ordinary(i).build())),
+                kind("instances with tags and metadata", i -> register(tagged(i))),
                 kind(
                         "minimal instances",
                         i -> register(
@@ -147,6 +148,30 @@ class HeapEstimateIntegrationTest {
                 .zone("eu-west-1a")
                 .metadata(metadata)
                 .ttlMillis(15_000);
+    }
+
+    /** The larger instance of docs/operations/sizing.md, in services of 15. */
+    static InstanceSpec tagged(int i) {
+        String service = "svc-" + i / 15;
+        return InstanceSpec.builder(Fixtures.key("%s/%s-%012x".formatted(service, service, i)))
+                .endpoints(List.of(new Endpoint("", "http://10.0." + i / 250 % 250 + '.' + i % 250 + ":8080")))
+                .zone("eu-a")
+                .tags(List.of("prod", "traefik.enable=true", "urlprefix-/" + service))
+                .metadata(new TreeMap<>(Map.of(
+                        "version",
+                        "1",
+                        "team",
+                        "team-" + i / 15 % 10,
+                        "git_commit",
+                        "%040x".formatted(i / 15),
+                        "management_port",
+                        "9090",
+                        "metrics_path",
+                        "/actuator/prometheus",
+                        "started",
+                        Long.toString(1_700_000_000L + i))))
+                .ttlMillis(15_000)
+                .build();
     }
 
     private static Arguments kind(String name, IntFunction<Command> commands) {
