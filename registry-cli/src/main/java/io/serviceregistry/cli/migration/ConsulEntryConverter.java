@@ -186,9 +186,8 @@ public final class ConsulEntryConverter {
                         .withHeaders(request.headers())
                         .withStatuses(request.statuses());
                 addProbe(check, probe, http.target(), http.target().tls() ? "https" : "http");
-            } else if (check.kind() instanceof CheckKind.Tcp tcp
-                    && !tcp.target().tls()) {
-                addProbe(check, Probe.tcp(), tcp.target(), "tcp");
+            } else if (check.kind() instanceof CheckKind.Tcp tcp) {
+                addProbe(check, Probe.tcp(), tcp.target(), tcp.target().tls() ? ProbeSyntax.TCP_WITH_TLS : "tcp");
             } else if (check.kind() instanceof CheckKind.Grpc grpc) {
                 addProbe(
                         check,
@@ -208,9 +207,6 @@ public final class ConsulEntryConverter {
         }
 
         private void addProbe(AgentCheckDefinition check, Probe probe, ProbeTarget target, String scheme) {
-            if (target.tls() && !target.serverName().isEmpty()) {
-                obstacles.add(unsupported(check.id()));
-            }
             String host = target.host();
             if (LOCAL_HOST.matcher(host).matches()
                     && !LOCAL_HOST.matcher(nodeAddress).matches()) {
@@ -219,7 +215,8 @@ public final class ConsulEntryConverter {
             }
             String name =
                     probe.kind().name().toLowerCase(Locale.ROOT) + (checks.isEmpty() ? "" : "-" + (checks.size() + 1));
-            String uri = uri(scheme, host, target.port());
+            String uri = ProbeSyntax.withServerName(
+                    uri(scheme, host, target.port()), target.tls() ? target.serverName() : "");
             // Callers never use an endpoint with this prefix.
             String endpoint = uri.equals(endpoints.get(0).uri()) ? "" : "check-" + name;
             if (!endpoint.isEmpty()) {

@@ -86,6 +86,19 @@ class ExportFromConsulTest {
                 .startsWith("HTTP HEAD /up?a=1 at http://10.0.0.7:81, interval 10s");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        'TCP':'10.0.0.7:5432','TCPUseTLS':true | check-tcp=tcp+tls://10.0.0.7:5432
+        'HTTP':'https://10.0.0.7:443/up','TLSServerName':'web.example' | check-http=https://10.0.0.7:443/?tls-server-name=web.example
+        """)
+    void keepsTheTlsOptionsOfACheck(String definition, String endpoint) {
+        consul.setEntries(
+                entry("a", "w", "{'CheckID':'c','ServiceID':'w','Definition':{'Interval':'5s'," + definition + "}}"));
+
+        assertThat(export(EXPORT, 0)).contains("1 exported");
+        assertThat(exported().get(0).endpoints()).containsExactly("http://10.0.0.7:80", endpoint);
+    }
+
     @Test
     void takesTheDefinitionOfAnExternalNodesCheckFromTheCatalog() {
         consul.setEntries(entry(
