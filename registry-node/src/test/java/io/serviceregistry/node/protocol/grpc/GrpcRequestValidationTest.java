@@ -168,6 +168,8 @@ class GrpcRequestValidationTest {
         assertThat(info.getDomain()).isEqualTo("registry");
         if (row.named().equals(InvalidRequestCases.PAGE_TOKEN)) {
             assertThat(info.getReason()).isEqualTo("INVALID_PAGE_TOKEN");
+        } else if (row.named().equals(InvalidLockAndKeyCases.TOO_LARGE)) {
+            assertThat(info.getReason()).isEqualTo("VALUE_TOO_LARGE");
         } else {
             assertThat(info.getReason()).isEqualTo("INVALID_FIELD");
             assertThat(info.getMetadataMap())

@@ -40,7 +40,7 @@ final class InvalidLockAndKeyCases {
             AcquireLock | value | value: '@513@' | value
             WatchKeys | after_revision | !after_revision | after_revision
             WatchKeys | after_revision | after_revision: 18446744073709551615 | after_revision
-            PutKey | value | value: '@524289@' | value
+            PutKey | value | value: '@524289@' | too large
             DeleteKey | if_revision | if_revision: 1 prefix: true | if_revision
             Transact | writes | !writes | writes
             Transact | writes | *64(writes { key: 'k#' })* | conditions, deletions and writes
@@ -53,6 +53,9 @@ final class InvalidLockAndKeyCases {
             Transact | conditions.token | conditions { lock: 'a' } | conditions[0]
             Transact | conditions.revision | conditions { lock: 'a' token: 1 revision: 1 } | conditions[0]
             """;
+
+    /** Marks the cases that expect {@code VALUE_TOO_LARGE} instead of {@code INVALID_FIELD}. */
+    static final String TOO_LARGE = "too large";
 
     private InvalidLockAndKeyCases() {}
 
