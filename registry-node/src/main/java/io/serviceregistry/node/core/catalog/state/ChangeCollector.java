@@ -87,7 +87,10 @@ final class ChangeCollector {
     }
 
     InstanceView view(Instance instance, NavigableMap<OverrideScope, StatusOverride> assumed) {
-        return new InstanceView(
-                instance, StatusOverride.effectiveFor(assumed, instance), preservation.retains(instance));
+        return viewWith(instance, StatusOverride.effectiveFor(assumed, instance));
+    }
+
+    InstanceView viewWith(Instance instance, @Nullable StatusOverride effective) {
+        return new InstanceView(instance, effective, preservation.retains(instance));
     }
 }

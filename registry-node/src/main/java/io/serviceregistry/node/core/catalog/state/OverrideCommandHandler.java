@@ -109,11 +109,12 @@ final class OverrideCommandHandler {
 
     /** Runs a change to the status overrides, and records a change only for the instances whose effective override differs afterwards. */
     private void changeOverrides(List<OverrideScope> scopes, Runnable change) {
-        NavigableMap<OverrideScope, StatusOverride> before = overrides.map();
+        EffectiveOverrideCache before = new EffectiveOverrideCache(overrides.map());
         change.run();
+        EffectiveOverrideCache after = new EffectiveOverrideCache(overrides.map());
         catalog.touchWithin(scopes, instance -> {
-            StatusOverride previous = StatusOverride.effectiveFor(before, instance);
-            InstanceView now = changes.view(instance);
+            StatusOverride previous = before.find(instance);
+            InstanceView now = changes.viewWith(instance, after.find(instance));
             if (Objects.equals(previous, now.override())) {
                 return null;
             }
