@@ -42,6 +42,16 @@ public record Lease(long id, LeaseOwner owner, long ttlMillis, long deadlineMill
 
     @Override
     public void addTo(Fingerprint fingerprint) {
-        fingerprint.add(id).add(owner).add(ttlMillis).add(deadlineMillis).add(renewals);
+        addRenewalTo(addGrantTo(fingerprint));
+    }
+
+    /** Adds the fields that no renewal changes to a fingerprint, and returns that fingerprint. */
+    public Fingerprint addGrantTo(Fingerprint fingerprint) {
+        return fingerprint.add(id).add(owner).add(ttlMillis);
+    }
+
+    /** Adds the other fields to a fingerprint, and returns that fingerprint. */
+    public Fingerprint addRenewalTo(Fingerprint fingerprint) {
+        return fingerprint.add(deadlineMillis).add(renewals);
     }
 }

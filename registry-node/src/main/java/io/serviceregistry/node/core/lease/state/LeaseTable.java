@@ -67,9 +67,13 @@ public final class LeaseTable {
         return leases.get(leaseId);
     }
 
-    /** Extends a lease to one TTL from now. */
+    /** Extends a stored lease to one TTL from now. Hashes the owner's names only once, because that is most of the work. */
     void renew(Lease lease, long nowMillis) {
-        put(lease.renewed(nowMillis));
+        Lease renewed = lease.renewed(nowMillis);
+        Fingerprint grant = lease.addGrantTo(new Fingerprint(LEASE));
+        sumOfLeases += renewed.addRenewalTo(grant.copy()).value()
+                - lease.addRenewalTo(grant).value();
+        leases = leases.plus(lease.id(), renewed);
     }
 
     /** Removes the lease of a removed owner. */
