@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -61,6 +62,9 @@ final class Proposer {
     // Number of entries in flight. Replaced in each term, so that proposals of an old term that never complete do not
     // count against the limit.
     private AtomicInteger inFlight = new AtomicInteger();
+    // The estimated rows of the light commands in those entries whose work depends on the stored data. Replaced
+    // likewise.
+    private AtomicLong variableRows = new AtomicLong();
     private HeavyCommandPacer heavyCommands = new HeavyCommandPacer();
     private boolean isLeader;
     private boolean termStarted;
@@ -135,7 +139,9 @@ final class Proposer {
         List<PendingWrite> writes = delaysWrites(view)
                 ? List.of()
                 : queues.take(
-                        config.maxEntryCommands(), config.maxEntryBytes(), cost -> allowsHeavy || !cost.isHeavy());
+                        config.maxEntryCommands(),
+                        config.maxEntryBytes(),
+                        cost -> cost.isHeavy() ? allowsHeavy : hasRoomInFlight(cost));
         writes.forEach(write -> commands.add(write.command()));
         addTaskCommands(view, timeMillis, nowNanos, task -> true, commands);
         if (commands.isEmpty() && nowNanos - proposedAtNanos < timeEntryNanos(image)) {
@@ -165,6 +171,11 @@ final class Proposer {
         long sleepNanos = Math.max(tickNanos, proposedAtNanos + IDLE_ENTRY_NANOS - nowNanos);
         clock.expectSleep(sleepNanos);
         return sleepNanos;
+    }
+
+    /** Limits the work that a renewal waits for: without this, each of the entries in flight could hold a full batch of such commands. */
+    private boolean hasRoomInFlight(WriteCost cost) {
+        return cost.kind() != WriteCost.Kind.VARIABLE || variableRows.get() < WriteQueues.MAX_BATCH_ROWS;
     }
 
     private boolean delaysWrites(CatalogView view) {
@@ -243,6 +254,7 @@ final class Proposer {
         term = newTerm;
         heavyCommands = new HeavyCommandPacer();
         inFlight = new AtomicInteger();
+        variableRows = new AtomicLong();
         // The monotonic clock has an arbitrary origin, so 0 cannot mean "never": reset the timestamps here.
         proposedAtNanos = nowNanos;
         resendAtNanos = nowNanos;
@@ -305,6 +317,16 @@ final class Proposer {
         return commandCount.sum();
     }
 
+    private static long countVariableRows(List<PendingWrite> writes) {
+        long rows = 0;
+        for (PendingWrite write : writes) {
+            rows += write.cost().kind() == WriteCost.Kind.VARIABLE
+                    ? write.cost().rows()
+                    : 0;
+        }
+        return rows;
+    }
+
     private void propose(LogEntry entry, List<PendingWrite> writes, int offset) {
         entries.increment();
         commandCount.add(entry.commands().size());
@@ -313,6 +335,9 @@ final class Proposer {
         overtaken = new AtomicBoolean();
         AtomicInteger termInFlight = inFlight;
         termInFlight.incrementAndGet();
+        AtomicLong termRows = variableRows;
+        long rows = countVariableRows(writes);
+        termRows.addAndGet(rows);
         CompletableFuture<List<CommandResult>> applied = replicator.propose(entry);
         boolean heavy = writes.stream().anyMatch(write -> write.cost().isHeavy());
         if (heavy) {
@@ -320,6 +345,7 @@ final class Proposer {
         }
         // This callback runs on the apply thread or under a Raft lock, so it only hands work to other threads.
         var unused = applied.whenComplete((results, failure) -> {
+            termRows.addAndGet(-rows);
             termInFlight.decrementAndGet();
             if (heavy || tasksWaiting || !queues.isEmpty()) {
                 queues.signal();

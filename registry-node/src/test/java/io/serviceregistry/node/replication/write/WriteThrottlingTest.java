@@ -197,6 +197,29 @@ class WriteThrottlingTest {
     }
 
     @Test
+    void aRenewalWaitsForOnlyOneFullBatchOfLightCommands() {
+        for (int i = 0; i < WriteCost.MAX_LIGHT_ROWS; i++) {
+            log.apply(0, Fixtures.register("pay/i-" + i));
+        }
+        Command drain = Fixtures.override(OverrideScope.of(Fixtures.service("pay")), DeclaredInstanceStatus.DOWN);
+        var drains = Stream.generate(() -> submit(WritePriority.LEAVE, drain))
+                .limit(20)
+                .toList();
+        for (int round = 0; round < 3; round++) {
+            writes.runOnce();
+            clock.advance(Duration.ofMillis(60));
+        }
+        var renewal = renew();
+
+        runFor(10);
+
+        assertThat(renewal).isCompleted();
+        assertThat(drains).filteredOn(CompletableFuture::isDone).hasSize(5);
+        runFor(30);
+        assertThat(drains).allSatisfy(each -> assertThat(each).isCompleted());
+    }
+
+    @Test
     void aFollowerForwardsRenewalsApartFromKeyWrites() {
         consensus.becomeFollower("n2", 2);
         var unused = List.of(write(Type.SET, LARGEST), renew());
