@@ -62,7 +62,7 @@ public final class ChangeLog {
         if (count == ring.length) {
             grow();
         }
-        SizedChangeSet entry = new SizedChangeSet(next, InstanceSizeEstimator.of(next));
+        SizedChangeSet entry = new SizedChangeSet(next, InstanceSizeEstimator.of(next, maxBytes));
         last = next.revision();
         ring[slot(count++)] = entry;
         changes += size(next);

@@ -78,7 +78,7 @@ public final class ChangeSubscription {
 
     private synchronized void enqueue(List<ChangeSet> changes, CatalogView view) {
         if (!queue.isEmpty()) {
-            changes.forEach(set -> backlogBytes += InstanceSizeEstimator.of(set));
+            changes.forEach(set -> backlogBytes += InstanceSizeEstimator.of(set, MAX_BACKLOG_BYTES));
         }
         if (resetPending || backlogBytes > MAX_BACKLOG_BYTES) {
             clear(true); // the view of the reset will include these changes

@@ -18,8 +18,11 @@ public final class InstanceSizeEstimator {
 
     private InstanceSizeEstimator() {}
 
-    /** Returns the estimated size of a change set in bytes. One without instance changes counts as much as a small instance. */
-    static long of(ChangeSet set) {
+    /**
+     * Returns the estimated size of a change set in bytes, but stops counting above {@code limit}. One without instance changes counts as
+     * much as a small instance.
+     */
+    static long of(ChangeSet set, long limit) {
         long bytes = 0;
         for (InstanceChange change : set.changes()) {
             // Only the change keeps the earlier version in memory, which is far larger than its text if that is many
@@ -27,6 +30,9 @@ public final class InstanceSizeEstimator {
             InstanceView before = change.before();
             long retained = before == null ? 0 : before.instance().spec().heapBytes();
             bytes += Math.max(retained, (long) of(before) + of(change.after()));
+            if (bytes > limit) {
+                break;
+            }
         }
         return Math.max(FIXED_BYTES, bytes);
     }
