@@ -40,6 +40,9 @@ public final class EurekaMapper {
     private static final Pattern UNSAFE_IN_ID = Pattern.compile("[^!-~]+");
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /** An instance in canonical form with all fields that {@link #fromOtherProtocol} sets. Copying it is much faster than parsing. */
+    private static final ObjectNode TEMPLATE = template();
+
     private EurekaMapper() {}
 
     /** Returns the registry key of a Eureka instance. Characters that instance ids do not allow are percent-encoded. */
@@ -181,33 +184,51 @@ public final class EurekaMapper {
         String service = spec.key().service().service();
         ParsedEndpoint first = ParsedEndpoint.of(spec.endpoints().get(0).uri());
         boolean secure = SECURE_SCHEMES.contains(first.scheme());
-        ObjectNode json = JSON.createObjectNode()
+        ObjectNode json = TEMPLATE.deepCopy()
                 .put("instanceId", spec.key().instanceId())
                 .put("app", EurekaAppNames.toApp(service))
                 .put("hostName", first.host())
                 .put("ipAddr", first.host())
                 .put("vipAddress", service)
                 .put("secureVipAddress", service)
-                .put("lastDirtyTimestamp", instance.modifiedRevision());
-        json.putObject("port").put("$", first.port()).put("@enabled", !secure);
-        json.putObject("securePort").put("$", first.port()).put("@enabled", secure);
-        json.putObject("dataCenterInfo").put("name", "MyOwn");
-        ObjectNode metadata = json.putObject("metadata");
-        DerivedMetadata.forEach(spec, metadata::put);
-        spec.metadata().forEach(metadata::put);
-        addUrls(json, new ParsedEndpoint(secure ? "https" : "http", first.host(), first.port()), metadata);
+                .put("lastDirtyTimestamp", Long.toString(instance.modifiedRevision()));
+        json.putObject("port").put("$", first.port()).put("@enabled", Boolean.toString(!secure));
+        json.putObject("securePort").put("$", first.port()).put("@enabled", Boolean.toString(secure));
+        Map<String, String> entries = new TreeMap<>();
+        DerivedMetadata.forEach(spec, entries::put);
+        spec.metadata().forEach(entries::put);
         if (!spec.zone().isEmpty()) {
-            metadata.put("zone", spec.zone());
+            entries.put("zone", spec.zone());
         }
         if (!spec.tags().isEmpty()) {
-            metadata.put("tags", String.join(",", spec.tags()));
+            entries.put("tags", String.join(",", spec.tags()));
         }
-        return EurekaInstanceParser.parse(json);
+        ObjectNode metadata = EurekaInstanceParser.metadata(entries);
+        json.set("metadata", metadata);
+        addUrls(json, new ParsedEndpoint(secure ? "https" : "http", first.host(), first.port()), metadata);
+        return new EurekaInstance(json, false);
+    }
+
+    private static ObjectNode template() {
+        ObjectNode json = JSON.createObjectNode();
+        Stream.of(
+                        "app",
+                        "hostName",
+                        "ipAddr",
+                        "vipAddress",
+                        "secureVipAddress",
+                        "homePageUrl",
+                        "statusPageUrl",
+                        "healthCheckUrl",
+                        "secureHealthCheckUrl")
+                .forEach(field -> json.put(field, field));
+        json.putObject("dataCenterInfo").put("name", "MyOwn");
+        return EurekaInstanceParser.parse(json).json();
     }
 
     /** Adds the URLs that every Spring Cloud Netflix instance has, with its defaults. Spring Boot Admin fails on an instance without them. */
     private static void addUrls(ObjectNode json, ParsedEndpoint home, JsonNode metadata) {
-        String scheme = metadata.path("management.scheme").asText(home.scheme());
+        String scheme = metadata.path("management.scheme").asText(home.scheme()).strip();
         String host = home.hostAndPort().substring(0, home.hostAndPort().lastIndexOf(':'));
         String path = metadata.path("management.context-path").asText("/actuator");
         String actuator = scheme + "://" + metadata.path("management.address").asText(host) + ':'
@@ -218,6 +239,8 @@ public final class EurekaMapper {
         json.put("healthCheckUrl", actuator + "health");
         if (scheme.equals("https")) {
             json.put("secureHealthCheckUrl", actuator + "health");
+        } else {
+            json.remove("secureHealthCheckUrl");
         }
     }
 }
