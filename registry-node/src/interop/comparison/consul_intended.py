@@ -123,11 +123,11 @@ INTENDED = [
     ),
     Intended(
         "A service that is written through both `agent` and `catalog`",
-        "Changes only if its fields do.",
+        "Changes if its fields do, and may change when the agent syncs.",
         "Also changes when the other endpoint writes it, as the agent does after it adopts tags. Watches then fire.",
-        lambda at: at.real == "silent"
+        lambda at: at.field == "handler"
         and "overridden tags" in at.during
-        and (at.ours == "fired for an index" or "(override on shared" in at.during),
+        and ("fired for an index" in (at.real, at.ours) or "(override on shared" in at.during),
     ),
     Intended(
         "Overridden tags on the agent endpoints",
