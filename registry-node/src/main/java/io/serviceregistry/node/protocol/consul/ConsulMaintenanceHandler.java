@@ -6,6 +6,8 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.protocol.common.ConditionalWrites;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
@@ -65,14 +67,7 @@ record ConsulMaintenanceHandler(
                             .toList()
                     : authorized.requireWritableNode(call, name).toList();
             Supplier<CompletableFuture<?>> setServices = () -> ConsulWriteRetrier.sequentially(
-                    listings.stream(),
-                    each -> set(
-                            authorized.may(AccessVerb.REGISTER, each)
-                                    ? call.caller()
-                                    : ConsulNodeHandler.onBehalfOf(call),
-                            each,
-                            new ConsulInstanceData.Maintenance(
-                                    each.maintenance().ofService(), reason)));
+                    listings.stream(), each -> setOfNodeOrRetry(call, authorized, each, reason));
             ConsulRegistration node = ConsulNodeHandler.current(authorized, call.node());
             boolean wasStored = !node.maintenance().equals(ConsulInstanceData.Maintenance.NONE);
             if (!authorized.mayWriteNode(name) && !wasStored && (!listings.isEmpty() || reason.isEmpty())) {
@@ -85,6 +80,32 @@ record ConsulMaintenanceHandler(
                     ? setNode.get().thenCompose(done -> setServices.get())
                     : setServices.get().thenCompose(done -> setNode.get());
         });
+    }
+
+    /** Retries only this service after a conflict. If all were retried, a node with many changing checks could conflict every time. */
+    private CompletableFuture<Void> setOfNodeOrRetry(
+            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulInstance listing, String reason) {
+        return setOfNode(call, authorized, listing, reason)
+                .exceptionallyCompose(failure -> ConditionalWrites.isConflict(failure)
+                        ? retrier.write(
+                                call,
+                                current -> ConsulWriteRetrier.sequentially(
+                                        current.catalog()
+                                                .ofNode(call.node().name())
+                                                .filter(each -> each.key().equals(listing.key())),
+                                        each -> setOfNode(call, current, each, reason)))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Void> setOfNode(
+            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulInstance listing, String reason) {
+        ApiCaller caller =
+                authorized.may(AccessVerb.REGISTER, listing) ? call.caller() : ConsulNodeHandler.onBehalfOf(call);
+        return set(
+                        caller,
+                        listing,
+                        new ConsulInstanceData.Maintenance(listing.maintenance().ofService(), reason))
+                .thenRun(() -> {});
     }
 
     private CompletableFuture<?> set(

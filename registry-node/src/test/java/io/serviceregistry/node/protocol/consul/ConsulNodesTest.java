@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -208,6 +210,23 @@ class ConsulNodesTest {
         agent.put("agent/maintenance?enable=false");
         assertThat(status("web")).isEqualTo(EffectiveStatus.UP);
         assertThat(agent.get("agent/checks")).isEmpty();
+    }
+
+    @Test
+    void theMaintenanceOfANodeChangesWhileItsServicesDo() {
+        List<String> services = IntStream.range(10, 30).mapToObj(i -> "s" + i).toList();
+        services.forEach(name -> agent.register("'Name':'" + name + "'"));
+        AtomicInteger changes = new AtomicInteger();
+        agent.node.onAdmission = request -> {
+            int number = changes.incrementAndGet();
+            InstanceSpec other = agent.spec(services.get(number * 7 % services.size()));
+            agent.node.applyAsOperator(new UpdateInstance(other.key(), 0, 0, null, null, null, number));
+        };
+
+        agent.put("agent/maintenance?enable=true");
+        assertThat(services).extracting(this::status).containsOnly(EffectiveStatus.OUT_OF_SERVICE);
+        agent.put("agent/maintenance?enable=false");
+        assertThat(services).extracting(this::status).containsOnly(EffectiveStatus.UP);
     }
 
     @Test
