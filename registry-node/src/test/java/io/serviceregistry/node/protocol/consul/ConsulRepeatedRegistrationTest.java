@@ -57,7 +57,7 @@ class ConsulRepeatedRegistrationTest {
 
     @Test
     void aRepetitionIsWrittenOnceATenthOfTheTtlOfAFurtherCheckHasPassed() {
-        String registration = SERVICE + ",'Checks':[{'TTL':'24h'},{'TTL':'1h'}]}";
+        String registration = SERVICE + ",'Checks':[{'TTL':'24h'},{'TTL':'1h','Status':'passing'}]}";
         agent.put(registration);
         long leaseId = instance().leaseId();
 
@@ -68,6 +68,18 @@ class ConsulRepeatedRegistrationTest {
         agent.advanceAndExpire(Duration.ofMinutes(1));
         agent.put(registration);
         assertThat(instance().leaseId()).isNotEqualTo(leaseId);
+    }
+
+    @Test
+    void aRepetitionIsNotWrittenForTheTimerOfACriticalCheck() {
+        String registration = SERVICE + ",'Checks':[{'TTL':'24h'},{'TTL':'1h'}]}";
+        agent.put(registration);
+        long index = agent.index("health/service/web");
+
+        agent.advanceAndExpire(Duration.ofMinutes(30));
+        agent.put(registration);
+
+        assertThat(agent.index("health/service/web")).isEqualTo(index);
     }
 
     @Test

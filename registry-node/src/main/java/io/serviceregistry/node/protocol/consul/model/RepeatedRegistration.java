@@ -1,10 +1,12 @@
 package io.serviceregistry.node.protocol.consul.model;
 
+import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Recognizes a Consul registration that needs no write. Sidecars repeat theirs every few seconds, and as in Consul, that must neither change
@@ -33,10 +35,20 @@ public final class RepeatedRegistration {
                 && !hasTimerToRestart(current, registryMillis + REGISTRY_TIME_LAG_MILLIS - stored.registeredAtMillis());
     }
 
-    /** A TTL check that is not backed by the lease has a timer on every node, which only a write restarts. */
+    /** A TTL check that is not backed by the lease has a timer on every node, which only a write restarts. A critical check cannot expire, so it needs no restart. */
     private static boolean hasTimerToRestart(InstanceSpec spec, long ageMillis) {
-        return ConsulInstanceData.of(spec).checks().stream()
-                .anyMatch(label -> label.hasTimer() && ageMillis >= label.ttlMillis() / TIMER_DIVISOR);
+        List<ConsulInstanceData.CheckLabel> labels = ConsulInstanceData.of(spec).checks();
+        return IntStream.range(0, labels.size()).anyMatch(position -> {
+            ConsulInstanceData.CheckLabel label = labels.get(position);
+            return label.hasTimer()
+                    && ageMillis >= label.ttlMillis() / TIMER_DIVISOR
+                    && !isCritical(spec, label.key(position));
+        });
+    }
+
+    private static boolean isCritical(InstanceSpec spec, String checkName) {
+        return spec.checks().stream()
+                .anyMatch(check -> check.name().equals(checkName) && check.status() == CheckStatus.CRITICAL);
     }
 
     private static InstanceSpec commonFields(InstanceSpec spec) {
