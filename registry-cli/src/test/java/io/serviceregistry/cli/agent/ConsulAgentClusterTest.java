@@ -156,6 +156,8 @@ class ConsulAgentClusterTest {
 
     @Test
     void servesSimpleClients() throws Exception {
+        // As a script that pipes echo into nc.
+        assertThat(agent.exchange("GET /v1/status/leader HTTP/1.0\n\n", false)).startsWith("200");
         // As HAProxy's health check: HTTP/1.0 without Host.
         assertThat(agent.exchange("GET /v1/agent/health/service/id/plain?format=text HTTP/1.0\r\n\r\n", false))
                 .startsWith("200")

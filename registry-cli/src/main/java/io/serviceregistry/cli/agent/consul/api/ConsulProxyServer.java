@@ -70,7 +70,9 @@ public final class ConsulProxyServer {
                                 .addLast(
                                         new HttpServerCodec(new HttpDecoderConfig()
                                                 .setMaxInitialLineLength(MAX_REQUEST_LINE)
-                                                .setMaxHeaderSize(MAX_HEADER_BYTES)),
+                                                .setMaxHeaderSize(MAX_HEADER_BYTES)
+                                                // Consul accepts bare line feeds. Forwarded requests are encoded anew.
+                                                .setStrictLineParsing(false)),
                                         new HttpServerExpectContinueHandler(),
                                         new ConsulProxyConnection(ConsulProxyServer.this, channel));
                     }
