@@ -28,7 +28,6 @@ import io.serviceregistry.cli.agent.consul.upstream.ConsulReply;
 import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamExchange;
 import io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest;
-import io.serviceregistry.cli.agent.consul.upstream.UpstreamResponseListener;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * One caller's connection to the agent's Consul API. It serves one request at a time. The request is held in memory, so that it can be sent
  * to another node; a forwarded response is streamed at the caller's pace. Confined to the event loop.
  */
-final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject> implements UpstreamResponseListener {
+final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject> implements ReadCaller {
     /** The nodes' default limit. Consul's is 512 KiB, for the value of a key. */
     static final int MAX_BODY_BYTES = 1 << 20;
 
@@ -111,7 +110,7 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
         read = listener;
         blockingQuery = forwarded.isBlockingQuery();
         if (!blockingQuery) {
-            timer = channel.eventLoop().schedule(listener::onLate, patience.toMillis(), TimeUnit.MILLISECONDS);
+            timer = channel.eventLoop().schedule(() -> onLate(listener), patience.toMillis(), TimeUnit.MILLISECONDS);
         }
         exchange = upstream.send(forwarded, listener);
     }
@@ -241,8 +240,8 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
         respond(BufferedResponse.of(reply));
     }
 
-    /** Sends a response, and cancels the request to the registry if it is still open. */
-    void respond(BufferedResponse buffered) {
+    @Override
+    public void respond(BufferedResponse buffered) {
         if (phase == Phase.CLOSING) {
             return;
         }
@@ -257,6 +256,16 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
                 .set("X-Content-Type-Options", "nosniff")
                 .set("Connection", keepAlive ? "keep-alive" : "close");
         finish(response);
+    }
+
+    private void onLate(OutageTolerantRead late) {
+        late.findResponseIfLate().ifPresent(response -> {
+            if (exchange != null && server.lateReads.tryContinue(late, exchange)) {
+                exchange = null;
+                read = null;
+            }
+            respond(response);
+        });
     }
 
     private void finish(HttpObject last) {

@@ -32,6 +32,7 @@ public final class ConsulProxyServer {
     private static final int MAX_HEADER_BYTES = 16 << 10;
 
     final ConsulProxyRoutes routes;
+    final LateReads lateReads;
     final Consumer<String> log;
     private final ConsulProxyReads reads;
     private final EventLoop loop;
@@ -54,6 +55,7 @@ public final class ConsulProxyServer {
         this.addresses = addresses;
         this.reads = new ConsulProxyReads(agent, upstream);
         this.routes = new ConsulProxyRoutes(addresses, agent, upstream, reads, onLeave);
+        this.lateReads = new LateReads(agent::mayReachRegistry);
         this.log = log;
     }
 
