@@ -106,6 +106,19 @@ class SlowRegistryIntegrationTest {
         awaitSlowly(CACHED, response);
     }
 
+    /** An application that reads only when it starts must not get the instances of its last start because of an election. */
+    @Test
+    void anOldResultIsSentOnlyAfterSeveralSeconds() throws Exception {
+        response = "200 ['old']";
+        assertThat(get(CACHED)).isEqualTo(response);
+        cacheClock.sleep(Duration.ofHours(1));
+        long startNanos = System.nanoTime();
+
+        assertThat(getSlowly(CACHED)).startsWith("200");
+
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofSeconds(2));
+    }
+
     @Test
     void theHealthEndpointLearnsOfADrainAndOfARevokedToken() throws Exception {
         HttpRequest.BodyPublisher web = HttpRequest.BodyPublishers.ofString("{\"Name\": \"web\"}");
