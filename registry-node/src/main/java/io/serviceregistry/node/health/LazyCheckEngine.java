@@ -7,7 +7,7 @@ import io.serviceregistry.checks.PeriodicHealthCheck;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.checks.ProbeTls;
-import io.serviceregistry.internal.tls.ServerTrustManager;
+import io.serviceregistry.internal.tls.ProbeTrustManager;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.net.limits.PortLimits;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /** The health check engine of a node, created when the first probe needs it. Thread-safe. */
 final class LazyCheckEngine {
     /** Callers choose the targets of probes, so a node must never present its own certificate to them. */
-    static final ProbeTls TLS = ProbeTls.verifyingWith(() -> new ServerTrustManager(null));
+    static final ProbeTls TLS = ProbeTls.verifyingWith(() -> new ProbeTrustManager(null));
 
     private static final Logger LOG = LoggerFactory.getLogger(LazyCheckEngine.class);
 

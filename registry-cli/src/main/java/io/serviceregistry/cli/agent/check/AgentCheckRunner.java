@@ -16,7 +16,7 @@ import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
-import io.serviceregistry.internal.tls.ServerTrustManager;
+import io.serviceregistry.internal.tls.ProbeTrustManager;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -33,7 +33,7 @@ public final class AgentCheckRunner implements AutoCloseable {
     private static final int MAX_COMMANDS = 128;
 
     /** Trusts the JVM's roots, and presents no certificate. */
-    public static final ProbeTls DEFAULT_TLS = ProbeTls.verifyingWith(() -> new ServerTrustManager(null));
+    public static final ProbeTls DEFAULT_TLS = ProbeTls.verifyingWith(() -> new ProbeTrustManager(null));
 
     private final RegistryClient client;
     private final Consumer<String> log;

@@ -5,7 +5,7 @@ import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.definition.YamlValue;
 import io.serviceregistry.internal.tls.ClientCertificateAndKey;
 import io.serviceregistry.internal.tls.PemCertificateReader;
-import io.serviceregistry.internal.tls.ServerTrustManager;
+import io.serviceregistry.internal.tls.ProbeTrustManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ public final class CheckTlsSettings {
 
     /** Returns new TLS settings for probes. Unless the files name a CA, they trust the JVM's roots. */
     public ProbeTls toProbeTls() {
-        ProbeTls tls = ProbeTls.verifyingWith(() -> new ServerTrustManager(roots));
+        ProbeTls tls = ProbeTls.verifyingWith(() -> new ProbeTrustManager(roots));
         return certificate == null ? tls : tls.withCertificate(certificate.chain(), certificate.key());
     }
 
