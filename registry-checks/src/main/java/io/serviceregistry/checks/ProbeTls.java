@@ -6,12 +6,11 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import java.security.PrivateKey;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
@@ -32,23 +31,21 @@ public final class ProbeTls {
 
     private final Map<Boolean, SslContext> bySkipVerify = new ConcurrentHashMap<>();
     private final Callable<TrustManager> verifier;
-    private final List<X509Certificate> chain;
-    private final @Nullable PrivateKey key;
+    private final @Nullable KeyManager certificate;
 
-    private ProbeTls(Callable<TrustManager> verifier, List<X509Certificate> chain, @Nullable PrivateKey key) {
+    private ProbeTls(Callable<TrustManager> verifier, @Nullable KeyManager certificate) {
         this.verifier = verifier;
-        this.chain = List.copyOf(chain);
-        this.key = key;
+        this.certificate = certificate;
     }
 
     /** Returns settings without a client certificate. {@code verifier} is called by the first probe that verifies a server. */
     public static ProbeTls verifyingWith(Callable<TrustManager> verifier) {
-        return new ProbeTls(verifier, List.of(), null);
+        return new ProbeTls(verifier, null);
     }
 
     /** Returns a copy that presents a client certificate. Whoever may define a check can then send requests under its identity. */
-    public ProbeTls withCertificate(List<X509Certificate> certificates, PrivateKey privateKey) {
-        return new ProbeTls(verifier, certificates, privateKey);
+    public ProbeTls withCertificate(KeyManager own) {
+        return new ProbeTls(verifier, own);
     }
 
     /** Adds a TLS handler if the target uses TLS, and offers the protocols through ALPN. */
@@ -84,15 +81,15 @@ public final class ProbeTls {
     }
 
     private boolean resumes(boolean skipVerify) {
-        return skipVerify && key == null;
+        return skipVerify && certificate == null;
     }
 
     private SslContext context(boolean skipVerify) {
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK)
                 .sessionCacheSize(resumes(skipVerify) ? MAX_SESSIONS : 1);
-        if (key != null) {
-            builder.keyManager(key, chain);
+        if (certificate != null) {
+            builder.keyManager(certificate);
         }
         try {
             return (skipVerify

@@ -3,6 +3,7 @@ package io.serviceregistry.node.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -13,6 +14,8 @@ import io.serviceregistry.checks.ProbeGroup;
 import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.checks.ProbeTarget;
 import io.serviceregistry.checks.ProbeTls;
+import io.serviceregistry.internal.tls.ClientCertificateAndKey;
+import io.serviceregistry.internal.tls.ClientKeyManager;
 import io.serviceregistry.internal.tls.ProbeTrustManager;
 import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import java.net.InetSocketAddress;
@@ -22,6 +25,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Test;
 
 /** Tests HTTPS probes with the certificates for which the JDK's defaults differ from those of Go and OpenSSL. */
@@ -48,6 +53,36 @@ class ProbeCertificatesTest {
 
         assertThat(probe(expired.node("c", "a"), trusting(expired.root()))).startsWith(EXPIRED);
         assertThat(probe(renewed.intermediate().node("c", "a"), trusting(expired.root(), renewed.root())))
+                .isEqualTo(PASSING);
+    }
+
+    /** During the rotation of a CA, the file of a certificate often ends with a bundle of the old and the new root. */
+    @Test
+    void aClientCertificateIsPresentedAlthoughItsFileHasOtherCertificates() throws Exception {
+        TestCertificateAuthority authority = new TestCertificateAuthority();
+        X509Bundle own = authority.node("c", "agent");
+        List<X509Certificate> file = List.of(
+                own.getCertificate(),
+                authority.root().getCertificate(),
+                selfSigned().buildSelfSigned().getCertificate());
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                authority.node("c", "a").toKeyManagerFactory().getKeyManagers(),
+                new TrustManager[] {authority.root().toTrustManager()},
+                null);
+        HttpsConfigurator requiresCertificate = new HttpsConfigurator(context) {
+            @Override
+            public void configure(HttpsParameters parameters) {
+                SSLParameters required = context.getDefaultSSLParameters();
+                required.setNeedClientAuth(true);
+                parameters.setSSLParameters(required);
+            }
+        };
+        ProbeTls anonymous = trusting(authority.root());
+        var certificate = new ClientCertificateAndKey(file, own.getKeyPair().getPrivate());
+
+        assertThat(probe(requiresCertificate, anonymous)).isNotEqualTo(PASSING);
+        assertThat(probe(requiresCertificate, anonymous.withCertificate(new ClientKeyManager(certificate))))
                 .isEqualTo(PASSING);
     }
 

@@ -4,6 +4,7 @@ import io.serviceregistry.checks.ProbeTls;
 import io.serviceregistry.cli.definition.DefinitionException;
 import io.serviceregistry.cli.definition.YamlValue;
 import io.serviceregistry.internal.tls.ClientCertificateAndKey;
+import io.serviceregistry.internal.tls.ClientKeyManager;
 import io.serviceregistry.internal.tls.PemCertificateReader;
 import io.serviceregistry.internal.tls.ProbeTrustManager;
 import java.io.IOException;
@@ -40,7 +41,7 @@ public final class CheckTlsSettings {
     /** Returns new TLS settings for probes. Unless the files name a CA, they trust the JVM's roots. */
     public ProbeTls toProbeTls() {
         ProbeTls tls = ProbeTls.verifyingWith(() -> new ProbeTrustManager(roots));
-        return certificate == null ? tls : tls.withCertificate(certificate.chain(), certificate.key());
+        return certificate == null ? tls : tls.withCertificate(new ClientKeyManager(certificate));
     }
 
     public Optional<X509Certificate> findCertificate() {
