@@ -14,6 +14,7 @@ import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
@@ -29,6 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -106,7 +108,7 @@ record ConsulAgentQueries(
     }
 
     private CompletableFuture<HttpResponse> definition(ConsulRequest call) {
-        return respond(call, authorized -> {
+        return respond(call, catalog -> 1, authorized -> {
             ConsulInstance listing = requireService(call, authorized);
             String hash = contentHash(authorized, listing);
             call.context().setAdditionalResponseHeader("X-Consul-ContentHash", hash);
@@ -131,16 +133,18 @@ record ConsulAgentQueries(
     }
 
     CompletableFuture<HttpResponse> healthById(ConsulRequest call) {
-        return respond(call, authorized -> {
+        return respond(call, catalog -> 1, authorized -> {
             ConsulInstance listing = requireService(call, authorized);
             return healthResponse(call, List.of(listing), health(authorized, listing));
         });
     }
 
     CompletableFuture<HttpResponse> healthByName(ConsulRequest call) {
-        return respond(call, authorized -> {
-            List<ConsulInstance> listings = servicesOfNode(call, authorized)
-                    .filter(listing -> listing.name().equals(call.name()))
+        String node = call.node().name();
+        return respond(call, catalog -> catalog.countOnNode(node, call.name()), authorized -> {
+            List<ConsulInstance> listings = authorized
+                    .visibleToAgent(authorized.catalog().ofNode(node, call.name()))
+                    .sorted(ConsulInstance.BY_TRUST)
                     .toList();
             authorized.readView().requireKnown(() -> !listings.isEmpty());
             if (listings.isEmpty()) {
@@ -157,23 +161,23 @@ record ConsulAgentQueries(
 
     private CompletableFuture<HttpResponse> respondByField(
             ConsulRequest call, String field, Function<AuthorizedConsulCatalog, Stream<ObjectNode>> rows) {
-        return respond(call, authorized -> {
+        BlockingQueryTopic wholeNode =
+                new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, call.node().name());
+        return respond(call, wholeNode::estimateInstances, authorized -> {
             ObjectNode json = ConsulJsonBuilder.byField(field, rows.apply(authorized));
             authorized.readView().requireKnown(() -> !json.isEmpty());
             return ConsulResponses.json(call, HttpStatus.OK, json);
         });
     }
 
+    /** {@code instances} estimates how many the response has. */
     private CompletableFuture<HttpResponse> respond(
-            ConsulRequest call, Function<AuthorizedConsulCatalog, HttpResponse> responder) {
+            ConsulRequest call,
+            ToIntFunction<ConsulCatalog> instances,
+            Function<AuthorizedConsulCatalog, HttpResponse> responder) {
         return read(call)
                 .thenCompose(authorized -> responses.single(
-                        call,
-                        new BlockingQueryTopic(
-                                        BlockingQueryTopic.Kind.NODE,
-                                        call.node().name())
-                                .estimateInstances(authorized.catalog()),
-                        () -> responder.apply(authorized)));
+                        call, instances.applyAsInt(authorized.catalog()), () -> responder.apply(authorized)));
     }
 
     private CompletableFuture<AuthorizedConsulCatalog> read(ConsulRequest call) {

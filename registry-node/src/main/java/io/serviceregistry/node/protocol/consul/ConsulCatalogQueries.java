@@ -88,10 +88,8 @@ public record ConsulCatalogQueries(
      * because Spring reads its maintenance status from this endpoint.
      */
     CompletableFuture<HttpResponse> checks(ConsulRequest call) {
-        Function<AuthorizedConsulCatalog, Object> own = authorized -> serviceChecks(authorized
-                        .catalog()
-                        .ofNode(call.node().name())
-                        .filter(listing -> listing.name().equals(call.name())))
+        Function<AuthorizedConsulCatalog, Object> own = authorized -> serviceChecks(
+                        authorized.catalog().ofNode(call.node().name(), call.name()))
                 .filter(ConsulFilterParser.parse(call, ConsulFilterParser.CHECK_SELECTORS))
                 .toList();
         return ofService(call, ConsulFilterParser.CHECK_SELECTORS, RowType.CHECKS, false)

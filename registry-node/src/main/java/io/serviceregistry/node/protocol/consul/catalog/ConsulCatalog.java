@@ -196,6 +196,19 @@ public record ConsulCatalog(
         return findAll(indexes.byNode().get(node));
     }
 
+    /** Returns the instances of a node that have exactly this service name. Reads no others, because a shared node may have thousands. */
+    public Stream<ConsulInstance> ofNode(String node, String service) {
+        return keysOnNode(node, service)
+                .flatMap(key -> view.find(key).stream())
+                .map(this::listing)
+                .filter(listing -> listing.name().equals(service));
+    }
+
+    /** Returns an upper bound for the size of {@link #ofNode(String, String)}. */
+    public int countOnNode(String node, String service) {
+        return (int) keysOnNode(node, service).count();
+    }
+
     public Stream<ConsulInstance> withId(String node, String id) {
         return findAll(indexes.byId().get(ConsulCatalogIndexes.nodeScopedKey(node, id)));
     }
@@ -220,6 +233,13 @@ public record ConsulCatalog(
     public int weightUnit(ServiceKey service) {
         return WeightUnit.largest(indexes.weightMisfits().get(ConsulServiceNames.toConsul(service.service())).stream()
                 .mapToInt(Integer::intValue));
+    }
+
+    private Stream<InstanceKey> keysOnNode(String node, String service) {
+        ServiceKey wanted = key(service);
+        return indexes.byNode()
+                .from(node, new InstanceKey(wanted, ""))
+                .takeWhile(key -> key.service().equals(wanted));
     }
 
     private Stream<ConsulInstance> findOnAnyNode(CountingMultimap<InstanceKey> index, String id) {

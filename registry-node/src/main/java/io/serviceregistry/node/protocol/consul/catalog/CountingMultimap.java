@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.consul.catalog;
 
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
@@ -16,6 +17,12 @@ public record CountingMultimap<V extends Comparable<V>>(TreePMap<String, TreePMa
 
     public Set<V> get(String key) {
         return countsOf(key).keySet();
+    }
+
+    /** Returns the values of a key from {@code first} on. The stream is lazy. */
+    Stream<V> from(String key, V first) {
+        TreePMap<V, Integer> values = countsOf(key);
+        return Stream.iterate(values.ceilingKey(first), Objects::nonNull, values::higherKey);
     }
 
     /** Returns the values of all keys that start with a prefix. The stream is lazy. */
