@@ -1,5 +1,6 @@
 package io.serviceregistry.node.net.http;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -7,6 +8,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -50,8 +52,21 @@ final class LingeringCloseHandler extends ChannelDuplexHandler {
         long nanos = CHECK_INTERVAL.toNanos();
         Future<?> checks = ctx.executor().scheduleWithFixedDelay(() -> check(ctx), nanos, nanos, TimeUnit.NANOSECONDS);
         socket.closeFuture().addListener(closed -> checks.cancel(false));
-        var unused = socket.shutdownOutput();
+        // A shutdown fails the queued writes with an exception that Armeria logs as unexpected.
+        ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> {
+            var unused = socket.shutdownOutput();
+        });
         socket.config().setAutoRead(true);
+    }
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object bytes, ChannelPromise promise) {
+        if (lingering) {
+            ReferenceCountUtil.release(bytes);
+            promise.tryFailure(new ClosedChannelException());
+        } else {
+            var unused = ctx.write(bytes, promise);
+        }
     }
 
     private void check(ChannelHandlerContext ctx) {

@@ -133,6 +133,22 @@ class SimpleClientsIntegrationTest {
                 .endsWith("fixed");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void halfClosesAndHttp10StreamsEndWithoutAWarning(Transport transport) throws IOException {
+        try (LogCapture log = new LogCapture("com.linecorp.armeria")) {
+            for (String request : List.of(
+                    "PUT /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\ntwo", "GET /stream HTTP/1.0\r\n\r\n")) {
+                try (Socket socket = send(transport, request)) {
+                    socket.shutdownOutput();
+                    assertThat(readAll(socket)).startsWith("HTTP/1.1 200").endsWith("two");
+                }
+                assertThat(exchange(transport, "GET /stream HTTP/1.0\r\n\r\n")).endsWith("two");
+            }
+            assertThat(log.lines).noneMatch(line -> line.contains("Unexpected"));
+        }
+    }
+
     @Test
     void anHttp10ClientIsToldThatItsConnectionStaysOpen() throws IOException {
         try (Socket socket = send(Transport.PLAIN, "GET /fixed HTTP/1.0\r\nConnection: Keep-Alive\r\n\r\n")) {
