@@ -199,7 +199,7 @@ class PortLimitsClusterTest {
     @Test
     void httpErrorsNameTheSizeOrNestingLimit() throws Exception {
         assertThat(node.get("/" + "a".repeat(33 << 10))).contains(" 414 ", "32 KiB");
-        assertThat(node.post("a: " + "a".repeat(17 << 10) + "\r\n\r\n")).contains(" 431 ", "16 KiB");
+        assertThat(node.post("a: " + "a".repeat(33 << 10) + "\r\n\r\n")).contains(" 431 ", "32 KiB");
         assertThat(node.post("content-length: 1048577\r\n\r\n" + " ".repeat(1_048_577)))
                 .contains(" 413 ", "limits.max-request-size");
         assertThat(node.post("content-length: 100000\r\n\r\n" + "[".repeat(100_000)))

@@ -31,7 +31,9 @@ public record PortLimits(
         Duration handshakeTime,
         Duration requestTime,
         Duration idleTime) {
-    public static final int MAX_HEADER_BYTES = 16 << 10;
+    /** Maximum size of the headers of a request. A JWT with 200 groups of 100 characters each takes 28 KiB. */
+    public static final int MAX_HEADER_BYTES = 32 << 10;
+
     public static final int RESET_WINDOW_SECONDS = 10;
 
     /**

@@ -102,7 +102,7 @@ final class HttpErrorHandler implements ServerErrorHandler {
             case 413 -> "the body is too large for this node (limits.max-request-size)";
             case 414 -> "its request line is longer than 32 KiB";
             case 415 -> "the content type is not supported for this path";
-            case 431 -> "its headers are larger than 16 KiB";
+            case 431 -> "its headers are larger than 32 KiB";
             case 503 -> "the node is temporarily unavailable";
             default -> status.reasonPhrase();
         };
