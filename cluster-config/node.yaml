@@ -269,15 +269,23 @@ auth:
   jwt-issuer: ""
   # The required `aud` claim of JWTs.
   jwt-audience: ""
-  # The issuer's keys as a JWK set: a file or an https URL.
+  # The issuer's keys as a JWK set or SPIFFE bundle: a file or an https URL.
   jwt-keys: ""
   # A PEM file with the CA certificate that verifies the server in `auth.jwt-keys`. Without it, the JDK's trust store is
   # used.
   jwt-keys-ca: ""
   # A file with a bearer token that the node sends when it fetches `auth.jwt-keys`.
   jwt-keys-token-file: ""
-  # The claim with the caller's name, or with a list of names. Dots select a nested claim: `realm_access.roles`.
+  # The claim that grants apply to: the caller's name, or a list of groups or roles. Dots select a nested claim:
+  # `realm_access.roles`.
   jwt-claim: sub
+  # The claim with the user (docs/reference/credentials.md#the-user) whom the audit log, the history and overrides name.
+  # It gives no permissions. Without it, the first of `preferred_username`, `email` and `sub` is used.
+  jwt-user-claim: ""
+  # Further issuers (docs/operations/security.md#several-issuers), as a list. Each entry has a `name`, and the seven
+  # keys above without `jwt-`. Its callers are named `jwt@NAME:VALUE`. The environment variable takes the list as JSON
+  # or YAML.
+  jwt-issuers: ""
 
 # Web UI.
 ui:
@@ -287,6 +295,8 @@ ui:
   origins: ""
   # The id of a public client at `auth.jwt-issuer`. It enables single sign-on (docs/guides/web-ui.md#sign-in).
   oidc-client-id: ""
+  # The `name` of the entry in `auth.jwt-issuers` at which users sign in, instead of `auth.jwt-issuer`.
+  oidc-issuer: ""
   # The scopes to request in addition to `openid`.
   oidc-scopes: profile
   # Additional parameters of the authorization request, such as `[audience=registry]`. Anyone can read them.

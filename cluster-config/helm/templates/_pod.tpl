@@ -20,7 +20,7 @@ metadata:
     {{- merge (dict) (.Values.podAnnotations | default dict) (include "registry.meshAnnotations" $ | fromYaml) $annotations | toYaml | nindent 4 }}
 spec:
   {{- /* A node uses its service account only to fetch the keys that verify service account tokens. */}}
-  automountServiceAccountToken: {{ pick $auth "jwt-keys-ca" "jwt-keys-token-file" | toJson | contains "/secrets/kubernetes.io/serviceaccount/" }}
+  automountServiceAccountToken: {{ pick $auth "jwt-keys-ca" "jwt-keys-token-file" "jwt-issuers" | toJson | contains "/secrets/kubernetes.io/serviceaccount/" }}
   # Service links would add REGISTRY_... variables for the client Service, which the node would read as settings.
   enableServiceLinks: false
   # Longer than preStop plus the node's four shutdown timeouts, with one extra second each.

@@ -11,9 +11,17 @@ public final class GrantSyntax {
     /** Maximum size of the lock name or key in a rule. */
     public static final int MAX_LOCK_OR_KEY_BYTES = 512;
 
+    /** The pattern for the name of a JWT issuer. It has no separator, so no wildcard can cover the callers of two issuers. */
+    public static final String ISSUER_NAME = "[a-z0-9-]{1,32}";
+
+    /** Describes {@link #SUBJECT} in error messages. */
+    public static final String SUBJECT_SYNTAX =
+            "anonymous, token:NAME, spiffe://DOMAIN/PATH, jwt:NAME or jwt@ISSUER:NAME";
+
     /** Matches the subject of a grant. A wildcard must follow a separator, so that a grant for {@code ci/*} cannot match {@code cinema}. */
-    public static final Pattern SUBJECT = Pattern.compile(
-            "anonymous|token:[A-Za-z0-9._-]{1,64}|(spiffe://[A-Za-z0-9._/-]*|jwt:[^\\p{C}*]*)((?<=[/:])\\*|(?<![/:]))");
+    public static final Pattern SUBJECT =
+            Pattern.compile("anonymous|token:[A-Za-z0-9._-]{1,64}|(spiffe://[A-Za-z0-9._/-]*|jwt(@" + ISSUER_NAME
+                    + ")?:[^\\p{C}*]*)((?<=[/:])\\*|(?<![/:]))");
 
     public static final Pattern NAMES = Pattern.compile("[A-Za-z0-9._-]{1,255}|[A-Za-z0-9._-]{0,254}\\*");
 

@@ -55,8 +55,10 @@ public final class AuditLog {
         static final ObjectWriter WRITER = new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
     }
 
-    private record Line(
-            long wallMillis, CallerIdentity caller, String description, String outcome, OptionalLong revision) {}
+    /** The caller of a request, with the claim {@code sub} of its JWT, or an empty string. */
+    public record Caller(CallerIdentity identity, String subject) {}
+
+    private record Line(long wallMillis, Caller caller, String description, String outcome, OptionalLong revision) {}
 
     private final AuditConfig config;
     private final Clock clock;
@@ -84,7 +86,7 @@ public final class AuditLog {
     }
 
     /** Queues an audit line with the outcome of a request. */
-    public void add(CallerIdentity caller, String description, String outcome, OptionalLong revision) {
+    public void add(Caller caller, String description, String outcome, OptionalLong revision) {
         if (!freeCharacters.tryAcquire(description.length())) {
             lost.increment();
         } else if (!queue.offer(new Line(clock.wallMillis(), caller, description, outcome, revision))) {
@@ -94,7 +96,7 @@ public final class AuditLog {
     }
 
     /** Queues an audit line for a request that was denied or could not be authorized. */
-    public void addDenial(CallerIdentity caller, String description, String outcome) {
+    public void addDenial(Caller caller, String description, String outcome) {
         if (denials.incrementAndGet() <= MAX_DENIALS) {
             add(caller, description, outcome, OptionalLong.empty());
         }
@@ -109,7 +111,11 @@ public final class AuditLog {
     public synchronized void flush() {
         long more = denials.getAndSet(0) - MAX_DENIALS;
         if (more > 0) {
-            add(CallerIdentity.anonymous(""), more + " more calls of any caller", "REFUSED", OptionalLong.empty());
+            add(
+                    new Caller(CallerIdentity.anonymous(""), ""),
+                    more + " more calls of any caller",
+                    "REFUSED",
+                    OptionalLong.empty());
         }
         List<Line> lines = new ArrayList<>();
         if (queue.drainTo(lines) == 0) {
@@ -149,13 +155,18 @@ public final class AuditLog {
     }
 
     private static String json(Line line) throws IOException {
+        CallerIdentity caller = line.caller().identity();
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("time", Instant.ofEpochMilli(line.wallMillis()).toString())
-                .put("who", line.caller().toString())
-                .put("from", line.caller().address())
-                .put("what", line.description())
-                .put("outcome", line.outcome());
+                .put("who", caller.toString());
+        if (!caller.user().isEmpty()) {
+            json.put("user", caller.user());
+        }
+        if (!line.caller().subject().isEmpty()) {
+            json.put("subject", line.caller().subject());
+        }
+        json.put("from", caller.address()).put("what", line.description()).put("outcome", line.outcome());
         line.revision().ifPresent(revision -> json.put("revision", revision));
         return Json.WRITER.writeValueAsString(json);
     }

@@ -3,6 +3,7 @@ package io.serviceregistry.node.auth;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
+import io.serviceregistry.node.config.section.JwtConfig;
 import io.serviceregistry.node.config.section.RateLimitConfig;
 import io.serviceregistry.node.consumer.ConsumerTracker;
 import io.serviceregistry.node.core.access.AccessPolicy;
@@ -13,6 +14,8 @@ import io.serviceregistry.node.time.Clock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 public record AuthServices(
         boolean enforced,
         OperatorTokens operators,
-        Optional<JwtIssuerKeys> issuerKeys,
+        List<JwtIssuerKeys> issuerKeys,
         CallerAuthenticator authenticator,
         CallerRateLimiter rateLimiter,
         MissingPermissionTracker missingPermissions,
@@ -40,11 +43,12 @@ public record AuthServices(
             throws StartException {
         OperatorTokens operators = new OperatorTokens(config.operators());
         CallerRateLimiter rateLimiter = new CallerRateLimiter(budget, clock);
-        Optional<JwtIssuerKeys> keys = config.jwt().isPresent()
-                ? Optional.of(new JwtIssuerKeys(config.jwt().get(), clock))
-                : Optional.empty();
+        List<JwtIssuerKeys> keys = new ArrayList<>();
+        for (JwtConfig issuer : config.jwtIssuers()) {
+            keys.add(new JwtIssuerKeys(issuer, clock));
+        }
         Optional<JwtAuthenticator> jwts =
-                keys.map(known -> new JwtAuthenticator(config.jwt().orElseThrow(), known, rateLimiter, clock));
+                keys.isEmpty() ? Optional.empty() : Optional.of(new JwtAuthenticator(keys, rateLimiter, clock));
         CallerAuthenticator authenticator = new CallerAuthenticator(operators, jwts, clock);
         MissingPermissionTracker missing = new MissingPermissionTracker(clock);
         return new AuthServices(
@@ -82,7 +86,7 @@ public record AuthServices(
         return enforced ? access.asEnforced() : access;
     }
 
-    /** Schedules the background tasks. Each executor may block on file I/O or on requests to the JWT issuer. */
+    /** Schedules the background tasks. Each executor may block on file I/O or on requests to the JWT issuers. */
     @SuppressWarnings("FutureReturnValueIgnored") // the executors report failed tasks
     public void start(
             Duration reloadInterval,
@@ -92,7 +96,7 @@ public record AuthServices(
         long reloadMillis = reloadInterval.toMillis();
         files.scheduleWithFixedDelay(operators::reload, reloadMillis, reloadMillis, TimeUnit.MILLISECONDS);
         files.scheduleWithFixedDelay(this::sweep, SWEEP_INTERVAL_SECONDS, SWEEP_INTERVAL_SECONDS, TimeUnit.SECONDS);
-        issuerKeys.ifPresent(keys -> issuer.scheduleWithFixedDelay(keys::reload, 0, 1, TimeUnit.SECONDS));
+        issuerKeys.forEach(keys -> issuer.scheduleWithFixedDelay(keys::reload, 0, 1, TimeUnit.SECONDS));
         auditor.scheduleWithFixedDelay(
                 audit::flush, FLUSH_INTERVAL_MILLIS, FLUSH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }

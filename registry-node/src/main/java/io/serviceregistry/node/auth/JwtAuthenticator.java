@@ -2,36 +2,38 @@ package io.serviceregistry.node.auth;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSVerifier;
 import com.nimbusds.jose.jwk.JWK;
-import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.serviceregistry.node.auth.AuthenticationResult.CredentialError;
 import io.serviceregistry.node.config.section.JwtConfig;
-import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.time.Clock;
 import java.text.ParseException;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /**
- * Verifies the JWTs of one issuer and extracts the caller's names. Verifying a signature takes up to a few milliseconds, so results are
- * cached by token hash. A JWT is valid until its {@code exp}, as long as the issuer publishes its key. Thread-safe and non-blocking.
+ * Verifies JWTs. The claims {@code iss} and {@code aud} select the candidate issuers, and the caller belongs to the first of them whose key
+ * verifies the signature. Verifying a signature takes up to a few milliseconds, so results are cached by token hash. A JWT is valid until
+ * its {@code exp}, as long as its issuer publishes its key. Thread-safe and non-blocking.
  */
 final class JwtAuthenticator {
-    /** Maximum number of names per JWT. Limited because every logged command of the caller contains them. */
-    static final int MAX_NAMES = 32;
+    /** Maximum estimated heap of the cache: about 100,000 JWTs with one name. Further JWTs are verified on every request. */
+    static final long MAX_CACHED_BYTES = 64 << 20;
 
-    /** Maximum number of cached JWTs, about 50 MB. Further JWTs are verified on every request. */
-    private static final int MAX_CACHED = 100_000;
+    private static final int CACHE_ENTRY_BYTES = 300;
 
     /** Tolerance for an issuer whose clock is ahead, because a JWT is often used in the second in which it was issued. */
     private static final long CLOCK_SKEW_MILLIS = 60_000;
@@ -48,51 +50,44 @@ final class JwtAuthenticator {
             JWSAlgorithm.ES384,
             JWSAlgorithm.ES512);
 
-    /** Matches the names that can be the subject of a grant. */
-    private static final Pattern NAME = Pattern.compile(
-            "[^\\p{C}*]{1," + (CallerIdentity.MAX_NAME_BYTES - CallerIdentity.JWT_PREFIX.length()) + '}');
+    /** Matches a SPIFFE id. Group 1 is its trust domain. */
+    private static final Pattern SPIFFE_ID = Pattern.compile("(spiffe://[^/]+)/.*");
 
-    private record VerifiedJwt(List<String> names, long expiresAtMillis, JWK key) {}
-
-    private static final class InvalidJwtException extends Exception {
-        private final boolean retryable;
-
-        InvalidJwtException(String reason, boolean retryable) {
-            super(reason, null, false, false);
-            this.retryable = retryable;
+    private record VerifiedJwt(JwtCaller caller, long expiresAtMillis, JwtIssuerKeys issuer, JWK key) {
+        long heapBytes() {
+            return CACHE_ENTRY_BYTES + caller.heapBytes();
         }
     }
 
-    private final JwtConfig config;
-    private final JwtIssuerKeys keys;
+    private final List<JwtIssuerKeys> issuers;
     private final CallerRateLimiter rateLimiter;
     private final Clock clock;
     private final Map<String, VerifiedJwt> cache = new ConcurrentHashMap<>();
+    private final AtomicLong cachedBytes = new AtomicLong();
 
-    JwtAuthenticator(JwtConfig config, JwtIssuerKeys keys, CallerRateLimiter rateLimiter, Clock clock) {
-        this.config = config;
-        this.keys = keys;
+    JwtAuthenticator(List<JwtIssuerKeys> issuers, CallerRateLimiter rateLimiter, Clock clock) {
+        this.issuers = issuers;
         this.rateLimiter = rateLimiter;
         this.clock = clock;
     }
 
     AuthenticationResult authenticate(String text, String hash, String address) {
         VerifiedJwt cached = cache.get(hash);
-        if (cached != null && isValid(cached)) {
-            return toResult(cached, address);
-        }
-        if (keys.current().isEmpty()) {
-            String reason = "this node has not fetched the keys of the JWT issuer yet";
-            return AuthenticationResult.failed(address, new CredentialError(reason, true));
+        if (cached != null) {
+            if (isValid(cached)) {
+                return toResult(cached, address);
+            }
+            evict(hash, cached);
         }
         try {
             VerifiedJwt verified = validate(parse(text), address);
-            if (cache.size() < MAX_CACHED) {
-                cache.put(hash, verified);
+            if (cachedBytes.get() < MAX_CACHED_BYTES && cache.putIfAbsent(hash, verified) == null) {
+                cachedBytes.addAndGet(verified.heapBytes());
             }
             return toResult(verified, address);
         } catch (InvalidJwtException e) {
-            return AuthenticationResult.failed(address, new CredentialError("the JWT " + e.getMessage(), e.retryable));
+            return AuthenticationResult.failed(
+                    address, new CredentialError("the JWT " + e.getMessage(), e.isRetryable()));
         } catch (RateLimitExceededException e) {
             throw e;
             // Malformed headers and characters cause runtime exceptions.
@@ -105,7 +100,17 @@ final class JwtAuthenticator {
 
     /** Evicts cached JWTs that are no longer valid. */
     void sweep() {
-        cache.values().removeIf(verified -> !isValid(verified));
+        cache.forEach((hash, verified) -> {
+            if (!isValid(verified)) {
+                evict(hash, verified);
+            }
+        });
+    }
+
+    private void evict(String hash, VerifiedJwt verified) {
+        if (cache.remove(hash, verified)) {
+            cachedBytes.addAndGet(-verified.heapBytes());
+        }
     }
 
     /**
@@ -127,78 +132,106 @@ final class JwtAuthenticator {
     }
 
     private AuthenticationResult toResult(VerifiedJwt verified, String address) {
-        return AuthenticationResult.of(verified.names(), address, () -> isValid(verified));
+        return AuthenticationResult.of(verified.caller(), address, () -> isValid(verified));
     }
 
     private boolean isValid(VerifiedJwt verified) {
         return clock.wallMillis() < verified.expiresAtMillis()
-                && keys.current().orElse(List.of()).contains(verified.key());
+                && verified.issuer().current().orElse(List.of()).contains(verified.key());
     }
 
-    /** Validates the claims of a JWT, and its signature last because that is the most expensive step. */
+    /** Validates the standard claims of a JWT, and then its signature, which is the most expensive step. */
     private VerifiedJwt validate(SignedJWT jwt, String address)
             throws InvalidJwtException, ParseException, JOSEException {
         JWTClaimsSet claims = jwt.getJWTClaimsSet();
         require(ALGORITHMS.contains(jwt.getHeader().getAlgorithm()), "is not signed by RSA or ECDSA");
-        require(config.issuer().equals(claims.getIssuer()), "has an iss that does not match auth.jwt-issuer");
-        require(claims.getAudience().contains(config.audience()), "has an aud that does not match auth.jwt-audience");
+        List<JwtIssuerKeys> candidates = withAudience(withIssuer(issuerOf(claims)), claims.getAudience());
         require(claims.getExpirationTime() != null, "has no exp");
         long expiresAtMillis = claims.getExpirationTime().toInstant().toEpochMilli();
         require(clock.wallMillis() < expiresAtMillis, "has expired");
         Date notBefore = claims.getNotBeforeTime();
         long latestMillis = clock.wallMillis() + CLOCK_SKEW_MILLIS;
-        require(notBefore == null || notBefore.toInstant().toEpochMilli() <= latestMillis, "is not valid yet");
-        return new VerifiedJwt(
-                names(claim(claims.getClaims(), config.claim())), expiresAtMillis, findSigningKey(jwt, address));
+        require(
+                notBefore == null || notBefore.toInstant().toEpochMilli() <= latestMillis,
+                "is not valid yet (nbf); compare the clocks of this node and the issuer");
+        for (JwtIssuerKeys issuer : candidates) {
+            for (JWK key : issuer.current().orElse(List.of())) {
+                if (JwtKeySet.matches(key, jwt.getHeader()) && verifies(key, jwt, address)) {
+                    JwtCaller caller = JwtCaller.of(issuer.config(), claims.getClaims());
+                    return new VerifiedJwt(caller, expiresAtMillis, issuer, key);
+                }
+            }
+        }
+        throw unverified(candidates, jwt.getHeader());
     }
 
-    /** Returns the JWT claim at a dotted path. Names such as {@code kubernetes.io} contain dots, so the longest match is tried first. */
-    private static @Nullable Object claim(Map<?, ?> claims, String path) {
-        Object found = claims.get(path);
-        for (int dot = path.lastIndexOf('.'); found == null && dot > 0; dot = path.lastIndexOf('.', dot - 1)) {
-            if (claims.get(path.substring(0, dot)) instanceof Map<?, ?> nested) {
-                found = claim(nested, path.substring(dot + 1));
-            }
+    /** Returns the claim {@code iss}. A JWT-SVID need not have one, because the trust domain in its subject identifies its issuer. */
+    private static String issuerOf(JWTClaimsSet claims) {
+        Matcher spiffeId = SPIFFE_ID.matcher(Objects.requireNonNullElse(claims.getSubject(), ""));
+        return Objects.requireNonNullElse(claims.getIssuer(), spiffeId.matches() ? spiffeId.group(1) : "");
+    }
+
+    private List<JwtIssuerKeys> withIssuer(String iss) throws InvalidJwtException {
+        List<JwtIssuerKeys> found = issuers.stream()
+                .filter(issuer -> issuer.config().issuer().equals(iss))
+                .toList();
+        if (found.isEmpty()) {
+            throw new InvalidJwtException((iss.isEmpty() ? "has no iss" : "has the iss " + MessageEscaper.quote(iss))
+                    + ", which does not match " + settings(issuers, JwtConfig.ISSUER));
         }
         return found;
     }
 
-    private List<String> names(@Nullable Object claim) throws InvalidJwtException {
-        Stream<?> values = claim instanceof List<?> list ? list.stream() : Stream.ofNullable(claim);
-        List<String> names = values.filter(value ->
-                        value instanceof String name && NAME.matcher(name).matches())
-                .map(name -> CallerIdentity.JWT_PREFIX + name)
-                .distinct()
+    private static List<JwtIssuerKeys> withAudience(List<JwtIssuerKeys> candidates, List<String> aud)
+            throws InvalidJwtException {
+        List<JwtIssuerKeys> found = candidates.stream()
+                .filter(issuer -> aud.contains(issuer.config().audience()))
                 .toList();
-        require(
-                !names.isEmpty() && names.size() <= MAX_NAMES,
-                "has " + names.size() + " names in its claim " + config.claim() + " (expected: 1.." + MAX_NAMES + ')');
-        return names;
+        if (found.isEmpty()) {
+            JwtConfig first = candidates.get(0).config();
+            throw new InvalidJwtException(
+                    (aud.isEmpty() ? "has no aud" : "has the aud " + MessageEscaper.quote(String.join(", ", aud)))
+                            + ", but " + first.setting(JwtConfig.AUDIENCE) + " is "
+                            + MessageEscaper.quote(first.audience()));
+        }
+        return found;
     }
 
-    private JWK findSigningKey(SignedJWT jwt, String address) throws InvalidJwtException, JOSEException {
-        JWKMatcher matcher = JWKMatcher.forJWSHeader(jwt.getHeader());
-        for (JWK key : keys.current().orElse(List.of())) {
-            if (matcher.matches(key)) {
-                rateLimiter.acquire(CallerRateLimiter.Kind.SIGNATURES, address);
-                JWSVerifier verifier = JwtKeySet.verifier(key);
-                if (verifier.supportedJWSAlgorithms().contains(jwt.getHeader().getAlgorithm())
-                        && jwt.verify(verifier)) {
-                    return key;
-                }
+    private boolean verifies(JWK key, SignedJWT jwt, String address) throws JOSEException {
+        rateLimiter.acquire(CallerRateLimiter.Kind.SIGNATURES, address);
+        JWSVerifier verifier = JwtKeySet.verifier(key);
+        return verifier.supportedJWSAlgorithms().contains(jwt.getHeader().getAlgorithm()) && jwt.verify(verifier);
+    }
+
+    /** Returns the error for a JWT that no key has verified, and lets the issuers that may have a newer key fetch it. */
+    private static InvalidJwtException unverified(List<JwtIssuerKeys> candidates, JWSHeader header) {
+        boolean mayHaveNewKey = false;
+        for (JwtIssuerKeys issuer : candidates) {
+            // If a known key matches the JWT's key id, the signature is invalid and fetching new keys would not help.
+            List<JWK> keys = issuer.current().orElse(null);
+            if (keys != null
+                    && (header.getKeyID() == null || keys.stream().noneMatch(key -> JwtKeySet.matches(key, header)))) {
+                mayHaveNewKey |= issuer.onUnknownKey(header.getKeyID());
             }
         }
-        // If a known key matches the JWT's key id, the signature is invalid and fetching new keys would not help.
-        boolean forged = jwt.getHeader().getKeyID() != null
-                && keys.current().orElse(List.of()).stream().anyMatch(matcher::matches);
-        throw new InvalidJwtException(
-                "is not signed by a key in auth.jwt-keys",
-                !forged && keys.onUnknownKey(jwt.getHeader().getKeyID()));
+        List<JwtIssuerKeys> withoutKeys =
+                candidates.stream().filter(issuer -> issuer.current().isEmpty()).toList();
+        return withoutKeys.isEmpty()
+                ? new InvalidJwtException(
+                        "is not signed by a key in " + settings(candidates, JwtConfig.KEYS), mayHaveNewKey)
+                : new InvalidJwtException(
+                        "cannot be verified, because this node has not fetched " + settings(withoutKeys, JwtConfig.KEYS)
+                                + " yet; if that lasts, the node's log has the cause",
+                        true);
+    }
+
+    private static String settings(List<JwtIssuerKeys> issuers, String key) {
+        return issuers.stream().map(issuer -> issuer.config().setting(key)).collect(Collectors.joining(" or "));
     }
 
     private static void require(boolean isValid, String message) throws InvalidJwtException {
         if (!isValid) {
-            throw new InvalidJwtException(message, false);
+            throw new InvalidJwtException(message);
         }
     }
 }

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The public keys of the issuer of JWTs. One thread fetches them in the background, so that no call waits for the issuer. The last
+ * The public keys of one issuer of JWTs. One thread fetches them in the background, so that no call waits for the issuer. The last
  * keys stay in use while the issuer is unreachable.
  */
 public final class JwtIssuerKeys {
@@ -64,6 +64,10 @@ public final class JwtIssuerKeys {
         }
     }
 
+    JwtConfig config() {
+        return config;
+    }
+
     /** Returns the issuer's public keys, or empty until the first successful fetch. */
     Optional<List<JWK>> current() {
         return keys.map(JwtKeySet::keys);
@@ -80,9 +84,15 @@ public final class JwtIssuerKeys {
         boolean changed = !keys.equals(Optional.of(fetched));
         if (changed) {
             keys = Optional.of(fetched);
-            LOG.info("Loaded {} public keys of the JWT issuer", fetched.keys().size());
+            LOG.info(
+                    "Loaded {} public keys of the JWT issuer from {}",
+                    fetched.keys().size(),
+                    config.setting(JwtConfig.KEYS));
             if (!fetched.skipped().isEmpty()) {
-                LOG.warn("Skipped unusable keys in {}: {}", JwtConfig.KEYS, String.join(", ", fetched.skipped()));
+                LOG.warn(
+                        "Skipped unusable keys in {}: {}",
+                        config.setting(JwtConfig.KEYS),
+                        String.join(", ", fetched.skipped()));
             }
         }
         schedule.succeeded(changed);
@@ -90,8 +100,8 @@ public final class JwtIssuerKeys {
 
     private String errorMessage(Exception e) {
         String location = config.keys().toString().split("\\?", 2)[0]; // a query may contain a secret
-        String hint = e instanceof SSLHandshakeException ? "; check " + JwtConfig.KEYS_CA : "";
+        String hint = e instanceof SSLHandshakeException ? "; check " + config.setting(JwtConfig.KEYS_CA) : "";
         return MessageEscaper.escapeMessage(
-                JwtConfig.KEYS + ": " + location + " did not return a JWK set (" + e + hint + ')');
+                config.setting(JwtConfig.KEYS) + ": " + location + " did not return a JWK set (" + e + hint + ')');
     }
 }

@@ -31,7 +31,8 @@ record JwtKeySource(JwtConfig config, Clock clock) {
     /** Fails if the CA file or the token file is unusable. Sends no request. */
     void checkFiles() throws IOException {
         if (config.keysCa().isPresent()) {
-            TrustedRoots.clientContext(JwtConfig.KEYS_CA, config.keysCa().get());
+            TrustedRoots.clientContext(
+                    config.setting(JwtConfig.KEYS_CA), config.keysCa().get());
         }
         if (config.keysTokenFile().isPresent()) {
             token(config.keysTokenFile().get());
@@ -48,7 +49,8 @@ record JwtKeySource(JwtConfig config, Clock clock) {
             if (status != HttpURLConnection.HTTP_OK) {
                 boolean denied =
                         status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN;
-                throw new IOException("HTTP status " + status + (denied ? "; check " + JwtConfig.KEYS_TOKEN_FILE : ""));
+                throw new IOException("HTTP status " + status
+                        + (denied ? "; check " + config.setting(JwtConfig.KEYS_TOKEN_FILE) : ""));
             }
             return body(connection.getInputStream());
         } finally {
@@ -64,7 +66,7 @@ record JwtKeySource(JwtConfig config, Clock clock) {
         connection.setRequestProperty("Accept", "application/jwk-set+json, application/json, */*");
         if (config.keysCa().isPresent() && connection instanceof HttpsURLConnection https) {
             https.setSSLSocketFactory(TrustedRoots.clientContext(
-                            JwtConfig.KEYS_CA, config.keysCa().get())
+                            config.setting(JwtConfig.KEYS_CA), config.keysCa().get())
                     .getSocketFactory());
         }
         if (config.keysTokenFile().isPresent()) {
@@ -93,16 +95,17 @@ record JwtKeySource(JwtConfig config, Clock clock) {
     }
 
     /** The messages omit the path, in case the token itself was configured in its place. */
-    private static String token(Path file) throws IOException {
+    private String token(Path file) throws IOException {
         String token;
         try {
             token = TextFileReader.read(file).strip();
         } catch (IOException | ConfigException e) {
-            throw new IOException(JwtConfig.KEYS_TOKEN_FILE + " cannot be read ("
+            throw new IOException(config.setting(JwtConfig.KEYS_TOKEN_FILE) + " cannot be read ("
                     + e.getClass().getSimpleName() + ')');
         }
         if (!TOKEN.matcher(token).matches()) {
-            throw new IOException(JwtConfig.KEYS_TOKEN_FILE + " contains no token (expected: one word of ASCII)");
+            throw new IOException(
+                    config.setting(JwtConfig.KEYS_TOKEN_FILE) + " contains no token (expected: one word of ASCII)");
         }
         return token;
     }

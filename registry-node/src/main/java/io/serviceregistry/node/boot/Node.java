@@ -65,6 +65,8 @@ public final class Node {
      * building the servers, and liveness probes succeed while a large state is loading.
      */
     void startComponents() throws IOException, PortInUseException {
+        // An unresponsive JWT issuer must not delay the keys of the others.
+        threads.issuer().setCorePoolSize(Math.max(1, config.auth().jwtIssuers().size()));
         components.auth.start(config.tls().reloadEvery(), threads.certificates(), threads.issuer(), threads.audit());
         RenewalTicker.start(
                 components.engine.renewals(),

@@ -55,7 +55,8 @@ final class AccessCodec {
         var proto = Identity.newBuilder()
                 .setToken(text(caller.token(), "token"))
                 .setTokenHash(text(caller.tokenHash(), "tokenHash"))
-                .setAddress(text(caller.address(), "address"));
+                .setAddress(text(caller.address(), "address"))
+                .setUser(text(caller.user(), "user"));
         caller.names().forEach(name -> proto.addNames(text(name, "name")));
         return proto.build();
     }
@@ -90,7 +91,8 @@ final class AccessCodec {
 
     static CallerIdentity identity(Identity proto) {
         rejectUnknown(proto);
-        return new CallerIdentity(proto.getNamesList(), proto.getToken(), proto.getTokenHash(), proto.getAddress());
+        return new CallerIdentity(
+                proto.getNamesList(), proto.getToken(), proto.getTokenHash(), proto.getAddress(), proto.getUser());
     }
 
     private static SetGrant setGrant(io.serviceregistry.proto.log.v1.SetGrant proto) {

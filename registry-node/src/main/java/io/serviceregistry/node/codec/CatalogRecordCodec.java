@@ -28,6 +28,7 @@ import io.serviceregistry.proto.log.v1.LapseRecord;
 import io.serviceregistry.proto.log.v1.OverrideRecord;
 import io.serviceregistry.proto.log.v1.ServiceRecord;
 import io.serviceregistry.proto.log.v1.WideOverrideRecord;
+import java.util.List;
 import java.util.Map;
 
 /** Converts the snapshot records of the catalog domain to and from protobuf. */
@@ -113,6 +114,7 @@ final class CatalogRecordCodec {
                 .setStatus(SharedTypesCodec.toProto(override.status()))
                 .setReason(text(override.reason(), "reason"))
                 .setOwner(text(override.owner(), "owner"))
+                .setSetBy(text(override.setBy(), "setBy"))
                 .setExpiresAtMillis(override.expiresAtMillis())
                 .build();
     }
@@ -125,7 +127,9 @@ final class CatalogRecordCodec {
                 SharedTypesCodec.status(proto.getStatus(), "OverrideRecord"),
                 proto.getReason(),
                 proto.getOwner(),
-                proto.getExpiresAtMillis());
+                proto.getExpiresAtMillis(),
+                List.of(),
+                proto.getSetBy());
     }
 
     static WideOverrideRecord toWideProto(StatusOverride override) {
@@ -135,6 +139,7 @@ final class CatalogRecordCodec {
                 .setStatus(SharedTypesCodec.toProto(override.status()))
                 .setReason(text(override.reason(), "reason"))
                 .setOwner(text(override.owner(), "owner"))
+                .setSetBy(text(override.setBy(), "setBy"))
                 .setExpiresAtMillis(override.expiresAtMillis())
                 .build();
     }
@@ -148,7 +153,8 @@ final class CatalogRecordCodec {
                 proto.getReason(),
                 proto.getOwner(),
                 proto.getExpiresAtMillis(),
-                OverrideScopeCodec.services(proto.getExceptServicesList()));
+                OverrideScopeCodec.services(proto.getExceptServicesList()),
+                proto.getSetBy());
     }
 
     static LapseRecord toProto(RecentLeaseExpiry expiry) {
@@ -197,6 +203,7 @@ final class CatalogRecordCodec {
                 .setKey(SharedTypesCodec.toProto(historyRecord.key()))
                 .setReason(historyRecord.reason().number())
                 .setCaller(historyRecord.caller())
+                .setUser(historyRecord.user())
                 .setAddress(historyRecord.address())
                 .setDetail(historyRecord.detail())
                 .setZone(historyRecord.trace().zone())
@@ -221,6 +228,7 @@ final class CatalogRecordCodec {
                         key.instanceId()),
                 reason(proto.getReason(), proto),
                 shared.text(proto.getCaller()),
+                shared.text(proto.getUser()),
                 shared.text(proto.getAddress()),
                 shared.text(proto.getDetail()),
                 new InstanceTrace(

@@ -74,7 +74,8 @@ final class WeightOverrideCodec {
                 proto.getReason(),
                 proto.getOwner(),
                 proto.getExpiresAtMillis(),
-                proto.hasShare() ? share(proto.getShare()) : null);
+                proto.hasShare() ? share(proto.getShare()) : null,
+                proto.getSetBy());
     }
 
     static WeightOverrideRecord toProto(WeightOverride override) {
@@ -86,6 +87,7 @@ final class WeightOverrideCodec {
                 .setWeight(override.weight())
                 .setReason(text(override.reason(), "reason"))
                 .setOwner(text(override.owner(), "owner"))
+                .setSetBy(text(override.setBy(), "setBy"))
                 .setExpiresAtMillis(override.expiresAtMillis())
                 .build();
     }

@@ -23,12 +23,20 @@ final class EffectiveSettings {
                 case ConfigKeys.MEMBERS -> members.stream().map(each -> each.id() + " (" + each.addresses() + ")");
                 case EurekaConfig.PEERS ->
                     EurekaConfig.parsePeers(values.list(key)).stream().map(ServerUrl::toString);
+                case ConfigKeys.JWT_ISSUERS -> values.mappings(key).stream().map(EffectiveSettings::describe);
                 default -> values.explicitValues(key).stream().map(EffectiveSettings::withoutCredentials);
             };
             String value = items.collect(Collectors.joining(", "));
             lines.add(key + ": " + (value.isEmpty() || value.equals(byDefault) ? byDefault + " # default" : value));
         });
         return List.copyOf(lines);
+    }
+
+    private static String describe(TypedConfigReader entry) {
+        return entry.explicitKeys().stream()
+                .flatMap(key -> entry.explicitValues(key).stream()
+                        .map(value -> key.substring(key.lastIndexOf('.') + 1) + ": " + withoutCredentials(value)))
+                .collect(Collectors.joining(", ", "{", "}"));
     }
 
     private static String withoutCredentials(String value) {

@@ -45,7 +45,7 @@ final class MemberListParser {
         for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
             String name = names.next();
             if (!KEYS.contains(name)) {
-                throw MergedConfigValues.unknownKey(
+                throw ConfigKeys.unknownKey(
                         key + "." + name,
                         KEYS.stream().map(known -> key + "." + known).sorted().toList());
             }

@@ -39,18 +39,6 @@ final class MergedConfigValues {
         readEnvironment();
     }
 
-    static ConfigException unknownKey(String key, Iterable<String> known) {
-        String hint = ConfigKeys.nearest(key, known)
-                .map(nearest -> " (did you mean " + nearest + "?)")
-                .orElse("");
-        return new ConfigException(key, ConfigException.redacted(firstWord(key)) + ": no such key" + hint);
-    }
-
-    /** Strips a value from a key. YAML parses both as one key if there is no space after the colon, or if the line is {@code KEY=value}. */
-    private static String firstWord(String key) {
-        return key.replaceFirst("(?s)([:=]).+", "$1...");
-    }
-
     TypedConfigReader values() {
         return new TypedConfigReader(values);
     }
@@ -102,7 +90,7 @@ final class MergedConfigValues {
 
     private void readSection(String name, JsonNode section) {
         if (!DeclaredSettings.SECTION_NAMES.contains(name)) {
-            throw unknownKey(name, DeclaredSettings.SECTION_NAMES);
+            throw ConfigKeys.unknownKey(name, DeclaredSettings.SECTION_NAMES);
         }
         if (section.isNull()) {
             return; // all keys of the section are commented out
@@ -115,7 +103,7 @@ final class MergedConfigValues {
 
     private void readKey(String key, JsonNode value) {
         if (!DeclaredSettings.DEFAULTS.containsKey(key)) {
-            throw unknownKey(key, DeclaredSettings.DEFAULTS.keySet());
+            throw ConfigKeys.unknownKey(key, DeclaredSettings.DEFAULTS.keySet());
         }
         if (value.isNull()) {
             return;
@@ -155,6 +143,12 @@ final class MergedConfigValues {
                 members = MemberListParser.fromVariable(value);
             } catch (ConfigException e) {
                 throw withVariable(e);
+            }
+        } else if (key.equals(ConfigKeys.JWT_ISSUERS)) {
+            try {
+                values.put(key, YamlDocument.parse(value, Set.of()).root());
+            } catch (ConfigException e) {
+                throw withVariable(new ConfigException(key, key + ": " + e.getMessage()));
             }
         } else {
             values.put(key, TextNode.valueOf(value));

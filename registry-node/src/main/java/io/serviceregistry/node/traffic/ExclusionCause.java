@@ -24,9 +24,9 @@ public sealed interface ExclusionCause {
     }
 
     /** The texts of a cause, and the registry time at which it ends by itself, or {@link StatusOverride#NEVER}. */
-    record Description(String summary, String remedy, String owner, String reason, long expiresAtMillis) {
+    record Description(String summary, String remedy, String owner, String setBy, String reason, long expiresAtMillis) {
         Description(String summary, String remedy) {
-            this(summary, remedy, "", "", StatusOverride.NEVER);
+            this(summary, remedy, "", "", "", StatusOverride.NEVER);
         }
     }
 
@@ -72,6 +72,7 @@ public sealed interface ExclusionCause {
                     "Calls return when the lease is renewed. If the retained instances are really down, end self-preservation instead, so that they are removed.",
                     "",
                     "",
+                    "",
                     untilMillis);
         }
 
@@ -96,6 +97,7 @@ public sealed interface ExclusionCause {
                     probed
                             ? "Repair the instance. Calls return when the probe passes."
                             : "Repair the instance. You can also report a result yourself, which the next report replaces.",
+                    "",
                     "",
                     example.findCheck(name).map(HealthCheck::output).orElse(""),
                     StatusOverride.NEVER);
@@ -143,6 +145,7 @@ public sealed interface ExclusionCause {
                             + override.status().effective() + '.',
                     override.scope().isWide() ? "End the drain for all instances that it covers." : "End the drain.",
                     override.owner(),
+                    override.setBy(),
                     override.reason(),
                     override.expiresAtMillis());
         }
@@ -167,6 +170,7 @@ public sealed interface ExclusionCause {
                             + (override.hasShare(0) ? "." : ", which leaves no calls for the other instances."),
                     "Clear the share, so that the calls follow the weights again.",
                     override.owner(),
+                    override.setBy(),
                     override.reason(),
                     override.expiresAtMillis());
         }
@@ -190,6 +194,7 @@ public sealed interface ExclusionCause {
                     setting(override) + ", which leaves the instance very few calls.",
                     "Clear the weight override.",
                     override.owner(),
+                    override.setBy(),
                     override.reason(),
                     override.expiresAtMillis());
         }

@@ -5,7 +5,6 @@ import static io.serviceregistry.node.testkit.AuthFixtures.tokenIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.NodeConfigs;
@@ -34,7 +33,7 @@ class AuditLogTest {
     @Test
     void escapesTextToOneAsciiLine() throws IOException {
         String text = "a\r\n\"b\u2028\u001b[2J";
-        log.add(tokenIdentity("ana"), text, "OK", OptionalLong.of(7));
+        log.add(caller("ana"), text, "OK", OptionalLong.of(7));
         log.flush();
 
         assertThat(Files.readString(file)).matches("[ -~]+\n").doesNotContain(hash("ana"));
@@ -47,7 +46,7 @@ class AuditLogTest {
     @Test
     void limitsTheLinesOfDeniedRequests() throws IOException {
         IntStream.range(0, AuditLog.MAX_DENIALS + 500)
-                .forEach(i -> log.addDenial(tokenIdentity("x"), "register", "UNAUTHENTICATED"));
+                .forEach(i -> log.addDenial(caller("x"), "register", "UNAUTHENTICATED"));
         log.flush();
 
         assertThat(Files.readAllLines(file))
@@ -60,7 +59,7 @@ class AuditLogTest {
     @Test
     void rotatesAFullFile() {
         for (String what : List.of("x".repeat(16 << 10), "second")) {
-            log.add(tokenIdentity("ana"), what, "OK", OptionalLong.empty());
+            log.add(caller("ana"), what, "OK", OptionalLong.empty());
             log.flush();
         }
 
@@ -73,11 +72,11 @@ class AuditLogTest {
         Files.delete(file);
         Files.createDirectory(file);
         String half = "x".repeat(AuditLog.MAX_QUEUED_CHARACTERS / 2);
-        IntStream.range(0, 3).forEach(i -> log.add(tokenIdentity("ana"), half, "OK", OptionalLong.empty()));
+        IntStream.range(0, 3).forEach(i -> log.add(caller("ana"), half, "OK", OptionalLong.empty()));
         assertThat(log.lost()).isEqualTo(1);
 
         log.flush();
-        log.add(tokenIdentity("ana"), half, "OK", OptionalLong.empty());
+        log.add(caller("ana"), half, "OK", OptionalLong.empty());
         assertThat(log.lost()).isEqualTo(3);
     }
 
@@ -85,12 +84,16 @@ class AuditLogTest {
     void countsDroppedLines() throws IOException {
         Files.delete(file);
         Files.createDirectory(file);
-        CallerIdentity caller = tokenIdentity("ana");
+        AuditLog.Caller caller = caller("ana");
         IntStream.rangeClosed(0, AuditLog.MAX_QUEUED)
                 .forEach(i -> log.add(caller, "register", "OK", OptionalLong.empty()));
         assertThat(log.lost()).isEqualTo(1);
 
         log.flush();
         assertThat(log.lost()).isEqualTo(AuditLog.MAX_QUEUED + 1);
+    }
+
+    private static AuditLog.Caller caller(String token) {
+        return new AuditLog.Caller(tokenIdentity(token), "");
     }
 }

@@ -113,13 +113,13 @@ class JwtAuthenticatorTest {
     @Test
     void acceptsAnIssuerThatIsAMinuteAheadAndTheMaximumOfNames() throws Exception {
         reload();
-        String names = IntStream.range(0, JwtAuthenticator.MAX_NAMES)
+        String names = IntStream.range(0, JwtCaller.MAX_NAMES)
                 .mapToObj(i -> "'group-" + i + "'")
                 .collect(Collectors.joining(","));
         String claims = VALID_CLAIMS.replace("600", "600, 'nbf': 60").replace("'ana'", '[' + names + ']');
 
-        assertThat(authenticateJwt(signed(claims)).identity().names()).hasSize(JwtAuthenticator.MAX_NAMES);
-        assertThat(errorOf(signed(claims.replace("[", "['one-more',")))).contains("33 names");
+        assertThat(authenticateJwt(signed(claims)).identity().names()).hasSize(JwtCaller.MAX_NAMES);
+        assertThat(errorOf(signed(claims.replace("[", "['one-more',")))).contains("1001 names");
     }
 
     @Test
@@ -295,7 +295,7 @@ class JwtAuthenticatorTest {
                         .identity()
                         .names())
                 .containsExactly("jwt:ops");
-        assertThat(errorOf(signed(VALID_CLAIMS))).contains("0 names in its claim " + path);
+        assertThat(errorOf(signed(VALID_CLAIMS))).contains("has no claim " + path);
     }
 
     @Test
@@ -338,7 +338,7 @@ class JwtAuthenticatorTest {
     }
 
     private void reload() {
-        auth.issuerKeys().orElseThrow().reload();
+        auth.issuerKeys().forEach(JwtIssuerKeys::reload);
     }
 
     private AuthenticationResult authenticateJwt(String jwt) {

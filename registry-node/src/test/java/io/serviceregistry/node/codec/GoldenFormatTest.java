@@ -390,9 +390,15 @@ class GoldenFormatTest {
     }
 
     private static LogEntry domainEntry(int level) {
-        List<Command> commands = DOMAIN_COMMANDS.get(level);
+        CallerIdentity user = new CallerIdentity(List.of("jwt:ops"), "", "", "10.0.0.9", "jwt:ana");
+        Stream<LoggedCommand> ofUser = level == FeatureLevel.RECORDED_USERS
+                ? Stream.of(AuthFixtures.by(user, new RevokeGrant("jwt@k8s:*")))
+                : Stream.empty();
         return new LogEntry(
-                7, 86_400_000, commands.stream().map(LoggedCommand::internal).toList());
+                7,
+                86_400_000,
+                Stream.concat(DOMAIN_COMMANDS.get(level).stream().map(LoggedCommand::internal), ofUser)
+                        .toList());
     }
 
     private static StateImage level2Image() {

@@ -133,7 +133,7 @@ final class RandomValues {
                 request,
                 number(),
                 bareCommand(random.nextInt(37)),
-                orNull(() -> new CallerIdentity(list(3, this::text), text(), text(), text())));
+                orNull(() -> new CallerIdentity(list(3, this::text), text(), text(), text(), text())));
     }
 
     private Command bareCommand(int kind) {
@@ -314,7 +314,8 @@ final class RandomValues {
     }
 
     StatusOverride override() {
-        return new StatusOverride(scope(), pick(DeclaredInstanceStatus.values()), text(), text(), number());
+        return new StatusOverride(scope(), pick(DeclaredInstanceStatus.values()), text(), text(), number())
+                .withSetBy(text());
     }
 
     RecentLeaseExpiry expiry() {

@@ -16,6 +16,8 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.WeightOverride;
+import io.serviceregistry.node.core.catalog.WeightScope;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.state.DetectedPartition;
 import io.serviceregistry.node.core.catalog.state.HostIndex;
@@ -106,6 +108,7 @@ public final class SampleStateImages {
                 featureLevel,
                 featureLevel >= FeatureLevel.BOOTSTRAP_ID ? 9 : 0,
                 featureLevel >= FeatureLevel.REMEMBERED_REPLICAS ? 298_000 : 0));
+        String author = featureLevel >= FeatureLevel.RECORDED_USERS ? "jwt:ana" : "";
         ServiceKey payments = new ServiceKey("default", "payments");
         for (ChangeReason reason : ChangeReason.values()) {
             long leaseId = 10 + reason.number();
@@ -124,13 +127,15 @@ public final class SampleStateImages {
         contents.leases.put(40L, new Lease(40, plain.key(), InstanceSpec.NO_TTL, Lease.NO_DEADLINE, 0));
         for (DeclaredInstanceStatus status : DeclaredInstanceStatus.values()) {
             InstanceKey key = new InstanceKey(payments, "overridden-" + status.number());
-            contents.put(new StatusOverride(OverrideScope.of(key), status, "disk " + status, "ops", 86_500_000));
+            contents.put(new StatusOverride(OverrideScope.of(key), status, "disk " + status, "ops", 86_500_000)
+                    .withSetBy(author));
         }
         if (featureLevel >= FeatureLevel.WIDE_OVERRIDES) {
             contents.put(new StatusOverride(
                     OverrideScope.of(payments), DeclaredInstanceStatus.DRAINING, "move", "ana", 86_600_000));
             OverrideScope zone = OverrideScope.of(new ZoneKey("zürich", "eu-1a"));
-            contents.put(new StatusOverride(zone, DeclaredInstanceStatus.DOWN, "power", "bob", 86_700_000));
+            contents.put(new StatusOverride(zone, DeclaredInstanceStatus.DOWN, "power", "bob", 86_700_000)
+                    .withSetBy(author));
         }
         boolean detectsPartitions = featureLevel >= FeatureLevel.PARTITION_DETECTION;
         String zone = detectsPartitions ? "eu-1a" : "";
@@ -168,6 +173,7 @@ public final class SampleStateImages {
                             InstanceKey.of("default", "gone", "i-1"),
                             ChangeReason.UPDATED,
                             "token:shop",
+                            author,
                             "10.0.0.9",
                             "weight 1 to 2",
                             featureLevel >= FeatureLevel.INSTANCE_TRACES
@@ -351,6 +357,13 @@ public final class SampleStateImages {
         }
 
         /** Builds the state image, including its derived fields. */
+        private TreePMap<WeightScope, WeightOverride> sharesAndWeights() {
+            WeightOverride first = TrafficSamples.WEIGHTS.firstEntry().getValue();
+            return scalars.featureLevel() >= FeatureLevel.RECORDED_USERS
+                    ? TrafficSamples.WEIGHTS.plus(first.scope(), first.withSetBy("token:ci"))
+                    : TrafficSamples.WEIGHTS;
+        }
+
         StateImage image() {
             TreeMap<ServiceKey, Service> built = new TreeMap<>();
             services.forEach((key, instances) -> {
@@ -376,7 +389,7 @@ public final class SampleStateImages {
                                     .plus(TrafficSamples.GROUP_OVERRIDE.scope(), TrafficSamples.GROUP_OVERRIDE)
                             : TreePMap.from(overrides),
                     scalars.featureLevel() >= FeatureLevel.TRAFFIC_CONTROL
-                            ? TrafficSamples.WEIGHTS
+                            ? sharesAndWeights()
                             : scalars.featureLevel() >= FeatureLevel.WEIGHTS
                                     ? WeightSamples.OVERRIDES
                                     : TreePMap.empty(),

@@ -2,8 +2,10 @@ package io.serviceregistry.node.config;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.internal.GrantSyntax;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.config.section.JwtConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.Setting;
 import io.serviceregistry.node.config.value.SettingsSection;
@@ -65,7 +67,19 @@ final class NodeJsonSchema {
                 types(schema, "array", "null").put("minItems", 1).put("maxItems", ClusterConfig.MAX_MEMBERS);
                 member(schema.putObject("items"));
             }
+            case ISSUERS -> {
+                types(schema, "array", "string", "null").put("maxLength", 0);
+                issuer(schema.put("maxItems", JwtConfig.MAX_NAMED_ISSUERS).putObject("items"));
+            }
         }
+    }
+
+    private static void issuer(ObjectNode schema) {
+        ObjectNode keys = properties(schema);
+        types(keys.putObject(JwtConfig.NAME), SCALAR).put("pattern", "^" + GrantSyntax.ISSUER_NAME + "$");
+        JwtConfig.REQUIRED_KEYS.forEach(key -> types(keys.putObject(key), SCALAR));
+        JwtConfig.OPTIONAL_KEYS.forEach(key -> types(keys.putObject(key), SCALAR));
+        JwtConfig.REQUIRED_KEYS.forEach(schema.putArray("required").add(JwtConfig.NAME)::add);
     }
 
     private static void member(ObjectNode schema) {

@@ -43,7 +43,7 @@ public final class TrafficSamples {
     public static final StatusOverride GROUP_OVERRIDE = DRAIN.toOverride(0);
 
     public static final TreePMap<WeightScope, WeightOverride> WEIGHTS =
-            WeightSamples.OVERRIDES.plus(CANARIES, new WeightOverride(CANARIES, 11, "", "", 0, FIVE_PERCENT));
+            WeightSamples.OVERRIDES.plus(CANARIES, new WeightOverride(CANARIES, 11, "", "", 0, FIVE_PERCENT, ""));
 
     private TrafficSamples() {}
 

@@ -117,7 +117,7 @@ class DrainCountsTest {
     /** The caller may see all services but those named "hidden". */
     private DrainPreview preview(OverrideScope scope, ServiceKey... exceptions) {
         var drain = new StatusOverride(
-                scope, DeclaredInstanceStatus.DRAINING, "", "", StatusOverride.NEVER, List.of(exceptions));
+                scope, DeclaredInstanceStatus.DRAINING, "", "", StatusOverride.NEVER, List.of(exceptions), "");
         return DrainPreview.of(
                 catalog.view(), drain, service -> !service.service().equals("hidden"));
     }

@@ -171,6 +171,6 @@ class ShiftWeightsAndWarningsTest {
     private ShiftPreview preview(WeightOverride.Share share, long expiresAtMillis) {
         return ShiftPreview.of(
                 catalog.view(),
-                new WeightOverride(VersionedCatalog.scope("web", 2), 10, "", "", expiresAtMillis, share));
+                new WeightOverride(VersionedCatalog.scope("web", 2), 10, "", "", expiresAtMillis, share, ""));
     }
 }

@@ -15,6 +15,7 @@ import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.Verb;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Models the authorization of commands, and the commands that change grants. Reads and renewals are authorized outside the log, and are not
@@ -24,6 +25,8 @@ record AccessControlModel(ModelState state) {
     static final int INSPECT_LEVEL = 12;
 
     private static final int MAX_GRANTS = 10_000;
+    static final int AUTHORS_LEVEL = 13;
+
     private static final String ALL = "*";
 
     /** Returns the reason for denying a command to its caller, or empty if the command is permitted. */
@@ -81,6 +84,15 @@ record AccessControlModel(ModelState state) {
                         .findFirst();
             default -> Optional.empty();
         };
+    }
+
+    /** Returns the caller that an override records: the user, or else the token, or else the first name. */
+    String author(LoggedCommand command) {
+        Identity caller = command.getCaller();
+        return Stream.concat(Stream.of(caller.getUser(), caller.getToken()), caller.getNamesList().stream())
+                .filter(name -> state.level >= AUTHORS_LEVEL && !name.isEmpty())
+                .findFirst()
+                .orElse("");
     }
 
     private Optional<ErrorReason> authorizeRegister(InstanceKey key, Identity caller) {

@@ -69,6 +69,7 @@ record ModelCommandDispatcher(
                                 set.getStatus(),
                                 set.getReason(),
                                 set.getOwner(),
+                                grants.author(command),
                                 state.expiryAfter(set.getExpiresAfterMillis()),
                                 Set.of()),
                         set.getIfAvailable());
@@ -81,6 +82,7 @@ record ModelCommandDispatcher(
                                 set.getStatus(),
                                 set.getReason(),
                                 set.getOwner(),
+                                grants.author(command),
                                 state.expiryAfter(set.getExpiresAfterMillis()),
                                 Set.copyOf(set.getExceptServicesList())),
                         set.getIfAvailable());
@@ -90,8 +92,8 @@ record ModelCommandDispatcher(
             case CLEAR_WIDE_OVERRIDE ->
                 overrides.clear(
                         ModelOverrideScope.of(command.getClearWideOverride().getScope()));
-            case SET_WEIGHT_OVERRIDE -> weights.set(command.getSetWeightOverride());
-            case SHIFT_TRAFFIC -> weights.shift(command.getShiftTraffic());
+            case SET_WEIGHT_OVERRIDE -> weights.set(command.getSetWeightOverride(), grants.author(command));
+            case SHIFT_TRAFFIC -> weights.shift(command.getShiftTraffic(), grants.author(command));
             case CORRECT_SHARE -> weights.correct(command.getCorrectShare());
             case SET_QUOTA -> new QuotaModel(state).set(command.getSetQuota());
             case SET_DATA_LIMIT -> new QuotaModel(state).set(command.getSetDataLimit());

@@ -70,7 +70,13 @@ final class ModelSizes {
         return 176
                 + ofGroup
                 + ofExceptions
-                + text(scope.namespace(), scope.name(), scope.id(), override.reason(), override.owner());
+                + text(
+                        scope.namespace(),
+                        scope.name(),
+                        scope.id(),
+                        override.reason(),
+                        override.owner(),
+                        override.setBy());
     }
 
     static long weight(WeightOverrideRecord override) {
@@ -81,7 +87,8 @@ final class ModelSizes {
                         scope.getService(),
                         scope.getInstanceId(),
                         override.getReason(),
-                        override.getOwner())
+                        override.getOwner(),
+                        override.getSetBy())
                 + 48 * text(scope.getSelector())
                 + (override.hasShare() ? 256 : 0);
     }

@@ -252,6 +252,7 @@ final class ModelState {
                         override.getStatus(),
                         override.getReason(),
                         override.getOwner(),
+                        override.getSetBy(),
                         override.getExpiresAtMillis(),
                         Set.of()));
             }
@@ -262,6 +263,7 @@ final class ModelState {
                         override.getStatus(),
                         override.getReason(),
                         override.getOwner(),
+                        override.getSetBy(),
                         override.getExpiresAtMillis(),
                         Set.copyOf(override.getExceptServicesList())));
             }

@@ -15,12 +15,14 @@ record ModelStatusOverride(
         Status status,
         String reason,
         String owner,
+        String setBy,
         long expiresAtMillis,
         Set<ServiceKey> exceptions) {
     static final ModelStatusOverride NO_SHARE = new ModelStatusOverride(
             new ModelOverrideScope(ModelOverrideScope.Kind.GROUP, "", "", ""),
             Status.STATUS_DRAINING,
             "its share of the calls is 0%",
+            "",
             "",
             0,
             Set.of());

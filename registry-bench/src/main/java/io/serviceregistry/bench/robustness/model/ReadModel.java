@@ -181,6 +181,7 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
                 .setStatus(ofStatus(candidate.status()))
                 .setReason(candidate.reason())
                 .setOwner(candidate.owner())
+                .setSetBy(candidate.setBy())
                 .setExpiresAtMillis(candidate.expiresAtMillis());
         if (candidate.equals(ModelStatusOverride.NO_SHARE)) {
             return builder.setFromShare(true).build();

@@ -35,7 +35,7 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
     private static final int MAX_OVERRIDES = 10_000;
     private static final int MAX_SELECTORS = 16;
 
-    Outcome set(SetWeightOverride command) {
+    Outcome set(SetWeightOverride command, String author) {
         WeightScopeRecord scope = command.getScope();
         if (command.getWeight() != 0) {
             return put(WeightOverrideRecord.newBuilder()
@@ -43,6 +43,7 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
                     .setWeight(command.getWeight())
                     .setReason(command.getReason())
                     .setOwner(command.getOwner())
+                    .setSetBy(author)
                     .setExpiresAtMillis(state.expiryAfter(command.getExpiresAfterMillis()))
                     .build());
         }
@@ -53,12 +54,13 @@ record WeightModel(ModelState state, ModelChangeCollector changes, ReadModel rea
         return ModelOutcomes.DONE;
     }
 
-    Outcome shift(ShiftTraffic command) {
+    Outcome shift(ShiftTraffic command, String author) {
         WeightOverrideRecord.Builder edited =
                 state.weights.getOrDefault(command.getScope(), WeightOverrideRecord.getDefaultInstance()).toBuilder()
                         .setScope(command.getScope())
                         .setWeight(command.getWeight())
                         .setOwner(command.getOwner())
+                        .setSetBy(author)
                         .clearShare();
         if (command.hasShare()) {
             edited.setShare(command.getShare());

@@ -113,7 +113,8 @@ class AccessControlModelMatchesNodeTest {
             case 0 ->
                 added.getRaiseFeatureLevelBuilder()
                         .setProposerTerm(next.header().term())
-                        .setLevel(any(List.of(4, 4, LockModel.LEVEL, KeyValueModel.LEVEL)));
+                        .setLevel(any(
+                                List.of(4, 4, LockModel.LEVEL, KeyValueModel.LEVEL, AccessControlModel.AUTHORS_LEVEL)));
             case 1 -> added.getSetClosedBuilder().setClosed(random.nextBoolean());
             case 2 -> added.getRevokeGrantBuilder().setWho(any(GRANTED));
             default -> grant(added.getSetGrantBuilder(), model);
@@ -124,6 +125,7 @@ class AccessControlModelMatchesNodeTest {
             }
             if (random.nextInt(4) != 0) {
                 command.getCallerBuilder().addNames(random.nextBoolean() ? NAMES.get(0) : any(NAMES));
+                command.getCallerBuilder().setUser(any(List.of("", "jwt:ana", "jwt:bo")));
             }
             if (random.nextInt(4) == 0) {
                 command.getCallerBuilder().setToken(any(GRANTED.subList(0, 2))).setTokenHash(any(HASHES));

@@ -21,7 +21,7 @@ public final class AuthorizationException extends RuntimeException {
     private AuthorizationException(Reason reason, String message, CallerIdentity caller, String missing) {
         super(message, null, false, false);
         this.reason = reason;
-        this.caller = displayName(caller);
+        this.caller = caller.abbreviated();
         this.missing = missing;
     }
 
@@ -47,13 +47,22 @@ public final class AuthorizationException extends RuntimeException {
                         caller,
                         missing)
                 : new AuthorizationException(
-                        Reason.PERMISSION_DENIED, displayName(caller) + " lacks " + missing, caller, missing);
+                        Reason.PERMISSION_DENIED, caller.describe() + " lacks " + missing, caller, missing);
+    }
+
+    /** Returns the error for a caller with a valid JWT, but without any grant, which usually means that the wrong claim is configured. */
+    public static AuthorizationException noGrant(CallerIdentity caller, String missing, String claim) {
+        return new AuthorizationException(
+                Reason.PERMISSION_DENIED,
+                caller.describe() + " lacks " + missing + "; no grant matches a name in the " + claim,
+                caller,
+                missing);
     }
 
     public static AuthorizationException permissionsChanged(CallerIdentity caller) {
         return new AuthorizationException(
                 Reason.PERMISSION_CHANGED,
-                "the permissions of " + displayName(caller) + " have changed or expired",
+                "the permissions of " + caller.describe() + " have changed or expired",
                 caller,
                 "");
     }
@@ -68,13 +77,5 @@ public final class AuthorizationException extends RuntimeException {
 
     public String missing() {
         return missing;
-    }
-
-    /** Returns the caller's names, abbreviated if long, because errors are sent in gRPC trailers, which clients limit to 8 KiB. */
-    private static String displayName(CallerIdentity caller) {
-        String names = caller.toString();
-        return names.length() <= CallerIdentity.MAX_NAME_BYTES
-                ? names
-                : caller.allNames().get(0) + " and " + (caller.allNames().size() - 1) + " more";
     }
 }

@@ -9,7 +9,9 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.auth.AuditLog;
 import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.auth.JwtCaller;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.permission.RequiredPermission;
@@ -124,7 +126,7 @@ public final class AdmissionControl {
                 && !caller.credentials().equals(RequestCredentials.INTERNAL)
                 && ticket.findPermissions(view).isPresent();
         auth.rateLimiter()
-                .acquire(action.rateLimit(), authenticated ? ticket.identity().toString() : caller.address());
+                .acquire(action.rateLimit(), authenticated ? ticket.proof().callerName() : caller.address());
         if (action != ApiRequestKind.RENEW
                 || !ticket.isAllowedBy(view)) { // allowed renewals are tracked per lease instead
             ticket.trackMissing(view, ticket.needs());
@@ -203,7 +205,9 @@ public final class AdmissionControl {
                 || (ticket.action() == ApiRequestKind.GRANT && ticket.tracksPermissions(views.current()));
         return new AuditRecorder(
                 enabled ? Optional.of(auth.audit()) : Optional.empty(),
-                ticket.identity(),
+                () -> new AuditLog.Caller(
+                        ticket.recordedIdentity(views.current()),
+                        ticket.proof().jwt().map(JwtCaller::subject).orElse("")),
                 () -> ticket.isAllowedBy(views.current()),
                 auditText);
     }

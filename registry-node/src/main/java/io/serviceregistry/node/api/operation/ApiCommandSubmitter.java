@@ -21,6 +21,7 @@ import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.lock.SessionCommand;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
@@ -99,6 +100,7 @@ public final class ApiCommandSubmitter {
                         lane,
                         request,
                         command,
+                        ticket.recordedIdentity(views.current()),
                         views.current().image().featureLevel() >= FeatureLevel.ACCESS_CONTROL));
         return admission
                 .audit(ticket, () -> AuditRecorder.describe(command))
@@ -130,13 +132,17 @@ public final class ApiCommandSubmitter {
             WritePriority lane,
             @Nullable RequestId request,
             Command command,
+            CallerIdentity caller,
             boolean withCaller) {
+        CallerIdentity logged = views.current().image().featureLevel() >= FeatureLevel.RECORDED_USERS
+                ? caller
+                : caller.withUserAsName();
         Duration timeout = ticket.caller().timeout();
         long notAfterMillis = views.current().image().timeMillis()
                 + timeout.plus(NOT_AFTER_SLACK).toMillis();
         RequestId id = request != null ? request : requestIds.next();
         CompletableFuture<CommandResult> written = writes.submit(
-                lane, new LoggedCommand(id, notAfterMillis, command, withCaller ? ticket.identity() : null), timeout);
+                lane, new LoggedCommand(id, notAfterMillis, command, withCaller ? logged : null), timeout);
         pending.incrementAndGet();
         written = written.whenComplete((result, failure) -> {
             pending.decrementAndGet();
@@ -157,17 +163,31 @@ public final class ApiCommandSubmitter {
             if (!rejected.reason().isAccessDenied()) {
                 return CompletableFuture.completedFuture(result);
             }
-            if (rejected.detail() != 0) {
-                throw new IndeterminateOutcomeException(
-                        "the permission was revoked after an earlier attempt of this request");
+            if (!withCaller && rejected.detail() == 0) {
+                return write(ticket, lane, request, command, caller, true); // the feature level was raised meanwhile
             }
-            if (!withCaller) {
-                return write(ticket, lane, request, command, true); // the feature level was raised meanwhile
+            if (caller.equals(ticket.identity())) {
+                throw denial(ticket, command, rejected);
             }
-            throw rejected.reason() == RejectionReason.UNAUTHENTICATED
-                    ? AuthorizationException.invalidToken(ticket.identity())
-                    : AuthorizationException.missingPermission(ticket.identity(), describeNeeds(command));
+            // An omitted name may have the permission: its grant is new, or it covers the name of a session.
+            return admission.confirmedView(ticket, timeout).thenCompose(view -> {
+                CallerIdentity granted = ticket.recordedIdentity(view, Integer.MAX_VALUE);
+                if (granted.equals(caller)) {
+                    throw denial(ticket, command, rejected);
+                }
+                return write(ticket, lane, request, command, granted, true);
+            });
         });
+    }
+
+    private static RuntimeException denial(AdmittedRequest ticket, Command command, CommandOutcome.Rejected rejected) {
+        if (rejected.detail() != 0) {
+            return new IndeterminateOutcomeException(
+                    "the permission was revoked after an earlier attempt of this request");
+        }
+        return rejected.reason() == RejectionReason.UNAUTHENTICATED
+                ? AuthorizationException.invalidToken(ticket.identity())
+                : AuthorizationException.missingPermission(ticket.identity(), describeNeeds(command));
     }
 
     /** Names none for an internal write, which has every permission, but whose error may reach the caller that caused it. */

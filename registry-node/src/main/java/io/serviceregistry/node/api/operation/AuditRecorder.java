@@ -28,7 +28,6 @@ import io.serviceregistry.node.core.lock.CloseSession;
 import io.serviceregistry.node.core.lock.OpenSession;
 import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.lock.ResumeLocks;
-import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.quota.SetQuota;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NoQuorumException;
@@ -45,12 +44,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the audit log entry of one change as soon as its outcome is known. */
 record AuditRecorder(
-        Optional<AuditLog> log, CallerIdentity caller, BooleanSupplier authorized, Supplier<String> description) {
+        Optional<AuditLog> log,
+        Supplier<AuditLog.Caller> caller,
+        BooleanSupplier authorized,
+        Supplier<String> description) {
     /** Logs the outcome of a change when it completes, and returns a future with the same outcome. */
     <T> CompletableFuture<T> track(CompletableFuture<T> change, Function<T, OptionalLong> revision) {
         return log.map(auditLog -> change.whenComplete((done, failure) -> {
                     if (failure == null) {
-                        auditLog.add(caller, description.get(), "OK", revision.apply(done));
+                        auditLog.add(caller.get(), description.get(), "OK", revision.apply(done));
                     } else {
                         logFailure(auditLog, failure instanceof CompletionException ? failure.getCause() : failure);
                     }
@@ -70,30 +72,31 @@ record AuditRecorder(
 
     private void logFailure(AuditLog auditLog, @Nullable Throwable failure) {
         if (failure instanceof AuthorizationException denied) {
-            auditLog.addDenial(caller, description.get(), denied.reason().name());
+            auditLog.addDenial(caller.get(), description.get(), denied.reason().name());
         } else if (failure instanceof WrongClusterException) {
-            auditLog.addDenial(caller, description.get(), "WRONG_CLUSTER");
+            auditLog.addDenial(caller.get(), description.get(), "WRONG_CLUSTER");
         } else if (failure instanceof NoQuorumException) {
-            auditLog.addDenial(caller, description.get(), "NO_QUORUM");
+            auditLog.addDenial(caller.get(), description.get(), "NO_QUORUM");
         } else if (failure instanceof TooManyWaitingReadsException) {
-            auditLog.addDenial(caller, description.get(), "OVERLOADED");
+            auditLog.addDenial(caller.get(), description.get(), "OVERLOADED");
         } else if (failure instanceof NotProposedException limited
                 && limited.reason() == NotProposedException.Reason.KEY_WRITE_RATE_LIMIT) {
-            auditLog.addDenial(caller, description.get(), limited.reason().name());
+            auditLog.addDenial(caller.get(), description.get(), limited.reason().name());
         } else if (failure instanceof NotProposedException notProposed) {
-            auditLog.add(caller, description.get(), notProposed.reason().name(), OptionalLong.empty());
+            auditLog.add(caller.get(), description.get(), notProposed.reason().name(), OptionalLong.empty());
         } else if (failure instanceof CommandRejectedException rejected) {
             auditLog.add(
-                    caller,
+                    caller.get(),
                     description.get(),
                     rejected.reason().name(),
                     OptionalLong.of(rejected.position().revision()));
         } else if (failure instanceof IndeterminateOutcomeException) {
-            auditLog.add(caller, description.get(), "INDETERMINATE", OptionalLong.empty());
+            auditLog.add(caller.get(), description.get(), "INDETERMINATE", OptionalLong.empty());
         } else if (authorized.getAsBoolean()) {
-            auditLog.add(caller, description.get(), "FAILED", OptionalLong.empty());
+            auditLog.add(caller.get(), description.get(), "FAILED", OptionalLong.empty());
         } else {
-            auditLog.addDenial(caller, description.get(), "FAILED"); // anyone can cause these, so they must be capped
+            auditLog.addDenial(
+                    caller.get(), description.get(), "FAILED"); // anyone can cause these, so they must be capped
         }
     }
 

@@ -33,8 +33,8 @@ public final class GrantOperations {
     /** Maximum number of grants per page. This many grants of the maximum size fit into the 4 MB message limit of gRPC clients. */
     static final int MAX_PAGE_SIZE = 100;
 
-    /** The names under which this node identifies a caller. */
-    public record CallerIdentity(AuthorizedReadView from, List<String> names) {}
+    /** The names under which this node identifies a caller, and the user of its JWT or an empty string. */
+    public record CallerIdentity(AuthorizedReadView from, List<String> names, String user) {}
 
     /** A page of grants. {@code nextPageToken} is empty on the last page. */
     public record Page(AuthorizedReadView from, List<Grant> grants, String nextPageToken) {}
@@ -63,7 +63,8 @@ public final class GrantOperations {
     public CompletableFuture<CallerIdentity> self(ApiCaller caller) {
         AdmittedRequest ticket = reads.admission().admit(caller, ApiRequestKind.LOOK);
         return reads.view(ticket, ReadConsistencyParameters.LOCAL)
-                .thenApply(from -> new CallerIdentity(from, ticket.identity().allNames()));
+                .thenApply(from -> new CallerIdentity(
+                        from, ticket.identity().allNames(), ticket.identity().user()));
     }
 
     /** Creates or replaces a permission grant. */

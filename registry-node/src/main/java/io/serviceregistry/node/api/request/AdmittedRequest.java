@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * not allow the request, unless the ticket is {@link #ignoringHomes}.
  */
 public final class AdmittedRequest {
+    /** Maximum number of a caller's names that the log, the history and the audit log record for an ordinary request. */
+    public static final int MAX_RECORDED_NAMES = 32;
+
     private record CachedPermissions(AccessPolicy in, Optional<Permissions> rights) {}
 
     private final ApiCaller caller;
@@ -91,9 +94,28 @@ public final class AdmittedRequest {
         return proof.identity();
     }
 
+    /** Returns the identity to record for this request. If it has too many names, those without a grant in the view are omitted. */
+    public CallerIdentity recordedIdentity(CatalogView view) {
+        return recordedIdentity(view, MAX_RECORDED_NAMES);
+    }
+
+    /** Returns the identity to record, with up to {@code maxGranted} of the names that have a grant, or else with its first name. */
+    public CallerIdentity recordedIdentity(CatalogView view, int maxGranted) {
+        List<String> names = identity().names();
+        if (names.size() <= MAX_RECORDED_NAMES) {
+            return identity();
+        }
+        List<String> granted = view.image().access().namesWithGrants(names, needs);
+        return identity()
+                .withNames(
+                        granted.isEmpty()
+                                ? names.subList(0, 1)
+                                : granted.subList(0, Math.min(granted.size(), maxGranted)));
+    }
+
     /** Returns the caller's name, or its address if it is anonymous. The name is trustworthy only if the request has been authorized. */
     public String nameOrAddress() {
-        return identity().isAnonymous() ? caller.address() : identity().toString();
+        return identity().isAnonymous() ? caller.address() : proof.callerName();
     }
 
     /** Returns the caller's permissions in a view, or empty if its credentials are invalid in that view. */
@@ -135,9 +157,7 @@ public final class AdmittedRequest {
                     foreign, view.federation().homeOf(foreign).orElseThrow(), !isAnonymousUnderAccessControl(rights));
         }
         if (firstMissing != null) {
-            throw proof.credentialError().isPresent()
-                    ? authenticationError()
-                    : AuthorizationException.missingPermission(identity(), firstMissing.toString());
+            throw proof.credentialError().isPresent() ? authenticationError() : denial(rights, firstMissing.toString());
         }
         return rights;
     }
@@ -180,7 +200,7 @@ public final class AdmittedRequest {
     /** Returns the caller as a consumer of a remote cluster's mirror, or of the local catalog if {@code cluster} is empty. */
     public ConsumerId asConsumerOf(String cluster) {
         return new ConsumerId(
-                identity().toString(), caller.address(), caller.protocol(), cluster, caller.reportedService());
+                proof.callerName(), caller.address(), caller.protocol(), cluster, caller.reportedService());
     }
 
     private @Nullable String firstForeignNamespace(CatalogView view) {
@@ -201,6 +221,13 @@ public final class AdmittedRequest {
             }
         }
         return null;
+    }
+
+    private AuthorizationException denial(Permissions rights, String missing) {
+        return proof.jwt()
+                .filter(any -> rights.withoutAnonymous().grants().isEmpty())
+                .map(jwt -> AuthorizationException.noGrant(identity(), missing, jwt.describeClaim()))
+                .orElseGet(() -> AuthorizationException.missingPermission(identity(), missing));
     }
 
     private RuntimeException authenticationError() {

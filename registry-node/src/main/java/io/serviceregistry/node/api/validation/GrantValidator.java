@@ -39,7 +39,7 @@ public final class GrantValidator {
             throw new FieldValidationException(
                     "who",
                     who,
-                    "anonymous, token:NAME, spiffe://DOMAIN/PATH or jwt:NAME, beginning in small letters; the last two may end in /* or :*");
+                    GrantSyntax.SUBJECT_SYNTAX + ", beginning in small letters; the last three may end in /* or :*");
         }
         return who;
     }

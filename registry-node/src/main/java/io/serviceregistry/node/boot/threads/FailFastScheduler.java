@@ -11,7 +11,7 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A single-threaded scheduler that reports any exception from a task as a fatal error. The JDK's scheduler only stores the exception in the
+ * A scheduler, single-threaded by default, that reports any exception from a task as a fatal error. The JDK's scheduler only stores the exception in the
  * task's future and stops repeating the task, so a node that no longer renews leases would still appear healthy.
  */
 final class FailFastScheduler extends ScheduledThreadPoolExecutor {

@@ -42,7 +42,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param feeds sends the log to replicas, with one thread for each; rejects tasks beyond their limit
  * @param scheduledBackups writes to {@code backup.dir}, which may hang; its thread starts only if that is set
  * @param certificates reloads the TLS and operator files, whose volume may hang
- * @param issuer fetches the signing keys of the JWT issuer
+ * @param issuer fetches the signing keys of the JWT issuers, with one thread for each
  * @param audit writes the audit log
  * @param xds serves all xDS streams; its thread starts only if {@code xds.enabled} is set
  * @param links imports remote clusters into their mirrors; its thread starts only if there are remotes

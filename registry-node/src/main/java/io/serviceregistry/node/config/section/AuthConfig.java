@@ -6,6 +6,7 @@ import io.serviceregistry.node.config.value.SettingsSection;
 import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,7 +19,7 @@ public record AuthConfig(
         Optional<Path> operators,
         TrustedProxies proxies,
         ProxyProtocolSources proxyProtocolSources,
-        Optional<JwtConfig> jwt) {
+        List<JwtConfig> jwtIssuers) {
     public static final String MODE = "auth.mode";
     public static final String OPERATORS = "auth.operators";
 

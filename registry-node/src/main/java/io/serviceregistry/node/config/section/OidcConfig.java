@@ -1,6 +1,7 @@
 package io.serviceregistry.node.config.section;
 
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ConfigKeys;
 import io.serviceregistry.node.config.value.SettingsSection;
 import io.serviceregistry.node.config.value.TypedConfigReader;
 import java.util.List;
@@ -22,6 +23,7 @@ public record OidcConfig(
         List<String> parameters,
         List<String> origins) {
     private static final String CLIENT_ID = "ui.oidc-client-id";
+    private static final String ISSUER = "ui.oidc-issuer";
     private static final String SCOPES = "ui.oidc-scopes";
     private static final String PARAMETERS = "ui.oidc-parameters";
     private static final String ORIGINS = "ui.oidc-origins";
@@ -33,37 +35,46 @@ public record OidcConfig(
     static Optional<OidcConfig> read(SettingsSection section, TypedConfigReader values) {
         String clientId = section.text(CLIENT_ID, "", """
                 The id of a public client at `auth.jwt-issuer`. It enables [single sign-on](../guides/web-ui.md#sign-in).""");
+        String issuerName = section.text(ISSUER, "", """
+                The `name` of the entry in `auth.jwt-issuers` at which users sign in, instead of `auth.jwt-issuer`.""");
         List<String> scopes = section.list(SCOPES, "profile", "The scopes to request in addition to `openid`.");
         List<String> parameters = section.list(PARAMETERS, "", """
                 Additional parameters of the authorization request, such as `[audience=registry]`. Anyone can read them.""");
         List<String> origins = section.list(
                 ORIGINS, "", "The origin of the provider's token endpoint, if it is not that of the issuer.");
         if (clientId.isEmpty()) {
-            for (String key : List.of(SCOPES, PARAMETERS, ORIGINS)) {
+            for (String key : List.of(ISSUER, SCOPES, PARAMETERS, ORIGINS)) {
                 if (!values.isDefault(key)) {
                     throw new ConfigException(key, key + " is set, and needs " + CLIENT_ID + " too");
                 }
             }
             return Optional.empty();
         }
-        String issuer = values.text(JwtConfig.ISSUER);
-        if (issuer.isEmpty()) {
-            throw new ConfigException(CLIENT_ID, CLIENT_ID + " is set, and needs " + JwtConfig.ISSUER + " too");
-        }
+        JwtConfig jwt = issuerNamed(issuerName, values);
         parameters.forEach(OidcConfig::checkParameter);
         return Optional.of(new OidcConfig(
-                issuer,
-                values.text(JwtConfig.AUDIENCE),
+                jwt.issuer(),
+                jwt.audience(),
                 clientId,
                 Stream.concat(Stream.of("openid"), scopes.stream().flatMap(Pattern.compile("\\s+")::splitAsStream))
                         .distinct()
                         .toList(),
                 parameters,
                 Stream.concat(
-                                Stream.of(origin(JwtConfig.ISSUER, issuer)),
+                                Stream.of(origin(jwt.setting(JwtConfig.ISSUER), jwt.issuer())),
                                 origins.stream().map(each -> origin(ORIGINS, each)))
                         .distinct()
                         .toList()));
+    }
+
+    private static JwtConfig issuerNamed(String name, TypedConfigReader values) {
+        return JwtConfig.all(values).stream()
+                .filter(issuer -> issuer.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> name.isEmpty()
+                        ? new ConfigException(
+                                CLIENT_ID, CLIENT_ID + " is set, and needs auth.jwt-issuer or " + ISSUER + " too")
+                        : new ConfigException(ISSUER, name, "the name of an entry in " + ConfigKeys.JWT_ISSUERS));
     }
 
     private static void checkParameter(String text) {

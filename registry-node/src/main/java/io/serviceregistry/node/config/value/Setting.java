@@ -26,7 +26,8 @@ public record Setting(
         PORT,
         DURATION,
         SIZE,
-        MEMBERS
+        MEMBERS,
+        ISSUERS
     }
 
     public String section() {

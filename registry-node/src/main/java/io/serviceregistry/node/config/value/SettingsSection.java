@@ -39,6 +39,11 @@ public record SettingsSection(String name, String title, String introduction, Ty
         return values.list(key);
     }
 
+    /** Declares a list of JWT issuers, without reading it. */
+    public void issuers(String key, String description) {
+        declare(key, Type.ISSUERS, "", "", description);
+    }
+
     public boolean flag(String key, boolean byDefault, String description) {
         declare(key, Type.FLAG, byDefault, "", description);
         return values.flag(key);

@@ -101,13 +101,49 @@ public final class TypedConfigReader {
         return items.isEmpty() ? ListSplitter.split(defaultOf(key)) : items;
     }
 
-    /** Returns the scalars that are set explicitly for a key, ignoring its default. */
+    /** Returns a reader for each entry in a list of mappings. Its keys are whole paths, such as {@code auth.jwt-issuers[0].name}. */
+    public List<TypedConfigReader> mappings(String key) {
+        JsonNode list = values.getOrDefault(key, MissingNode.getInstance());
+        if (!list.isContainerNode() && list.asText().isBlank()) {
+            return List.of();
+        }
+        if (!list.isArray() || !items(list).allMatch(JsonNode::isObject)) {
+            throw new ConfigException(key, list, "a list of mappings, each starting with \"- name:\"");
+        }
+        List<TypedConfigReader> entries = new ArrayList<>();
+        for (JsonNode entry : list) {
+            String prefix = key + '[' + entries.size() + "].";
+            Map<String, JsonNode> ofEntry = new LinkedHashMap<>();
+            entry.properties().stream()
+                    .filter(field -> !field.getValue().isNull())
+                    .forEach(field -> ofEntry.put(prefix + field.getKey(), field.getValue()));
+            entries.add(new TypedConfigReader(ofEntry));
+        }
+        return entries;
+    }
+
+    /** Returns the keys that have a value. */
+    public List<String> explicitKeys() {
+        return List.copyOf(values.keySet());
+    }
+
+    /** Throws if a key has a value, but has not been declared. */
+    public void rejectUndeclared() {
+        for (String key : values.keySet()) {
+            if (!settings.containsKey(key)) {
+                throw ConfigKeys.unknownKey(key, settings.keySet());
+            }
+        }
+    }
+
+    /** Returns the scalars that are set explicitly for a key, including those in a list of mappings, and ignoring its default. */
     public List<String> explicitValues(String key) {
         JsonNode value = values.get(key);
         if (value == null) {
             return List.of();
         }
         return items(value)
+                .flatMap(item -> item.isObject() ? StreamSupport.stream(item.spliterator(), false) : Stream.of(item))
                 .filter(JsonNode::isTextual)
                 .map(item -> item.asText().strip())
                 .filter(text -> !text.isEmpty())

@@ -2,6 +2,7 @@ package io.serviceregistry.node.core.access;
 
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,20 +43,42 @@ public record AccessPolicy(boolean enforced, long revision, TreePMap<String, Gra
             found.add(OPERATOR_GRANT);
         }
         for (String name : caller.names()) {
-            add(name, found);
-            for (int i = 0; i < name.length(); i++) {
-                if (name.charAt(i) == '/' || name.charAt(i) == ':') {
-                    add(name.substring(0, i + 1) + AccessRule.ALL, found);
-                }
-            }
+            addMatching(name, found);
         }
         add(CallerIdentity.ANONYMOUS, found);
         return Optional.of(new Permissions(!enforced, found));
     }
 
+    /** Returns the names that match a grant which no earlier name matches. Those whose grants meet one of the needs come first. */
+    public List<String> namesWithGrants(List<String> names, List<RequiredPermission> needs) {
+        List<Grant> found = new ArrayList<>();
+        List<String> needed = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        for (String name : names) {
+            int before = found.size();
+            addMatching(name, found);
+            if (found.size() > before) {
+                Permissions added = new Permissions(false, found.subList(before, found.size()));
+                (needs.stream().anyMatch(added::allows) ? needed : others).add(name);
+            }
+        }
+        needed.addAll(others);
+        return needed;
+    }
+
+    private void addMatching(String name, List<Grant> found) {
+        add(name, found);
+        for (int i = 0; i < name.length(); i++) {
+            if (name.charAt(i) == '/' || name.charAt(i) == ':') {
+                add(name.substring(0, i + 1) + AccessRule.ALL, found);
+            }
+        }
+    }
+
+    /** Adds a grant only once, although a wildcard may match hundreds of groups. */
     private void add(String principal, List<Grant> found) {
         Grant grant = grants.get(principal);
-        if (grant != null) {
+        if (grant != null && !found.contains(grant)) {
             found.add(grant);
         }
     }

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.common.Fingerprint;
  * @param number the sequence number in the history
  * @param wallMillis the leader's wall-clock time, or 0 if the log entry had none
  * @param caller empty if the registry made the change itself
+ * @param user the user of the caller's JWT, or empty
  * @param detail a human-readable description of the change
  */
 public record ChangeHistoryRecord(
@@ -17,6 +18,7 @@ public record ChangeHistoryRecord(
         InstanceKey key,
         ChangeReason reason,
         String caller,
+        String user,
         String address,
         String detail,
         InstanceTrace trace)
@@ -33,5 +35,8 @@ public record ChangeHistoryRecord(
                 .add(address)
                 .add(detail)
                 .add(trace);
+        if (!user.isEmpty()) {
+            fingerprint.add(user);
+        }
     }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param expiresAtMillis the expiry in registry time, or {@link #NEVER}
  * @param exceptions the services that the override leaves alone, sorted
+ * @param setBy the authenticated caller that set the override, or empty if none was recorded
  */
 public record StatusOverride(
         OverrideScope scope,
@@ -25,7 +26,8 @@ public record StatusOverride(
         String reason,
         String owner,
         long expiresAtMillis,
-        List<ServiceKey> exceptions)
+        List<ServiceKey> exceptions,
+        String setBy)
         implements Fingerprint.Part {
     public static final long NEVER = 0;
 
@@ -43,7 +45,11 @@ public record StatusOverride(
 
     public StatusOverride(
             OverrideScope scope, DeclaredInstanceStatus status, String reason, String owner, long expiresAtMillis) {
-        this(scope, status, reason, owner, expiresAtMillis, List.of());
+        this(scope, status, reason, owner, expiresAtMillis, List.of(), "");
+    }
+
+    public StatusOverride withSetBy(String author) {
+        return new StatusOverride(scope, status, reason, owner, expiresAtMillis, exceptions, author);
     }
 
     /** Returns the override in effect for an instance, or null if there is none. */
@@ -137,12 +143,15 @@ public record StatusOverride(
         long excepted = exceptions.stream()
                 .mapToLong(service -> 32 + HeapSize.of(service))
                 .sum();
-        return 176 + names + excepted + HeapSize.of(reason) + HeapSize.of(owner);
+        return 176 + names + excepted + HeapSize.of(reason) + HeapSize.of(owner) + HeapSize.of(setBy);
     }
 
     @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(scope).add(status.number()).add(reason).add(owner).add(expiresAtMillis);
         exceptions.forEach(fingerprint::add);
+        if (!setBy.isEmpty()) {
+            fingerprint.add(setBy);
+        }
     }
 }

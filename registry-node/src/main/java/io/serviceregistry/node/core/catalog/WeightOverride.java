@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param expiresAtMillis the expiry in registry time, or {@link StatusOverride#NEVER}
  * @param share the share from which the leader derives the weight, or null if the weight is fixed
+ * @param setBy the authenticated caller that set the override, or empty if none was recorded
  */
 public record WeightOverride(
         WeightScope scope,
@@ -17,7 +18,9 @@ public record WeightOverride(
         String reason,
         String owner,
         long expiresAtMillis,
-        @Nullable Share share) implements Fingerprint.Part {
+        @Nullable Share share,
+        String setBy)
+        implements Fingerprint.Part {
     /**
      * A share of the calls of a service. The shares of none and of all calls have no weight: they only drain instances.
      *
@@ -39,7 +42,11 @@ public record WeightOverride(
     }
 
     public WeightOverride(WeightScope scope, int weight, String reason, String owner, long expiresAtMillis) {
-        this(scope, weight, reason, owner, expiresAtMillis, null);
+        this(scope, weight, reason, owner, expiresAtMillis, null, "");
+    }
+
+    public WeightOverride withSetBy(String author) {
+        return new WeightOverride(scope, weight, reason, owner, expiresAtMillis, share, author);
     }
 
     public boolean hasShare(int basisPoints) {
@@ -59,7 +66,8 @@ public record WeightOverride(
                 reason,
                 owner,
                 expiresAtMillis,
-                new Share(Objects.requireNonNull(share).basisPoints(), restFactor));
+                new Share(Objects.requireNonNull(share).basisPoints(), restFactor),
+                setBy);
     }
 
     /** Returns the instances that a change of this override may affect. A share also affects those outside its scope. */
@@ -79,7 +87,8 @@ public record WeightOverride(
                 + StoredSelector.heapBytes(scope.selector())
                 + (share == null ? 0 : 256)
                 + HeapSize.of(reason)
-                + HeapSize.of(owner);
+                + HeapSize.of(owner)
+                + HeapSize.of(setBy);
     }
 
     @Override
@@ -87,6 +96,9 @@ public record WeightOverride(
         fingerprint.add(scope).add(weight).add(reason).add(owner).add(expiresAtMillis);
         if (share != null) {
             fingerprint.add(share);
+        }
+        if (!setBy.isEmpty()) {
+            fingerprint.add(setBy);
         }
     }
 }

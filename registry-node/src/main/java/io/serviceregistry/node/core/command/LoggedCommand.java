@@ -35,4 +35,9 @@ public record LoggedCommand(
     public @Nullable CallerIdentity effectiveCaller() {
         return caller != null || command.isInternalWithoutCaller() ? caller : CallerIdentity.anonymous("");
     }
+
+    /** Returns {@link CallerIdentity#author}, or an empty string if the command has no caller. */
+    public String author() {
+        return caller == null ? "" : caller.author();
+    }
 }

@@ -102,6 +102,9 @@ public final class FeatureLevel {
     /** The feature level from which the voters remember across restarts that read replicas are in use. */
     public static final int REMEMBERED_REPLICAS = 13;
 
+    /** The feature level from which commands and the change history carry the user of a JWT, and overrides record who set them. */
+    public static final int RECORDED_USERS = 13;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = 13;
 

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.kernel;
 
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.RevisionAndTime;
 
 /** The replicated values that all domains read: log position, registry time, revision, settings and feature level. The kernel advances them. */
@@ -11,6 +12,7 @@ public final class ApplyContext {
     long timeMillis;
     long wallMillis;
     long requestCutoffMillis;
+    String author = "";
     private ClusterSettings settings;
     private int featureLevel;
     private long maxDataBytes;
@@ -65,6 +67,11 @@ public final class ApplyContext {
 
     public int featureLevel() {
         return featureLevel;
+    }
+
+    /** Returns who sent the current command, or an empty string if its caller is anonymous or the feature level records none. */
+    public String author() {
+        return featureLevel >= FeatureLevel.RECORDED_USERS ? author : "";
     }
 
     /** Returns the revision and time of the changes that the current command makes. */

@@ -100,6 +100,7 @@ public final class StateMachineKernel {
         if (command.notAfterMillis() != LoggedCommand.NO_LIMIT && context.timeMillis > command.notAfterMillis()) {
             return rejected(index, RejectionReason.DEADLINE_PASSED, command.notAfterMillis());
         }
+        context.author = command.author();
         CommandOutcome outcome = handlers.apply(command.command().asAppliedAt(context.featureLevel()));
         advanceRequestCutoff(); // the command may have shortened the deduplication window
         for (Domain domain : domains) {

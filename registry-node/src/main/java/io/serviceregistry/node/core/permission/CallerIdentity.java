@@ -11,20 +11,32 @@ import java.util.stream.Stream;
  * @param token the principal name that the token claims, or empty if there is no token
  * @param tokenHash the SHA-256 of the token
  * @param address the caller's remote address
+ * @param user the verified user of a JWT, or empty. It is only recorded, and matches no grant
  */
-public record CallerIdentity(List<String> names, String token, String tokenHash, String address) {
+public record CallerIdentity(List<String> names, String token, String tokenHash, String address, String user) {
     /** The principal name that matches every caller. */
     public static final String ANONYMOUS = "anonymous";
 
     // Prefixes of principal names. The authentication method determines the prefix; a caller cannot choose it.
     public static final String OPERATOR_PREFIX = "operator:";
     public static final String TOKEN_PREFIX = "token:";
-    public static final String JWT_PREFIX = "jwt:";
 
     public static final int MAX_NAME_BYTES = 255;
 
+    /** Starts a name that stands for {@link #user} in the log. No grant can have a subject with this prefix. */
+    private static final String USER_PREFIX = "user=";
+
     public CallerIdentity {
         names = List.copyOf(names);
+    }
+
+    public CallerIdentity(List<String> names, String token, String tokenHash, String address) {
+        this(names, token, tokenHash, address, "");
+    }
+
+    /** Returns the prefix of the names from a JWT issuer, whose own name is empty if it is {@code auth.jwt-issuer}. */
+    public static String jwtPrefix(String issuer) {
+        return issuer.isEmpty() ? "jwt:" : "jwt@" + issuer + ':';
     }
 
     public static CallerIdentity anonymous(String address) {
@@ -50,6 +62,43 @@ public record CallerIdentity(List<String> names, String token, String tokenHash,
         return token.isEmpty()
                 ? names
                 : Stream.concat(Stream.of(token), names.stream()).toList();
+    }
+
+    public CallerIdentity withNames(List<String> others) {
+        return new CallerIdentity(others, token, tokenHash, address, user);
+    }
+
+    /** Returns a copy for a log that older nodes read. The user becomes a name without permissions, so the history still has it. */
+    public CallerIdentity withUserAsName() {
+        List<String> extended = hasSeparateUser()
+                ? Stream.concat(Stream.of(USER_PREFIX + user), names.stream()).toList()
+                : names;
+        return new CallerIdentity(extended, token, tokenHash, address);
+    }
+
+    /** Returns the user, or else the first name, or an empty string for an anonymous caller. Overrides store this text. */
+    public String author() {
+        if (!user.isEmpty()) {
+            return user;
+        }
+        return token.isEmpty() && !names.isEmpty() ? names.get(0) : token;
+    }
+
+    /** Returns the principal names, abbreviated if long, because errors are sent in gRPC trailers, which clients limit to 8 KiB. */
+    public String abbreviated() {
+        String all = toString();
+        return all.length() <= MAX_NAME_BYTES
+                ? all
+                : allNames().get(0) + " and " + (allNames().size() - 1) + " more";
+    }
+
+    /** Returns the user and the abbreviated names, for messages. */
+    public String describe() {
+        return hasSeparateUser() ? user + " (" + abbreviated() + ')' : abbreviated();
+    }
+
+    private boolean hasSeparateUser() {
+        return !user.isEmpty() && !names.equals(List.of(user));
     }
 
     /** Returns the principal names for display. The change history stores this text, so changing it requires a new feature level. */

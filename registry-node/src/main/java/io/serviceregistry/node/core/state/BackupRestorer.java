@@ -235,7 +235,8 @@ public final class BackupRestorer {
                         override.reason(),
                         override.owner(),
                         shifted(override.expiresAtMillis()),
-                        override.exceptions());
+                        override.exceptions(),
+                        override.setBy());
     }
 
     private WeightOverride restored(WeightOverride override) {
@@ -247,7 +248,8 @@ public final class BackupRestorer {
                         override.reason(),
                         override.owner(),
                         shifted(override.expiresAtMillis()),
-                        override.share());
+                        override.share(),
+                        override.setBy());
     }
 
     private Grant restored(Grant grant) {

@@ -178,6 +178,7 @@ class StateDigestTest {
                                 key,
                                 ChangeReason.UPDATED,
                                 "token:a",
+                                "jwt:ana",
                                 "10.0.0.9",
                                 "weight 1 to 2",
                                 new InstanceTrace("eu-1c", "http://a", true, true, 15_000))),

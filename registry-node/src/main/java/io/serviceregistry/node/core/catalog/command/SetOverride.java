@@ -33,7 +33,13 @@ public record SetOverride(
 
     public StatusOverride toOverride(long nowMillis) {
         return new StatusOverride(
-                scope, status, reason, owner, StatusOverride.expiryAfter(nowMillis, expiresAfterMillis), exceptions);
+                scope,
+                status,
+                reason,
+                owner,
+                StatusOverride.expiryAfter(nowMillis, expiresAfterMillis),
+                exceptions,
+                "");
     }
 
     @Override

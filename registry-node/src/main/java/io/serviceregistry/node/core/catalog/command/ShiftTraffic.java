@@ -37,7 +37,8 @@ public record ShiftTraffic(
                 reason == null ? keptReason : reason,
                 owner,
                 expiresAfterMillis == null ? keptExpiry : StatusOverride.expiryAfter(nowMillis, expiresAfterMillis),
-                share);
+                share,
+                "");
     }
 
     /** Returns a copy with the weight and the share of the given override. */

@@ -77,6 +77,7 @@ final class ChangeHistoryTable {
     void append(List<InstanceChange> changes, long revision, LoggedCommand command, long wallMillis, int featureLevel) {
         CallerIdentity caller = command.effectiveCaller();
         String callerName = caller == null ? "" : caller.toString();
+        String user = caller == null || featureLevel < FeatureLevel.RECORDED_USERS ? "" : caller.user();
         String address = caller == null ? "" : caller.address();
         records.batch(changes.size(), () -> {
             for (InstanceChange change : changes) {
@@ -89,6 +90,7 @@ final class ChangeHistoryTable {
                         change.key(),
                         change.reason(),
                         evicted ? "" : callerName,
+                        evicted ? "" : user,
                         evicted ? "" : address,
                         evicted ? ChangeDescriptionBuilder.EVICTED : ChangeDescriptionBuilder.of(change, featureLevel),
                         featureLevel >= FeatureLevel.INSTANCE_TRACES ? InstanceTrace.of(change) : InstanceTrace.NONE));
@@ -132,6 +134,7 @@ final class ChangeHistoryTable {
                 + service.service().length()
                 + entry.key().instanceId().length()
                 + entry.caller().length()
+                + entry.user().length()
                 + entry.address().length()
                 + entry.detail().length()
                 + entry.trace().zone().length()

@@ -39,7 +39,8 @@ record InstanceWeightHandler(
         WeightScope scope = command.scope();
         if (command.weight() != SetWeightOverride.CLEAR) {
             long expiresAtMillis = StatusOverride.expiryAfter(context.timeMillis(), command.expiresAfterMillis());
-            return put(new WeightOverride(scope, command.weight(), command.reason(), command.owner(), expiresAtMillis));
+            return put(new WeightOverride(scope, command.weight(), command.reason(), command.owner(), expiresAtMillis)
+                    .withSetBy(context.author()));
         }
         WeightOverride previous = overrides.map().get(scope);
         if (previous == null) {
@@ -50,7 +51,8 @@ record InstanceWeightHandler(
     }
 
     CommandOutcome shift(ShiftTraffic command) {
-        WeightOverride override = command.appliedTo(overrides.map().get(command.scope()), context.timeMillis());
+        WeightOverride override = command.appliedTo(overrides.map().get(command.scope()), context.timeMillis())
+                .withSetBy(context.author());
         if (command.ifAvailable()) {
             ServiceKey service = command.scope().service();
             if (wouldEmpty(service, overrides.of(service).with(override), changes::view)) {

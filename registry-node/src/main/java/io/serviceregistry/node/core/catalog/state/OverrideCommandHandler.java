@@ -45,7 +45,7 @@ final class OverrideCommandHandler {
         if (rejection != null) {
             return rejection;
         }
-        StatusOverride override = command.toOverride(context.timeMillis());
+        StatusOverride override = command.toOverride(context.timeMillis()).withSetBy(context.author());
         StatusOverride previous = overrides.find(scope);
         CommandOutcome overQuota =
                 catalog.checkQuota(scope, override.heapBytes() - (previous == null ? 0 : previous.heapBytes()));

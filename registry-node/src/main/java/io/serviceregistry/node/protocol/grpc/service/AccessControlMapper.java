@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.auth.MissingPermissionTracker;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.SetGrant;
@@ -77,8 +78,9 @@ final class AccessControlMapper {
     }
 
     static MissingRight missing(MissingPermissionTracker.MissingPermission missing) {
+        boolean many = missing.caller().names().size() > AdmittedRequest.MAX_RECORDED_NAMES;
         return MissingRight.newBuilder()
-                .setCaller(missing.caller().toString())
+                .setCaller(many ? missing.caller().describe() : missing.caller().toString())
                 .setAddress(missing.caller().address())
                 .setCall(missing.call())
                 .setMissing(missing.missing())
@@ -95,6 +97,7 @@ final class AccessControlMapper {
                 .setInstanceId(deed.key().instanceId())
                 .setReasonValue(deed.reason().number())
                 .setCaller(deed.caller())
+                .setUser(deed.user())
                 .setAddress(deed.address())
                 .setDetail(deed.detail())
                 .setNamespace(deed.key().service().namespace())

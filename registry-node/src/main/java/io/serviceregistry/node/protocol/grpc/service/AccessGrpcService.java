@@ -43,6 +43,7 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
                 self -> WhoAmIResponse.newBuilder()
                         .setHeader(headers.of(self.from()))
                         .addAllNames(self.names())
+                        .setUser(self.user())
                         .addAllRules(AccessControlMapper.rules(
                                 self.from().permissions().rules()))
                         .setMode(NodeStatusMapper.accessMode(

@@ -178,6 +178,7 @@ final class IncidentGrpcService extends IncidentServiceGrpc.IncidentServiceImplB
                     .setKind(ProtoEnumMapper.of(CAUSES, group.cause().kind()))
                     .setSummary(description.summary())
                     .setOwner(description.owner())
+                    .setSetBy(description.setBy())
                     .setReason(description.reason())
                     .setExpiresAtMillis(description.expiresAtMillis())
                     .setRemedy(description.remedy())

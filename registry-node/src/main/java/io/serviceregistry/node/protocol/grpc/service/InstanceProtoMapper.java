@@ -128,6 +128,7 @@ public final class InstanceProtoMapper {
                 .setStatus(status(override.status().effective()))
                 .setReason(override.reason())
                 .setOwner(override.owner())
+                .setSetBy(override.setBy())
                 .setExpiresAtMillis(override.expiresAtMillis());
         return override.scope()
                 .map(
@@ -169,6 +170,7 @@ public final class InstanceProtoMapper {
                 .setWeight(override.weight())
                 .setReason(override.reason())
                 .setOwner(override.owner())
+                .setSetBy(override.setBy())
                 .setExpiresAtMillis(override.expiresAtMillis())
                 .build();
     }
