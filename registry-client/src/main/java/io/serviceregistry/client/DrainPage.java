@@ -27,8 +27,20 @@ public record DrainPage(AnswerHeader header, List<Entry> overrides, String nextP
             String owner,
             long expiresAtMillis,
             List<String> exceptServices) {
+        private static final RecordAttachments<String> SET_BY = new RecordAttachments<>();
+
         public Entry {
             exceptServices = List.copyOf(exceptServices);
+        }
+
+        /** Returns the authenticated caller that set the override, or an empty string if none was recorded. {@code equals} ignores it. */
+        public String setBy() {
+            return SET_BY.getOrDefault(this, "");
+        }
+
+        /** Returns a copy with the given {@link #setBy}. */
+        public Entry withSetBy(String name) {
+            return SET_BY.with(new Entry(selection, status, reason, owner, expiresAtMillis, exceptServices), name, "");
         }
     }
 

@@ -21,4 +21,16 @@ public record HistoryEntry(
         ChangeReason reason,
         String caller,
         String address,
-        String detail) {}
+        String detail) {
+    private static final RecordAttachments<String> USERS = new RecordAttachments<>();
+
+    /** Returns the verified user of the caller's JWT, such as {@code jwt:alice}, or an empty string. {@code equals} ignores it. */
+    public String user() {
+        return USERS.getOrDefault(this, "");
+    }
+
+    /** Returns a copy with the given {@link #user}. */
+    public HistoryEntry withUser(String name) {
+        return USERS.with(new HistoryEntry(revision, at, instanceId, reason, caller, address, detail), name, "");
+    }
+}

@@ -11,8 +11,20 @@ import java.util.List;
  * @param mode whether the responding node enforces access control
  */
 public record Identity(AnswerHeader header, List<String> names, List<Rule> rules, AccessMode mode) {
+    private static final RecordAttachments<String> USERS = new RecordAttachments<>();
+
     public Identity {
         names = List.copyOf(names);
         rules = List.copyOf(rules);
+    }
+
+    /** Returns the verified user of the caller's JWT, such as {@code jwt:alice}, or an empty string. {@code equals} ignores it. */
+    public String user() {
+        return USERS.getOrDefault(this, "");
+    }
+
+    /** Returns a copy with the given {@link #user}. */
+    public Identity withUser(String name) {
+        return USERS.with(new Identity(header, names, rules, mode), name, "");
     }
 }

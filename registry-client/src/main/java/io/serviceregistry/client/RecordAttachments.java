@@ -20,6 +20,14 @@ final class RecordAttachments<V> {
         }
     }
 
+    /** Attaches a value to a new record, unless it is the one that stands for absence, and returns the record. */
+    <R extends Record> R with(R owner, V value, V absent) {
+        if (!value.equals(absent)) {
+            put(owner, value);
+        }
+        return owner;
+    }
+
     void put(Record owner, V value) {
         for (Reference<?> key = collected.poll(); key != null; key = collected.poll()) {
             attached.remove(key);

@@ -15,11 +15,22 @@ import java.util.Objects;
  */
 public record StatusOverride(
         OverrideScope scope, EffectiveStatus status, String reason, String owner, long expiresAtMillis) {
+    private static final RecordAttachments<String> SET_BY = new RecordAttachments<>();
 
     public StatusOverride {
         Objects.requireNonNull(scope, "scope");
         Objects.requireNonNull(status, "status");
         Objects.requireNonNull(reason, "reason");
         Objects.requireNonNull(owner, "owner");
+    }
+
+    /** Returns the authenticated caller that set the override, or an empty string if none was recorded. {@code equals} ignores it. */
+    public String setBy() {
+        return SET_BY.getOrDefault(this, "");
+    }
+
+    /** Returns a copy with the given {@link #setBy}. */
+    public StatusOverride withSetBy(String name) {
+        return SET_BY.with(new StatusOverride(scope, status, reason, owner, expiresAtMillis), name, "");
     }
 }

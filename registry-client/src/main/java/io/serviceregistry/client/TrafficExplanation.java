@@ -62,9 +62,34 @@ public record TrafficExplanation(
             List<String> instanceIds,
             int affectedInstances,
             int decidedInstances) {
+        private static final RecordAttachments<String> SET_BY = new RecordAttachments<>();
+
         public Cause {
             commands = List.copyOf(commands);
             instanceIds = List.copyOf(instanceIds);
+        }
+
+        /** Returns the authenticated caller that set the override, or an empty string if none was recorded. {@code equals} ignores it. */
+        public String setBy() {
+            return SET_BY.getOrDefault(this, "");
+        }
+
+        /** Returns a copy with the given {@link #setBy}. */
+        public Cause withSetBy(String name) {
+            return SET_BY.with(
+                    new Cause(
+                            kind,
+                            summary,
+                            owner,
+                            reason,
+                            expiresAtMillis,
+                            remedy,
+                            commands,
+                            instanceIds,
+                            affectedInstances,
+                            decidedInstances),
+                    name,
+                    "");
         }
     }
 }

@@ -77,8 +77,7 @@ record ApplyEntryReader(ApplySet set, DefinitionLinter linter) {
         if (who.getBytes(UTF_8).length > DefinitionReader.MAX_NAME
                 || !GrantSyntax.SUBJECT.matcher(who).matches()
                 || !YamlOrJsonParser.invisibleCharacter(who).isEmpty()) {
-            throw principal.invalid(
-                    "anonymous, token:NAME, spiffe://DOMAIN/PATH or jwt:NAME; the last two may end in /* or :*");
+            throw principal.invalid(GrantSyntax.SUBJECT_SYNTAX + "; the last three may end in /* or :*");
         }
         List<Rule> rules = fields.required("allow").list(GrantSyntax.MAX_RULES).stream()
                 .filter(rule -> !(rule.isText() && rule.literal().equalsIgnoreCase("none")))

@@ -32,7 +32,8 @@ public final class GrantCliCommand extends CommandGroup {
         @Parameters(
                 index = "0",
                 paramLabel = "WHO",
-                description = "The caller: token:NAME, spiffe://DOMAIN/PATH, jwt:NAME, or anonymous for all callers.")
+                description =
+                        "The caller: token:NAME, spiffe://DOMAIN/PATH, jwt:NAME, jwt@ISSUER:NAME, or anonymous for all callers.")
         private String who = "";
 
         @Mixin
@@ -66,7 +67,8 @@ public final class GrantCliCommand extends CommandGroup {
         @Parameters(
                 index = "0",
                 paramLabel = "WHO",
-                description = "The caller: token:NAME, spiffe://DOMAIN/PATH, jwt:NAME, or anonymous for all callers.")
+                description =
+                        "The caller: token:NAME, spiffe://DOMAIN/PATH, jwt:NAME, jwt@ISSUER:NAME, or anonymous for all callers.")
         private String who = "";
 
         @Override

@@ -235,6 +235,7 @@ public final class WeightCliCommand extends CommandGroup {
                                         : null)
                         .put("reason", each.reason())
                         .put("owner", each.owner())
+                        .put("set_by", each.setBy().isEmpty() ? null : each.setBy())
                         .put("expires_at_millis", each.expiresAtMillis() == 0 ? null : each.expiresAtMillis()));
             }
             all.print(

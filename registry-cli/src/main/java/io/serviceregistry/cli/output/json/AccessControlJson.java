@@ -36,7 +36,8 @@ public final class AccessControlJson {
     }
 
     public static ObjectNode identity(Identity identity) {
-        ObjectNode json = putStrings(WriteResultJson.empty(), "names", identity.names());
+        ObjectNode json = putStrings(WriteResultJson.empty(), "names", identity.names())
+                .put("user", identity.user().isEmpty() ? null : identity.user());
         return putStrings(json, "rules", identity.rules())
                 .put("access", AccessControlFormatter.modeName(identity.mode()));
     }

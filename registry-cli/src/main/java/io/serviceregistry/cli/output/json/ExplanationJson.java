@@ -23,6 +23,7 @@ public final class ExplanationJson {
                     .put("kind", cause.kind().name())
                     .put("summary", cause.summary())
                     .put("owner", cause.owner())
+                    .put("set_by", cause.setBy().isEmpty() ? null : cause.setBy())
                     .put("reason", cause.reason())
                     .put("expires_at_millis", cause.expiresAtMillis() == 0 ? null : cause.expiresAtMillis())
                     .put("remedy", cause.remedy())

@@ -29,6 +29,7 @@ public final class IncidentJson {
                     .put("at", entry.at() == null ? null : entry.at().toString())
                     .put("reason", entry.reason().name())
                     .put("caller", orNull(entry.caller()))
+                    .put("user", orNull(entry.user()))
                     .put("address", orNull(entry.address()))
                     .put("detail", entry.detail());
         }

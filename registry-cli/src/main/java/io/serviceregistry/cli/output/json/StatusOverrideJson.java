@@ -35,12 +35,13 @@ public final class StatusOverrideJson {
             return null;
         }
         return common(new DrainPage.Entry(
-                InstanceSelection.of(override.scope()),
-                override.status(),
-                override.reason(),
-                override.owner(),
-                override.expiresAtMillis(),
-                List.of()));
+                        InstanceSelection.of(override.scope()),
+                        override.status(),
+                        override.reason(),
+                        override.owner(),
+                        override.expiresAtMillis(),
+                        List.of())
+                .withSetBy(override.setBy()));
     }
 
     private static ObjectNode common(DrainPage.Entry override) {
@@ -49,6 +50,7 @@ public final class StatusOverrideJson {
         json.put("status", override.status().name());
         json.put("reason", override.reason());
         json.put("owner", override.owner());
+        json.put("set_by", override.setBy().isEmpty() ? null : override.setBy());
         json.put("expires_at_millis", override.expiresAtMillis() == 0 ? null : override.expiresAtMillis());
         return json;
     }

@@ -25,6 +25,9 @@ import java.util.stream.Collectors;
 
 /** Formats grants, identities and access checks as human-readable text. */
 public final class AccessControlFormatter {
+    /** Maximum number of a caller's names in a table. A JWT may have hundreds of groups. */
+    private static final int MAX_NAMES = 8;
+
     private AccessControlFormatter() {}
 
     /** Returns the name of the access mode: {@code open} or {@code closed}. */
@@ -69,11 +72,17 @@ public final class AccessControlFormatter {
 
     /** Returns the output of {@code whoami}. */
     public static TextTable identity(Identity identity) {
-        return new TextTable("WHO", "RULES", "ACCESS")
-                .row(
-                        identity.names().isEmpty() ? "anonymous" : String.join(" ", identity.names()),
-                        rules(identity.rules()),
-                        modeName(identity.mode()));
+        List<String> names = identity.names();
+        String who =
+                names.isEmpty() ? "anonymous" : names.stream().limit(MAX_NAMES).collect(Collectors.joining(" "));
+        if (names.size() > MAX_NAMES) {
+            who += " and " + (names.size() - MAX_NAMES) + " more (see -o json)";
+        }
+        String rules = rules(identity.rules());
+        String mode = modeName(identity.mode());
+        return identity.user().isEmpty()
+                ? new TextTable("WHO", "RULES", "ACCESS").row(who, rules, mode)
+                : new TextTable("USER", "WHO", "RULES", "ACCESS").row(identity.user(), who, rules, mode);
     }
 
     /** Returns the output of {@code access check}. */

@@ -36,7 +36,8 @@ public final class ExplanationFormatter {
         for (TrafficExplanation.Cause cause : explanation.causes()) {
             add(lines, cause.decidedInstances() > 0 ? "cause" : "also", cause.summary());
             add(lines, "  instances", withIds ? instances(cause) : "");
-            add(lines, "  set by", cause.owner());
+            add(lines, "  owner", cause.owner());
+            add(lines, "  set by", cause.setBy());
             add(lines, cause.kind() == TrafficExplanation.Kind.CHECK ? "  output" : "  reason", cause.reason());
             if (cause.expiresAtMillis() != 0) {
                 add(

@@ -31,13 +31,20 @@ public final class IncidentFormatter {
                     entry.revision(),
                     (qualified ? service(match.key()) + '/' : "") + entry.instanceId(),
                     entry.reason().name(),
-                    entry.caller().isEmpty() ? "the registry" : entry.caller(),
+                    author(entry),
                     orDash(entry.address()),
                     orDash(match.zone()),
                     orDash(match.endpoint()),
                     orDash(entry.detail()));
         }
         return table;
+    }
+
+    private static String author(HistoryEntry entry) {
+        if (!entry.user().isEmpty()) {
+            return entry.user();
+        }
+        return entry.caller().isEmpty() ? "the registry" : entry.caller();
     }
 
     public static String massExpiry(LossPage.MassExpiry expiry) {

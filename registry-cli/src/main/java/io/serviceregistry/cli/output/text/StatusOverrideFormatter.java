@@ -22,12 +22,13 @@ public final class StatusOverrideFormatter {
     private StatusOverrideFormatter() {}
 
     public static TextTable table(List<DrainPage.Entry> overrides, long registryTimeMillis) {
-        TextTable table = new TextTable("SCOPE", "STATUS", "OWNER", "ENDS", "REASON");
+        TextTable table = new TextTable("SCOPE", "STATUS", "OWNER", "SET BY", "ENDS", "REASON");
         for (DrainPage.Entry override : overrides) {
             table.row(
                     override.selection() + except(override.exceptServices()),
                     new Cell(override.status().name(), InstanceFormatter.tone(override.status())),
                     InstanceFormatter.orDash(override.owner()),
+                    InstanceFormatter.orDash(override.setBy()),
                     expiresIn(override.expiresAtMillis(), registryTimeMillis),
                     InstanceFormatter.orDash(override.reason()));
         }
@@ -35,7 +36,7 @@ public final class StatusOverrideFormatter {
     }
 
     public static TextTable weightTable(List<TrafficShiftPage.Entry> overrides, long registryTimeMillis) {
-        TextTable table = new TextTable("SCOPE", "WEIGHT", "SHARE", "OWNER", "ENDS", "REASON");
+        TextTable table = new TextTable("SCOPE", "WEIGHT", "SHARE", "OWNER", "SET BY", "ENDS", "REASON");
         for (TrafficShiftPage.Entry entry : overrides) {
             WeightOverride override = entry.override();
             table.row(
@@ -45,6 +46,7 @@ public final class StatusOverrideFormatter {
                             ? percent(entry.sharePercent().getAsDouble())
                             : "-",
                     InstanceFormatter.orDash(override.owner()),
+                    InstanceFormatter.orDash(override.setBy()),
                     expiresIn(override.expiresAtMillis(), registryTimeMillis),
                     InstanceFormatter.orDash(override.reason()));
         }
@@ -97,6 +99,9 @@ public final class StatusOverrideFormatter {
         }
         if (!override.owner().isEmpty()) {
             text.append(" (").append(override.owner()).append(')');
+        }
+        if (!override.setBy().isEmpty()) {
+            text.append(", set by ").append(override.setBy());
         }
         if (override.expiresAtMillis() != 0) {
             text.append(", expires at registry time ").append(override.expiresAtMillis());

@@ -36,8 +36,8 @@ class ExplanationClusterTest {
         String show = "instance web a -n x1";
         assertThat(node.run(0, show))
                 .containsPattern("cause +.* check db .*\n +output +refused")
-                .containsPattern("set by +ana\n +reason +repair\n +ends +in ")
-                .containsPattern("v=2 is 100%.*\n +set by +bo");
+                .containsPattern("owner +ana\n +reason +repair\n +ends +in ")
+                .containsPattern("v=2 is 100%.*\n +owner +bo");
 
         List<String> commands = commands(node.run(0, show));
         assertThat(commands).hasSize(8);

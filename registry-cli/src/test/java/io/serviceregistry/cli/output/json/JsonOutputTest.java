@@ -54,7 +54,7 @@ class JsonOutputTest {
         assertThat(InstanceJson.of(ResponseFixtures.overriddenInstance()).get("override"))
                 .hasToString("""
                         {"scope":{"kind":"INSTANCE","namespace":"default","service":"payments","instance_id":"p1"},\
-                        "status":"DRAINING","reason":"disk swap","owner":"ana","expires_at_millis":180000}""");
+                        "status":"DRAINING","reason":"disk swap","owner":"ana","set_by":null,"expires_at_millis":180000}""");
     }
 
     @Test
@@ -65,10 +65,10 @@ class JsonOutputTest {
                 new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DOWN, "power", "bob", 9);
         assertThat(StatusOverrideJson.of(service)).hasToString("""
                 {"scope":{"kind":"SERVICE","namespace":"default","service":"payments"},\
-                "status":"DRAINING","reason":"move","owner":"ana","expires_at_millis":null}""");
+                "status":"DRAINING","reason":"move","owner":"ana","set_by":null,"expires_at_millis":null}""");
         assertThat(StatusOverrideJson.of(zone)).hasToString("""
                 {"scope":{"kind":"ZONE","namespace":"default","zone":"a"},\
-                "status":"DOWN","reason":"power","owner":"bob","expires_at_millis":9}""");
+                "status":"DOWN","reason":"power","owner":"bob","set_by":null,"expires_at_millis":9}""");
         assertThat(WriteResultJson.of(InstanceSelection.of(zone.scope()))).hasToString("""
                 {"namespace":"default","zone":"a"}""");
     }

@@ -62,16 +62,18 @@ class TextOutputTest {
         StatusOverride zone =
                 new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DOWN, "power", "bob", 0);
         assertThat(StatusOverrideFormatter.line(zone)).isEqualTo("DOWN by zone default/a: power (bob)");
+        assertThat(StatusOverrideFormatter.line(zone.withSetBy("jwt:eva"))).endsWith("power (bob), set by jwt:eva");
         var all = InstanceSelection.in("default");
         var service =
                 new DrainPage.Entry(all.withService("payments"), EffectiveStatus.DRAINING, "", "", 180_000, List.of());
-        var listedZone = new DrainPage.Entry(all.withZone("a"), EffectiveStatus.DOWN, "power", "bob", 0, List.of());
+        var listedZone = new DrainPage.Entry(all.withZone("a"), EffectiveStatus.DOWN, "power", "bob", 0, List.of())
+                .withSetBy("jwt:eva");
         assertThat(StatusOverrideFormatter.table(List.of(service, listedZone), 120_000)
                         .lines(ColorMode.PLAIN))
                 .containsExactly(
-                        "SCOPE                     STATUS    OWNER  ENDS   REASON",
-                        "service default/payments  DRAINING  -      in 1m  -",
-                        "zone default/a            DOWN      bob    -      power");
+                        "SCOPE                     STATUS    OWNER  SET BY   ENDS   REASON",
+                        "service default/payments  DRAINING  -      -        in 1m  -",
+                        "zone default/a            DOWN      bob    jwt:eva  -      power");
     }
 
     @Test

@@ -72,10 +72,11 @@ public final class ClientAccessMapper {
 
     public static Identity identity(WhoAmIResponse response) {
         return new Identity(
-                ClientResponseMapper.header(response.getHeader()),
-                response.getNamesList(),
-                rules(response.getRulesList()),
-                mode(response.getMode()));
+                        ClientResponseMapper.header(response.getHeader()),
+                        response.getNamesList(),
+                        rules(response.getRulesList()),
+                        mode(response.getMode()))
+                .withUser(response.getUser());
     }
 
     public static GrantPage grants(ListGrantsResponse response) {
@@ -109,13 +110,14 @@ public final class ClientAccessMapper {
 
     static HistoryEntry historyEntry(io.serviceregistry.proto.v1.HistoryEntry entry) {
         return new HistoryEntry(
-                entry.getRevision(),
-                entry.getWallMillis() == 0 ? null : Instant.ofEpochMilli(entry.getWallMillis()),
-                entry.getInstanceId(),
-                EnumMappings.CHANGE_REASON.toPublic(entry.getReason()),
-                entry.getCaller(),
-                entry.getAddress(),
-                entry.getDetail());
+                        entry.getRevision(),
+                        entry.getWallMillis() == 0 ? null : Instant.ofEpochMilli(entry.getWallMillis()),
+                        entry.getInstanceId(),
+                        EnumMappings.CHANGE_REASON.toPublic(entry.getReason()),
+                        entry.getCaller(),
+                        entry.getAddress(),
+                        entry.getDetail())
+                .withUser(entry.getUser());
     }
 
     /** Converts the access mode. An older node without access control reports none, which maps to OPEN (not enforced). */

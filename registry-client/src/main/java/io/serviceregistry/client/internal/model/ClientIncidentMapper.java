@@ -151,16 +151,17 @@ public final class ClientIncidentMapper {
     public static TrafficExplanation explanation(ExplainTrafficResponse response) {
         var causes = response.getCausesList().stream()
                 .map(each -> new TrafficExplanation.Cause(
-                        kind(each.getKind()),
-                        each.getSummary(),
-                        each.getOwner(),
-                        each.getReason(),
-                        each.getExpiresAtMillis(),
-                        each.getRemedy(),
-                        each.getCommandsList(),
-                        each.getInstanceIdsList(),
-                        each.getAffectedInstances(),
-                        each.getDecidedInstances()))
+                                kind(each.getKind()),
+                                each.getSummary(),
+                                each.getOwner(),
+                                each.getReason(),
+                                each.getExpiresAtMillis(),
+                                each.getRemedy(),
+                                each.getCommandsList(),
+                                each.getInstanceIdsList(),
+                                each.getAffectedInstances(),
+                                each.getDecidedInstances())
+                        .withSetBy(each.getSetBy()))
                 .toList();
         return new TrafficExplanation(
                 ClientResponseMapper.header(response.getHeader()),

@@ -152,10 +152,11 @@ public final class ClientInstanceMapper {
 
     static StatusOverride override(io.serviceregistry.proto.v1.Override wire, OverrideScope scope) {
         return new StatusOverride(
-                scope,
-                EnumMappings.EFFECTIVE_STATUS.toPublic(wire.getStatus()),
-                wire.getReason(),
-                wire.getOwner(),
-                wire.getExpiresAtMillis());
+                        scope,
+                        EnumMappings.EFFECTIVE_STATUS.toPublic(wire.getStatus()),
+                        wire.getReason(),
+                        wire.getOwner(),
+                        wire.getExpiresAtMillis())
+                .withSetBy(wire.getSetBy());
     }
 }

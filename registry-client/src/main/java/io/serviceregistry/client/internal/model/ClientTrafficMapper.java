@@ -134,14 +134,15 @@ public final class ClientTrafficMapper {
 
     private static DrainPage.Entry entry(InstanceSelection selection, io.serviceregistry.proto.v1.Override wire) {
         return new DrainPage.Entry(
-                selection,
-                EnumMappings.EFFECTIVE_STATUS.toPublic(wire.getStatus()),
-                wire.getReason(),
-                wire.getOwner(),
-                wire.getExpiresAtMillis(),
-                wire.getExceptServicesList().stream()
-                        .map(key -> key.getNamespace() + '/' + key.getService())
-                        .toList());
+                        selection,
+                        EnumMappings.EFFECTIVE_STATUS.toPublic(wire.getStatus()),
+                        wire.getReason(),
+                        wire.getOwner(),
+                        wire.getExpiresAtMillis(),
+                        wire.getExceptServicesList().stream()
+                                .map(key -> key.getNamespace() + '/' + key.getService())
+                                .toList())
+                .withSetBy(wire.getSetBy());
     }
 
     private static Optional<InstanceSelection> findSelection(io.serviceregistry.proto.v1.Override wire) {

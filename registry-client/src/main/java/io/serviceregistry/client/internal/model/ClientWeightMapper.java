@@ -58,10 +58,12 @@ public final class ClientWeightMapper {
 
     static WeightOverride override(io.serviceregistry.proto.v1.WeightOverride wire) {
         return new WeightOverride(
-                new WeightScope(wire.getNamespace(), wire.getService(), wire.getInstanceId(), wire.getSelector()),
-                wire.getWeight(),
-                wire.getReason(),
-                wire.getOwner(),
-                wire.getExpiresAtMillis());
+                        new WeightScope(
+                                wire.getNamespace(), wire.getService(), wire.getInstanceId(), wire.getSelector()),
+                        wire.getWeight(),
+                        wire.getReason(),
+                        wire.getOwner(),
+                        wire.getExpiresAtMillis())
+                .withSetBy(wire.getSetBy());
     }
 }

@@ -40,6 +40,7 @@ public final class InstanceProtoEncoder {
                     .setStatus(effective(override.status()))
                     .setReason(override.reason())
                     .setOwner(override.owner())
+                    .setSetBy(override.setBy())
                     .setExpiresAtMillis(override.expiresAtMillis()));
         }
         return wire.build();
