@@ -2,6 +2,7 @@ package io.serviceregistry.node.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.serviceregistry.internal.spelling.EditDistance;
 import io.serviceregistry.node.config.YamlDocument.Conversion;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.value.ConfigException;
@@ -124,7 +125,7 @@ final class MergedConfigValues {
                 override(key, value);
             } else if (variable.startsWith("REGISTRY_")) {
                 ConfigKeys.nearest(variable, keys.keySet())
-                        .filter(nearest -> ConfigKeys.editDistance(variable, nearest) <= 2)
+                        .filter(nearest -> EditDistance.between(variable, nearest) <= 2)
                         .ifPresent(nearest -> {
                             throw new ConfigException(
                                     null, variable + ": no such variable (did you mean " + nearest + "?)");

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.config.value;
 
+import io.serviceregistry.internal.spelling.EditDistance;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -37,30 +38,12 @@ public final class ConfigKeys {
         String nearest = null;
         int least = Math.max(2, written.length() / 3) + 1;
         for (String candidate : candidates) {
-            int editDistance = editDistance(written, candidate);
+            int editDistance = EditDistance.between(written, candidate);
             if (editDistance < least) {
                 least = editDistance;
                 nearest = candidate;
             }
         }
         return Optional.ofNullable(nearest);
-    }
-
-    /** Returns the Levenshtein distance between two strings. */
-    public static int editDistance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
-            }
-        }
-        return row[b.length()];
     }
 }
