@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -237,10 +238,51 @@ class RegistryCtlTest {
         @Test
         void listTheSubcommandsIfNoneIsGiven() {
             assertThat(run()).isEqualTo(2);
-            assertThat(terminal.err()).contains("specify a subcommand of 'registryctl': cluster, register, renew,");
+            assertThat(terminal.err())
+                    .contains("specify a command, such as 'cluster up'", "(see 'registryctl --help')");
             assertThat(run("members")).isEqualTo(2);
             assertThat(terminal.err())
                     .contains("specify a subcommand of 'registryctl members': list, add, replace, remove (see");
+        }
+
+        @ParameterizedTest
+        @CsvSource(delimiter = '|', textBlock = """
+                servcies                    | services
+                service                     | services
+                Drain                       | drain
+                dereg                       | deregister
+                transfer                    | transfer-leadership
+                unregister                  | deregister
+                rollback                    | weight set
+                maintenance                 | drain
+                ls                          | services
+                up                          | cluster up
+                restore                     | backup restore
+                revoke                      | token revoke or grant revoke
+                cluster stop                | down
+                cluster restart             | rolling-restart
+                kv gte                      | get
+                kv rm                       | delete
+                kv set                      | put
+                token delete                | revoke
+                members ls                  | list
+                help rollback               | weight set
+                services --adress=a:1       | --address
+                services -address a:1       | --address
+                drain --dryrun              | --dry-run
+                register a --id 1 --keep    | --keep-alive
+                """)
+        void suggestWhatTheUserMeant(String line, String suggestion) {
+            assertThat(run(line.split(" "))).isEqualTo(2);
+            assertThat(terminal.err()).contains("; did you mean " + suggestion + "? (see");
+        }
+
+        @ParameterizedTest
+        @ValueSource(
+                strings = {"deploy", "logs", "x", "frobnicate", "kv rollback", "discover a --format", "services -x"})
+        void suggestNothingThatIsUnrelated(String line) {
+            assertThat(run(line.split(" "))).isEqualTo(2);
+            assertThat(terminal.err()).contains("unknown").doesNotContain("did you mean");
         }
 
         @Test

@@ -59,19 +59,24 @@ public final class UsageErrors {
                     : command.getSubcommands().isEmpty()
                             ? "unexpected argument '" + first + "'"
                             : "unknown command '" + first + "'";
+            List<String> similar = unmatched.isUnknownOption()
+                    ? NameSuggestions.options(command, first)
+                    : NameSuggestions.commands(command, first);
             if (unmatched.isUnknownOption()
                     && acceptsAnyText(command)
-                    && (!first.startsWith("--") || unmatched.getSuggestions().isEmpty())) {
+                    && (!first.startsWith("--") || similar.isEmpty())) {
                 return problem + "; " + END_OF_OPTIONS_HINT;
             }
-            List<String> similar = unmatched.getSuggestions(); // most similar first
-            return similar.isEmpty() ? problem : problem + "; did you mean " + similar.get(0) + "?";
+            return similar.isEmpty() ? problem : problem + "; did you mean " + String.join(" or ", similar) + "?";
         }
         return String.valueOf(thrown.getMessage());
     }
 
     /** Returns the error for a command group that was run without a subcommand. */
     static ParameterException noCommand(CommandLine command) {
+        if (command.getParent() == null) {
+            return new ParameterException(command, "specify a command, such as 'cluster up', 'register' or 'services'");
+        }
         return new ParameterException(
                 command,
                 "specify a subcommand of '" + command.getCommandSpec().qualifiedName() + "': "
