@@ -101,7 +101,7 @@ public final class RegistryCtl extends CommandGroup {
     public static CommandLine commandLine(ProcessContext context, String... args) {
         RegistryCtl root = new RegistryCtl();
         CliInvocationContext session = new CliInvocationContext(root.options, context);
-        CommandLine program = new CommandLine(root);
+        CommandLine program = new CommandLine(root).setHelpFactory(MainHelp::new);
         program.getCommandSpec().usageMessage().exitCodeList(CliExitCode.meanings());
         LazySubcommand.neededFor(args, program, subcommands()).forEach(command -> command.addTo(program, session));
         program.registerConverter(Duration.class, new DurationConverter())
@@ -112,11 +112,10 @@ public final class RegistryCtl extends CommandGroup {
                         (thrown, given) -> session.fail(UsageErrors.report(thrown), thrown, wantsJson(given)))
                 .setExecutionExceptionHandler((thrown, commandLine, parsed) ->
                         session.fail(CliErrorReport.of(thrown), thrown, session.isJson()));
-        HelpExamples.addTo(program);
         return program;
     }
 
-    /** Returns all subcommands in the order in which {@code --help} lists them. */
+    /** Returns all subcommands. Each also needs a {@link HelpTopic} and {@link HelpExamples}. */
     private static List<LazySubcommand> subcommands() {
         return List.of(
                 new LazySubcommand(

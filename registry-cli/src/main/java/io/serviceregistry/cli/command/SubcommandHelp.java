@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The help of a subcommand. Refers to the main help for the global options and the exit codes, instead of repeating them. */
-final class SubcommandHelp extends Help {
+final class SubcommandHelp extends ExamplesFirstHelp {
     SubcommandHelp(CommandSpec command, Help.ColorScheme colors) {
         super(command, colors);
     }
@@ -18,6 +18,15 @@ final class SubcommandHelp extends Help {
     protected Help.Ansi.Text createDetailedSynopsisOptionsText(
             Collection<ArgSpec> done, List<OptionSpec> options, Comparator<OptionSpec> order, boolean clusterBooleans) {
         return super.createDetailedSynopsisOptionsText(done, withoutGlobal(options), order, clusterBooleans);
+    }
+
+    /** Returns an empty line, which precedes the parameters, options or subcommands. */
+    @Override
+    public String parameterListHeading(Object... params) {
+        boolean listsNothing = commandSpec().positionalParameters().isEmpty()
+                && withoutGlobal(commandSpec().options()).isEmpty()
+                && subcommands().isEmpty();
+        return listsNothing ? "" : System.lineSeparator();
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -32,9 +33,15 @@ class GeneratedCommandsTest {
         var terminal = new RecordingTerminal().terminal();
         var paths = new InstallationPaths(here, here);
         var context = new ProcessContext(Map.of(), paths, "registryctl", here, terminal, new ManualClock());
-        var commands = new ReferenceTable("Command", "Purpose");
-        add(RegistryCtl.commandLine(context).getCommandSpec(), commands);
-        GeneratedFile.checkSection(PAGE, "commands", commands.toString());
+        CommandSpec program = RegistryCtl.commandLine(context).getCommandSpec();
+        checkOptions(program);
+        var sections = new StringJoiner("\n\n");
+        for (HelpTopic topic : HelpTopic.values()) {
+            var commands = new ReferenceTable("Command", "Purpose");
+            topic.commands().forEach(name -> add(program.subcommands().get(name).getCommandSpec(), commands));
+            sections.add("### " + topic.title()).add(commands.toString().strip());
+        }
+        GeneratedFile.checkSection(PAGE, "commands", sections.toString());
     }
 
     @Test
@@ -63,10 +70,19 @@ class GeneratedCommandsTest {
     }
 
     private static void add(CommandSpec command, ReferenceTable commands) {
-        String name = command.qualifiedName().replace("registryctl ", "");
         if (command.subcommands().isEmpty()) {
-            commands.row("`" + name + "`", command.usageMessage().description()[0]);
+            commands.row("`" + nameOf(command) + "`", command.usageMessage().description()[0]);
         }
+        checkOptions(command);
+        command.subcommands().values().stream().distinct().forEach(child -> add(child.getCommandSpec(), commands));
+    }
+
+    private static String nameOf(CommandSpec command) {
+        return command.qualifiedName().replace("registryctl ", "");
+    }
+
+    private static void checkOptions(CommandSpec command) {
+        String name = nameOf(command);
         if (WITH_OPTIONS.contains(name)) {
             var options = new ReferenceTable("Option", "Description");
             for (var option : SubcommandHelp.withoutGlobal(command.options())) {
@@ -77,6 +93,5 @@ class GeneratedCommandsTest {
             }
             GeneratedFile.checkSection(PAGE, name, options.toString());
         }
-        command.subcommands().values().stream().distinct().forEach(child -> add(child.getCommandSpec(), commands));
     }
 }

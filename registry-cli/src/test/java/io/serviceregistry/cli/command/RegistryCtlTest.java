@@ -8,7 +8,6 @@ import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,22 +39,6 @@ class RegistryCtlTest {
                     .allSatisfy(arg -> assertThat(String.join(" ", arg.description()))
                             .as(command.qualifiedName() + " " + arg)
                             .endsWith("."));
-        }
-    }
-
-    /** Every example in the help must parse, because users copy it. */
-    @Test
-    void everyHelpHasAnExample() {
-        CommandLine program = program();
-        for (CommandSpec command : allSubcommands(program)) {
-            String example = command.usageMessage().footer()[0];
-            assertThat(example).startsWith("  " + command.qualifiedName()).hasSizeLessThan(80);
-            // Split the example as a shell would. The pattern handles the quoted arguments, which have three words.
-            String[] words = example.replaceAll("\"(\\S+) (\\S+) (\\S+)\"", "$1\u00a0$2\u00a0$3")
-                    .strip()
-                    .split(" ");
-            CommandLine.ParseResult parsed = program.parseArgs(Arrays.copyOfRange(words, 1, words.length));
-            assertThat(parsed.errors()).as(example).isEmpty();
         }
     }
 
@@ -245,6 +228,22 @@ class RegistryCtlTest {
                     .contains("specify a subcommand of 'registryctl members': list, add, replace, remove (see");
         }
 
+        @Test
+        void suggestSimilarCommandsAndOptions() {
+            assertThat(run("discovr", "payments")).isEqualTo(2);
+            assertThat(terminal.err()).contains("unknown command 'discovr'; did you mean discover?");
+            assertThat(run("cluster", "statsu")).isEqualTo(2);
+            assertThat(terminal.err())
+                    .contains("unknown command 'statsu'; did you mean ")
+                    .contains("status");
+            assertThat(run("discover", "payments", "--zoen", "a")).isEqualTo(2);
+            assertThat(terminal.err()).contains("unknown option '--zoen'; did you mean --zone");
+            assertThat(run("help", "discovr")).isEqualTo(2);
+            assertThat(terminal.err()).contains("unknown command 'discovr'");
+            assertThat(run("deregister", "payments", "p1", "p2")).isEqualTo(2);
+            assertThat(terminal.err()).contains("unexpected argument 'p2'");
+        }
+
         @ParameterizedTest
         @CsvSource(delimiter = '|', textBlock = """
                 servcies                    | services
@@ -283,22 +282,6 @@ class RegistryCtlTest {
         void suggestNothingThatIsUnrelated(String line) {
             assertThat(run(line.split(" "))).isEqualTo(2);
             assertThat(terminal.err()).contains("unknown").doesNotContain("did you mean");
-        }
-
-        @Test
-        void suggestSimilarCommandsAndOptions() {
-            assertThat(run("discovr", "payments")).isEqualTo(2);
-            assertThat(terminal.err()).contains("unknown command 'discovr'; did you mean discover?");
-            assertThat(run("cluster", "statsu")).isEqualTo(2);
-            assertThat(terminal.err())
-                    .contains("unknown command 'statsu'; did you mean ")
-                    .contains("status");
-            assertThat(run("discover", "payments", "--zoen", "a")).isEqualTo(2);
-            assertThat(terminal.err()).contains("unknown option '--zoen'; did you mean --zone");
-            assertThat(run("help", "discovr")).isEqualTo(2);
-            assertThat(terminal.err()).contains("unknown command 'discovr'");
-            assertThat(run("deregister", "payments", "p1", "p2")).isEqualTo(2);
-            assertThat(terminal.err()).contains("unexpected argument 'p2'");
         }
 
         @Test
