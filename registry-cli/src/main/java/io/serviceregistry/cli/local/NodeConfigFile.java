@@ -4,6 +4,7 @@ import io.serviceregistry.cli.certs.CertsFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,17 +21,21 @@ final class NodeConfigFile {
         Path operators = new LocalOperatorToken(folder.certs()).operators();
         String auth = plan.secure() ? "auth:\n  mode: closed\n  operators: " + quoted(operators.toString()) + '\n' : "";
         String checks = "checks:\n  allow: loopback\n"; // a local cluster's services run on loopback too
-        Files.writeString(folder.config(), yaml(plan, node, folder.data()) + tls + auth + checks + apis(plan, node));
+        Files.writeString(
+                folder.config(),
+                yaml(plan, node, folder.data()) + tls + auth + checks + apis(plan, node, System.getenv()));
     }
 
     /**
      * Returns the YAML for the optional APIs. An environment variable can also enable one; Consul and Eureka then share the HTTP port, but
-     * DNS always needs its own port on each node.
+     * DNS always needs its own port on each node. Without that variable, the node would warn that the port has no effect.
      */
-    static String apis(LocalClusterSpec plan, LocalNode node) {
+    static String apis(LocalClusterSpec plan, LocalNode node, Map<String, String> environment) {
         if (!plan.allApis()) {
             int port = OptionalNodeApi.DNS.port(node);
-            return port > OptionalNodeApi.MAX_PORT ? "" : "dns: {port: " + port + "}\n";
+            boolean unused =
+                    environment.getOrDefault("REGISTRY_DNS_ENABLED", "").isBlank();
+            return unused || port > OptionalNodeApi.MAX_PORT ? "" : "dns: {port: " + port + "}\n";
         }
         return Stream.of(OptionalNodeApi.values())
                 .map(api -> api.key() + ": {enabled: true, port: " + api.port(node) + "}\n")

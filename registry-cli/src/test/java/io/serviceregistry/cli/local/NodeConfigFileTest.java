@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class NodeConfigFileTest {
+    private static final Map<String, String> WITH_DNS = Map.of("REGISTRY_DNS_ENABLED", "true");
 
     @Test
     void listsAllMembersAndThenTheNode() {
@@ -39,14 +40,24 @@ class NodeConfigFileTest {
         LocalClusterSpec spec = new LocalClusterSpec(3, 10);
         LocalNode second = spec.nodes().get(1);
 
-        assertThat(NodeConfigFile.apis(spec, second)).isEqualTo("dns: {port: 8612}\n");
-        assertThat(NodeConfigFile.apis(spec.withAllApis(true), second)).isEqualTo("""
+        assertThat(NodeConfigFile.apis(spec, second, WITH_DNS)).isEqualTo("dns: {port: 8612}\n");
+        assertThat(NodeConfigFile.apis(spec.withAllApis(true), second, Map.of()))
+                .isEqualTo("""
                 dns: {enabled: true, port: 8612}
                 consul: {enabled: true, port: 8512}
                 eureka: {enabled: true, port: 8772}
                 kv: {enabled: true}
                 xds: {enabled: true}
                 """);
+    }
+
+    @Test
+    void anApiThatNobodyEnabledHasNoSettingsToWarnAbout() {
+        LocalClusterSpec spec = new LocalClusterSpec(3, 0);
+
+        assertThat(NodeConfigFile.apis(spec, spec.nodes().get(0), Map.of())).isEmpty();
+        assertThat(NodeConfigFile.apis(spec, spec.nodes().get(0), Map.of("REGISTRY_DNS_ENABLED", "")))
+                .isEmpty();
     }
 
     @Test
@@ -62,7 +73,7 @@ class NodeConfigFileTest {
     void largestOffsetLeavesNoPortsForTheApis() {
         LocalClusterSpec spec = new LocalClusterSpec(3, 57_000);
 
-        assertThat(NodeConfigFile.apis(spec, spec.nodes().get(0))).isEmpty();
+        assertThat(NodeConfigFile.apis(spec, spec.nodes().get(0), WITH_DNS)).isEmpty();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> spec.withAllApis(true))
                 .withMessageContaining("0..56772");
