@@ -92,7 +92,8 @@ public final class ClusterStatusFormatter {
     public static String summary(ClusterStatusReport report, ColorMode style) {
         if (report.isHealthy()) {
             return style.paint(TerminalColorRole.GOOD, "Healthy") + ": the leader is "
-                    + report.leader().orElseThrow() + ", all digests match.";
+                    + report.leader().orElseThrow()
+                    + (report.members().size() == 1 ? ", the only voter." : ", all digests match.");
         }
         TerminalColorRole tone = report.comparison() == DigestComparison.DIFFER
                         || report.leader().isEmpty()
