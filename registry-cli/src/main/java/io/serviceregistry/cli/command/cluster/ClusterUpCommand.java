@@ -219,11 +219,14 @@ public final class ClusterUpCommand extends CliCommand {
         Terminal terminal = session.terminal();
         ColorMode style = terminal.style();
         String leader = report.leader().orElse("unknown");
-        terminal.print(ClusterStatusFormatter.table(report));
+        terminal.print(ClusterStatusFormatter.addresses(report));
         ReplicaStatusFormatter.print(report.replicas(), terminal);
         terminal.print("");
         terminal.print(style.paint(TerminalColorRole.GOOD, "The cluster is up") + ": the leader is " + leader
                 + ". Files are in " + cluster.root() + ".");
+        if (report.comparison() == ClusterStatusReport.DigestComparison.DIFFER) {
+            terminal.print(ClusterStatusFormatter.summary(report, style));
+        }
         List<LocalNode> readReplicas = cluster.spec().replicas();
         if (!readReplicas.isEmpty()) {
             terminal.print("Replicas: --address "
@@ -240,22 +243,27 @@ public final class ClusterUpCommand extends CliCommand {
                         "TLS is required. registryctl finds the CA automatically; other clients need " + roots + "."));
         cluster.findToken().ifPresent(token -> terminal.print(howToUse(cluster, token)));
         terminal.print("");
+        terminal.print("Web UI: " + url(cluster) + "/ui"
+                + (cluster.findToken().isPresent() ? " (sign in with the operator token)" : ""));
         terminal.print("Try next:");
         Stream.of(
                         "register payments --id p1 --endpoint http://127.0.0.1:8001 --ttl 300s",
                         "discover payments",
-                        "cluster kill leader",
-                        "cluster status",
                         "cluster down")
                 .forEach(command -> terminal.print("  " + session.suggest(command)));
     }
 
+    private static String url(LocalCluster cluster) {
+        return (cluster.spec().tls() ? "https://" : "http://")
+                + cluster.spec().nodes().get(0).httpAddress();
+    }
+
     private static List<String> howToUse(LocalCluster cluster, Path token) {
-        String url = "https://" + cluster.spec().nodes().get(0).httpAddress();
         return List.of(
                 "Access control is enforced. registryctl and the examples read the operator token from " + token + '.',
-                "Paste it into " + url + "/ui, or:",
+                "Other clients must send it, for example:",
                 "  curl --cacert " + ShellQuoting.quote(cluster.findCaFile().orElseThrow())
-                        + " --oauth2-bearer \"$(cat " + ShellQuoting.quote(token) + ")\" " + url + "/v1/whoami");
+                        + " --oauth2-bearer \"$(cat " + ShellQuoting.quote(token) + ")\" " + url(cluster)
+                        + "/v1/whoami");
     }
 }

@@ -14,6 +14,7 @@ import io.serviceregistry.cli.output.TextTable.Cell;
 import io.serviceregistry.client.StateAgreement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Formats the status of a cluster as human-readable text. */
@@ -27,9 +28,7 @@ public final class ClusterStatusFormatter {
             DigestAtIndex position = member.position();
             table.row(
                     member.id(),
-                    new Cell(
-                            member.role(),
-                            member.role().equals("leader") ? TerminalColorRole.STRONG : TerminalColorRole.PLAIN),
+                    role(member),
                     health(member),
                     member.descriptor().grpc().isEmpty()
                             ? "-"
@@ -40,6 +39,19 @@ public final class ClusterStatusFormatter {
                     position == null ? "-" : position.digest(),
                     agreed(member),
                     member.status() == null ? Cell.of("-") : NodeStatusFormatter.level(member.status()));
+        }
+        return table;
+    }
+
+    /** Returns the role of each member, and the addresses at which clients reach it. */
+    public static TextTable addresses(ClusterStatusReport report) {
+        TextTable table = new TextTable("NODE", "ROLE", "GRPC", "HTTP");
+        for (MemberStatusReport member : report.members()) {
+            table.row(
+                    member.id(),
+                    role(member),
+                    member.descriptor().grpc(),
+                    Objects.requireNonNullElse(member.descriptor().http(), "-"));
         }
         return table;
     }
@@ -61,6 +73,11 @@ public final class ClusterStatusFormatter {
             }
         }
         return lines;
+    }
+
+    private static Cell role(MemberStatusReport member) {
+        return new Cell(
+                member.role(), member.role().equals("leader") ? TerminalColorRole.STRONG : TerminalColorRole.PLAIN);
     }
 
     private static Cell health(MemberStatusReport member) {
