@@ -1,5 +1,6 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.api.cluster.LeaderLossLogger;
 import io.serviceregistry.node.api.cluster.OverloadReporter;
 import io.serviceregistry.node.api.incident.IncidentLogger;
 import io.serviceregistry.node.boot.threads.NodeThreads;
@@ -20,12 +21,21 @@ final class NodeBackgroundTasks {
     private final NodeThreads threads;
     private final Runnable publishReadiness;
     private final IncidentLogger incidents = new IncidentLogger();
+    private final LeaderLossLogger leaderLoss;
     private volatile boolean proposing = true;
 
     NodeBackgroundTasks(NodeComponents node, Runnable publishReadiness) {
         this.node = node;
         this.threads = node.threads;
         this.publishReadiness = publishReadiness;
+        this.leaderLoss = new LeaderLossLogger(
+                node.consensus,
+                () -> node.peerIds().stream()
+                        .filter(id -> !node.eventLog.responds(id))
+                        .toList(),
+                node.role.conditions()::logProblem,
+                node.readiness.electionAllowance(),
+                node.clock);
     }
 
     /** Starts the thread and schedules the tasks. The components of the role must have started. */
@@ -68,6 +78,7 @@ final class NodeBackgroundTasks {
         node.engine.state().watches().tick();
         node.readiness.tick();
         node.eventLog.tick();
+        leaderLoss.tick();
         if (node.isReady()) {
             threads.completions()
                     .execute(() -> incidents.tick(

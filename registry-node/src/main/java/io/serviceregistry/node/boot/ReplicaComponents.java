@@ -216,7 +216,8 @@ final class ReplicaComponents implements RoleComponents {
                         "this replica's state differs from that of the voters at log index " + mismatch.logIndex(),
                         null));
         NodeStatusReport own = node.self.status();
-        unreadyChecks = own.acceptsTraffic() ? 0 : unreadyChecks + 1;
+        // LeaderLossLogger reports a replica that has no leader.
+        unreadyChecks = own.acceptsTraffic() || own.leaderId().isEmpty() ? 0 : unreadyChecks + 1;
         if (unreadyChecks == CHECKS_PER_WARNING) {
             unreadyChecks = 0;
             LOG.warn("This replica is not ready: {}", own.notReadyReason());

@@ -56,6 +56,12 @@ public final class ManualConsensus implements ConsensusView {
         role = Role.FOLLOWER;
     }
 
+    /** Closes the Raft member, as a node does when it stops. */
+    public void close() {
+        role = Role.NOT_SERVING;
+        leaderId = null;
+    }
+
     public void setTerm(long newTerm) {
         term = newTerm;
     }

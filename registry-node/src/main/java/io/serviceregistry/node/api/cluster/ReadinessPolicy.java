@@ -74,6 +74,11 @@ public final class ReadinessPolicy implements NodeReadiness {
         }
     }
 
+    /** Returns how long this node may be without a leader before it reports that it is not ready. */
+    public Duration electionAllowance() {
+        return readyPeriod;
+    }
+
     /** Records that every enabled port listens. Until then, the open ports serve requests, but the status is not ready. */
     public void onListening() {
         listening = true;
