@@ -41,8 +41,9 @@ class FirstStartClusterTest {
 
             for (String node : List.of("n1", "n2", "n3")) {
                 assertThat(Files.readAllLines(temporary.resolve("office/.local-cluster/" + node + "/node.log")))
+                        .filteredOn(line -> line.contains("] Node: ")) // the logger that warns about settings
                         .isNotEmpty()
-                        .noneMatch(line -> line.matches(".* WARN .*NodeStartup: .*"));
+                        .noneMatch(line -> line.contains(" WARN "));
             }
         }
     }
