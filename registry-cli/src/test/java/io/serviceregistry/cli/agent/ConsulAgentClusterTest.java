@@ -395,6 +395,30 @@ class ConsulAgentClusterTest {
         }
     }
 
+    /** Such a write could replace the tags of a second failover, which the agent has not read yet. It would also remove the metadata, which makes it visible here. */
+    @Test
+    void doesNotWriteAdoptedTagsBack() throws Exception {
+        register("{'Name': 'adopter', 'Tags': ['writer'], 'EnableTagOverride': true}");
+        register("{'Name': 'trigger'}");
+        String onHost = "{'Node': 'host-1', 'SkipNodeUpdate': true, 'Service': ";
+        direct(
+                "PUT",
+                "catalog/register",
+                onHost
+                        + "{'Service': 'adopter', 'Tags': ['reader'], 'EnableTagOverride': true, 'Meta': {'by': 'tool'}}}");
+        String overridden = direct("GET", "catalog/service/adopter", "");
+        direct("PUT", "catalog/register", onHost + "{'Service': 'unknown'}}");
+
+        // A deregistration starts a comparison, which removes the unknown service. The next write follows that sync.
+        put("/v1/agent/service/deregister/trigger", "");
+        awaitChecks("unknown", "");
+        register("{'Name': 'trigger'}");
+
+        assertThat(direct("GET", "catalog/service/adopter", ""))
+                .contains("reader")
+                .isEqualTo(overridden);
+    }
+
     @Test
     @Order(FAULTS + 1)
     void servicesAreCriticalWhileTheAgentIsDeadAndReturnWithIt() throws Exception {

@@ -361,7 +361,13 @@ final class ConsulAntiEntropy {
                 && mayAdoptTags(local)
                 && local.name().equals(remote.path("Service").asText())
                 && !json.path("Tags").equals(remote.path("Tags"))) {
-            state.put(local.withTags(remote.path("Tags")));
+            LocalConsulService adopted = local.withTags(remote.path("Tags"));
+            state.put(adopted);
+            // Writing the tags back could replace newer ones. It is needed only if their writer has dropped the other
+            // fields.
+            if (remote.path("EnableTagOverride").asBoolean()) {
+                services.replace(local.id(), json, adopted.json());
+            }
         }
     }
 
