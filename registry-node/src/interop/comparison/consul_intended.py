@@ -122,9 +122,17 @@ INTENDED = [
         and not at.during.startswith(("repeat", "address_unknown_id")),
     ),
     Intended(
+        "A repeated registration after its TTL check has expired, without an agent",
+        "Changes nothing.",
+        "Replaces the expired lease. The check stays critical, but the indexes rise and watches fire.",
+        lambda at: at.during.startswith("repeat (expiring on")
+        and "on agent" not in at.during
+        and (at.real, at.ours) == ("silent", "fired for an index"),
+    ),
+    Intended(
         "A service that is written through both `agent` and `catalog`",
         "Changes if its fields do, and may change when the agent syncs.",
-        "Also changes when the other endpoint writes it, as the agent does after it adopts tags. Watches then fire.",
+        "Also changes when the other endpoint writes it, as the agent does after a restart. Watches then fire.",
         lambda at: at.field == "handler"
         and "overridden tags" in at.during
         and ("fired for an index" in (at.real, at.ours) or "(override on shared" in at.during),
@@ -151,7 +159,8 @@ INTENDED = [
         "`ServiceTags` of a check that a new registration does not mention",
         "Keep their old value in 1.7.3.",
         "Are the service's current tags.",
-        lambda at: at.field == "ServiceTags" and re.search("^_service_m|-disk$", at.row.get("CheckID", "")) is not None,
+        lambda at: at.field == "ServiceTags"
+        and re.search("^_service_m|-(disk|up)$", at.row.get("CheckID", "")) is not None,
     ),
     Intended(
         "Checks after a restart of the agent",
