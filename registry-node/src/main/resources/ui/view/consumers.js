@@ -2,7 +2,7 @@
 import {el} from '../dom.js';
 import {duration, enumName, number} from '../format.js';
 import {mayReadHistory} from '../permissions.js';
-import {to, toWith} from '../route.js';
+import {toWith} from '../route.js';
 import {resource} from '../state.js';
 import {historyDeniedNote} from './access.js';
 import {badge, collapsible, dash, section, withResource} from './components.js';
@@ -10,8 +10,6 @@ import {servicesOnHost} from './hosts.js';
 import {moreResults} from './search.js';
 
 const COLUMNS = ['Service', 'Caller', 'Address', 'Protocol', 'Last use', 'Nodes'];
-/** Maximum number of consumers that a summary names. */
-const MAX_NAMED = 5;
 const PROTOCOLS = {grpc: 'gRPC', rest: 'REST', sse: 'SSE', simple: 'simple HTTP', consul: 'Consul', eureka: 'Eureka', dns: 'DNS', xds: 'xDS', prometheus: 'Prometheus'};
 const NODE_PROBLEMS = {
   UNREACHABLE: 'did not respond',
@@ -23,17 +21,6 @@ export function consumersSection(service) {
   const {value} = resource('consumers');
   return section('Consumers', value ? `current watchers, and readers of the last ${duration(Number(value.retention_millis))}` : '',
       mayReadHistory(service) ? withResource('consumers', 'consumers', lists) : historyDeniedNote('consumers', service));
-}
-
-/** Summarizes the consumers of a service. `loaded` is the result of `loadConsumerNames`, or null while that runs. */
-export function consumerNames(loaded, {namespace, service}) {
-  const {names, incomplete} = loaded?.get(`${namespace}/${service}`) ?? {};
-  const link = text => el.a({href: to('services', namespace, service), target: '_blank'}, text);
-  if (names === undefined) {
-    return loaded === null ? 'loading…' : link('see the service');
-  }
-  return el.span(null, names.slice(0, MAX_NAMED).join(', ') || 'none known', names.length > MAX_NAMED && [' and ', link(`${names.length - MAX_NAMED} more`)],
-      incomplete && ' (the list is incomplete)');
 }
 
 function lists({consumers, nodes, retention_millis: retention, next_page_token: more}) {

@@ -4,7 +4,7 @@ import {el} from '../dom.js';
 import {number, plural} from '../format.js';
 import {changed, state} from '../state.js';
 import {serviceName} from './components.js';
-import {consumerNames} from './consumers.js';
+import {consumerNames} from './consumer-summary.js';
 import {exceededGroups, splitsView} from './splits.js';
 
 const DEBOUNCE_MILLIS = 250;

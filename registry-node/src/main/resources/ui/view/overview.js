@@ -9,7 +9,7 @@ import {acrossNamespaces} from './access.js';
 import {overviewCharts} from './charts.js';
 import {nodeProblems} from './cluster.js';
 import {collapsible, dash, empty, healthCells, lastChange, pointInTime, registrationHint, section, serviceLink, withResource} from './components.js';
-import {consumerNames} from './consumers.js';
+import {consumerNames} from './consumer-summary.js';
 import {wideDrainButton} from './drains.js';
 import {holdsSection} from './holds.js';
 import {lossesNotRecorded} from './losses.js';

@@ -54,6 +54,7 @@ public final class UiRoutes implements HttpRoutes {
             "view/charts.js",
             "view/cluster.js",
             "view/components.js",
+            "view/consumer-summary.js",
             "view/consumers.js",
             "view/dialog.js",
             "view/drains.js",
