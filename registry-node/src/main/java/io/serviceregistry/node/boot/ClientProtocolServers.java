@@ -155,7 +155,7 @@ record ClientProtocolServers(NodeComponents node, ApiOperations operations, Node
                         operations.administration()::self,
                         node.random()),
                 new UiRoutes(node.cluster(), tls, oidc),
-                new UiDataRoutes(operations.discovery().catalog(), searches, node.clock()),
+                new UiDataRoutes(operations.discovery().catalog(), operations.consumers(), searches, node.clock()),
                 new MetricHistoryRoutes(operations.administration(), history));
     }
 

@@ -62,6 +62,10 @@ class ConsumerActivity {
         return watches() == 0 && Math.abs(usedAtNanos - renamedAtNanos) <= RENAME_NANOS;
     }
 
+    final boolean isListed(long nowNanos) {
+        return !isExpired(nowNanos) && !isRenamed();
+    }
+
     final int watches() {
         return watches.get();
     }

@@ -41,7 +41,7 @@ public final class ConsumerTracker {
     private static final long MAX_BYTES = 128 << 20;
 
     // Estimated heap without the texts, including the map entries.
-    private static final int CONSUMER_BYTES = 240;
+    private static final int CONSUMER_BYTES = 240 + CallerIndex.ENTRY_BYTES;
     private static final int PERMISSIONS_BYTES = 80;
     private static final int SERVICE_BYTES = 440;
     private static final int STRING_BYTES = 48;
@@ -94,6 +94,7 @@ public final class ConsumerTracker {
     private static final class ServiceRecord {
         final Map<ConsumerId, ConsumerRecord> consumers = new ConcurrentHashMap<>();
         final AtomicLongArray usedBytes = new AtomicLongArray(Pool.values().length);
+        final ServiceKey key;
         final Pool pool;
         final ConsumerActivity overflow;
 
@@ -103,13 +104,15 @@ public final class ConsumerTracker {
         /** True while the overflow bucket may count a consumer from before this record existed. */
         volatile boolean usesBucket;
 
-        ServiceRecord(Pool pool, long nowNanos) {
+        ServiceRecord(ServiceKey key, Pool pool, long nowNanos) {
+            this.key = key;
             this.pool = pool;
             this.overflow = new ConsumerActivity(nowNanos);
         }
     }
 
     private final Map<ServiceKey, ServiceRecord> services = new ConcurrentHashMap<>();
+    private final CallerIndex byCaller = new CallerIndex();
     private final AtomicLongArray usedBytes = new AtomicLongArray(Pool.values().length);
     private final ConsumerActivity[] buckets = new ConsumerActivity[2 * OVERFLOW_BUCKETS];
     private final Clock clock;
@@ -154,6 +157,8 @@ public final class ConsumerTracker {
         long nowNanos = clock.monotonicNanos();
         ServiceKey wanted = range.service();
         NavigableMap<String, ConsumerUsage> rows = new TreeMap<>();
+        Set<String> ownAddresses = range.ownAddresses();
+        CallCollector incoming = new CallCollector(Set.of());
         boolean overflowed = false;
         for (ServiceKey key :
                 Set.copyOf(List.of(wanted, lowerCase(wanted), new ServiceKey(wanted.namespace(), ALL_SERVICES)))) {
@@ -168,7 +173,13 @@ public final class ConsumerTracker {
                 boolean applies = isNamespace(key)
                         ? consumer.permissions.canDiscover(wanted)
                         : key.equals(wanted) || id.protocol().ignoresCase();
-                if (applies && !consumer.isExpired(nowNanos) && !consumer.isRenamed()) {
+                if (!applies || !consumer.isListed(nowNanos)) {
+                    return;
+                }
+                if (ownAddresses != null && !isNamespace(key) && id.cluster().isEmpty()) {
+                    incoming.add(id, id.ipAddress(), wanted, consumer.idleNanos(nowNanos));
+                }
+                if (range.limit() > 0) {
                     addInRange(
                             rows,
                             range,
@@ -185,11 +196,17 @@ public final class ConsumerTracker {
                 }
             });
         }
-        return new NodeConsumerReport(
+        NodeConsumerReport report = new NodeConsumerReport(
                 nodeId,
                 overflowed ? Coverage.OVERFLOWED : Coverage.COMPLETE,
                 Math.min(RETENTION.toMillis(), TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos)),
                 List.copyOf(rows.values()));
+        if (ownAddresses == null) {
+            return report;
+        }
+        CallCollector outgoing = callsFrom(wanted.service(), ownAddresses, nowNanos);
+        return report.withCalls(new ServiceCall.Report(
+                incoming.calls(), outgoing.calls(), incoming.isTruncated() || outgoing.isTruncated()));
     }
 
     /** Frees the memory of expired records. Must be called periodically. Takes the lock for one record at a time. */
@@ -212,6 +229,18 @@ public final class ConsumerTracker {
 
     long usedBytes() {
         return IntStream.range(0, usedBytes.length()).mapToLong(usedBytes::get).sum();
+    }
+
+    private CallCollector callsFrom(String service, Set<String> ownAddresses, long nowNanos) {
+        CallCollector calls = new CallCollector(ownAddresses);
+        CallerIndex.Visitor collect = (consumer, target, activity) -> {
+            if (activity.isListed(nowNanos)) {
+                calls.add(consumer, "", target, activity.idleNanos(nowNanos));
+            }
+        };
+        byCaller.visitNamed(service, collect);
+        ownAddresses.forEach(address -> byCaller.visitUnnamedAt(address, collect));
+        return calls;
     }
 
     private void markRenamed(ServiceKey key, ConsumerId unnamed) {
@@ -256,7 +285,7 @@ public final class ConsumerTracker {
             return existing;
         }
         if (service == null) {
-            service = new ServiceRecord(pool, nowNanos);
+            service = new ServiceRecord(key, pool, nowNanos);
             service.usesBucket = !bucket(key).isExpired(nowNanos);
             services.put(key, service);
             usedBytes.addAndGet(pool.ordinal(), bytes(key));
@@ -266,6 +295,7 @@ public final class ConsumerTracker {
         }
         ConsumerRecord consumer = new ConsumerRecord(pool, nowNanos);
         service.consumers.put(id, consumer);
+        byCaller.add(id, service.key, consumer);
         service.usedBytes.addAndGet(pool.ordinal(), bytes(key, id));
         usedBytes.addAndGet(pool.ordinal(), bytes(key, id));
         return consumer;
@@ -288,6 +318,7 @@ public final class ConsumerTracker {
         ConsumerRecord consumer = service.consumers.get(id);
         if (consumer != null && consumer.isExpired(nowNanos)) {
             service.consumers.remove(id);
+            byCaller.remove(id, key);
             service.usedBytes.addAndGet(consumer.pool.ordinal(), -bytes(key, id));
             usedBytes.addAndGet(consumer.pool.ordinal(), -bytes(key, id));
         }

@@ -3,31 +3,51 @@ package io.serviceregistry.node.peer;
 import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.consumer.ConsumerRange;
 import io.serviceregistry.node.consumer.NodeConsumerReport;
+import io.serviceregistry.node.consumer.ServiceCall;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.mapper.ConsumerProtoMapper;
+import io.serviceregistry.proto.peer.v1.CallsQuery;
 import io.serviceregistry.proto.peer.v1.LocalConsumersRequest;
 import io.serviceregistry.proto.peer.v1.LocalConsumersResponse;
+import io.serviceregistry.proto.peer.v1.RecordedCall;
+import io.serviceregistry.proto.peer.v1.RecordedCalls;
+import java.util.Set;
 
 /** Converts the queries for one node's consumers, and their results, to and from the peer schema. */
 public final class PeerConsumerMapper {
     private PeerConsumerMapper() {}
 
     public static LocalConsumersRequest.Builder toSchema(ConsumerRange range) {
-        return LocalConsumersRequest.newBuilder()
+        LocalConsumersRequest.Builder request = LocalConsumersRequest.newBuilder()
                 .setNamespace(range.service().namespace())
                 .setService(range.service().service())
                 .setAfter(range.after())
                 .setByReportedService(range.byReportedService())
                 .setMaxConsumers(range.limit());
+        Set<String> addresses = range.ownAddresses();
+        return addresses == null
+                ? request
+                : request.setCalls(CallsQuery.newBuilder().addAllOwnAddresses(addresses));
     }
 
     public static LocalConsumersResponse toSchema(NodeConsumerReport report) {
-        return LocalConsumersResponse.newBuilder()
+        LocalConsumersResponse.Builder response = LocalConsumersResponse.newBuilder()
                 .setNode(ConsumerProtoMapper.node(report))
                 .addAllConsumers(report.consumers().stream()
                         .map(ConsumerProtoMapper::consumer)
-                        .toList())
-                .build();
+                        .toList());
+        ServiceCall.Report calls = report.calls();
+        if (calls != null) {
+            response.getCallsBuilder()
+                    .addAllIncoming(calls.incoming().stream()
+                            .map(PeerConsumerMapper::toSchema)
+                            .toList())
+                    .addAllOutgoing(calls.outgoing().stream()
+                            .map(PeerConsumerMapper::toSchema)
+                            .toList())
+                    .setTruncated(calls.truncated());
+        }
+        return response.build();
     }
 
     public static ConsumerRange fromSchema(LocalConsumersRequest request) {
@@ -35,10 +55,41 @@ public final class PeerConsumerMapper {
                 new ServiceKey(request.getNamespace(), request.getService()),
                 request.getAfter(),
                 Math.min(request.getMaxConsumers(), PageSize.MAX + 1),
-                request.getByReportedService());
+                request.getByReportedService(),
+                request.hasCalls() ? Set.copyOf(request.getCalls().getOwnAddressesList()) : null);
     }
 
     public static NodeConsumerReport fromSchema(LocalConsumersResponse response) {
-        return ConsumerProtoMapper.report(response.getNode(), response.getConsumersList());
+        NodeConsumerReport report = ConsumerProtoMapper.report(response.getNode(), response.getConsumersList());
+        if (!response.hasCalls()) {
+            return report;
+        }
+        RecordedCalls calls = response.getCalls();
+        return report.withCalls(new ServiceCall.Report(
+                calls.getIncomingList().stream()
+                        .map(PeerConsumerMapper::fromSchema)
+                        .toList(),
+                calls.getOutgoingList().stream()
+                        .map(PeerConsumerMapper::fromSchema)
+                        .toList(),
+                calls.getTruncated()));
+    }
+
+    private static RecordedCall toSchema(ServiceCall call) {
+        return RecordedCall.newBuilder()
+                .setReportedService(call.reportedService())
+                .setAddress(call.address())
+                .setNamespace(call.target().namespace())
+                .setService(call.target().service())
+                .setCluster(call.cluster())
+                .build();
+    }
+
+    private static ServiceCall fromSchema(RecordedCall call) {
+        return new ServiceCall(
+                call.getReportedService(),
+                call.getAddress(),
+                new ServiceKey(call.getNamespace(), call.getService()),
+                call.getCluster());
     }
 }

@@ -229,6 +229,25 @@ class ConsumersClusterTest {
         assertThat(second.getNextPageToken()).isEmpty();
     }
 
+    @Test
+    void theCallGraphMergesTheRecordsOfAllNodes(@Shared SharedCluster shared) throws Exception {
+        for (List<String> call : List.of(List.of("n1", "web", "cart"), List.of("n3", "cart", "pay"))) {
+            String path = "/v1/namespaces/%s/services/%s/instances".formatted(service, call.get(2));
+            HttpRequest read = HttpRequest.newBuilder(URI.create(shared.nodes().http(call.get(0)) + path))
+                    .header("Registry-Reported-Service", call.get(1))
+                    .build();
+            assertThat(HTTP.send(read, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+        }
+
+        patiently().untilAsserted(() -> {
+            var graph = new ClusterHttpClient(shared.nodes())
+                    .ok("GET", "n2", "/v1/ui/calls?service=cart&namespace=" + service, "");
+            assertThat(graph.get("callers").findValuesAsText("service")).containsExactly("web");
+            assertThat(graph.get("callees").findValuesAsText("service")).containsExactly("pay");
+            assertThat(graph.get("incomplete_nodes")).isEmpty();
+        });
+    }
+
     private static boolean isComplete(ListConsumersResponse page) {
         return page.getNodesList().stream()
                 .allMatch(node -> node.getStatus() == ConsumerNodeStatus.CONSUMER_NODE_STATUS_COMPLETE);

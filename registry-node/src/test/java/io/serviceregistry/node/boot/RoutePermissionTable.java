@@ -64,6 +64,7 @@ final class RoutePermissionTable {
             DISCOVER  READ           HIDDEN     GET    /v1/ui/removals?namespace=$ns&service=$service
             DISCOVER  READ           LIST       GET    /v1/ui/services?namespace=$ns
             DISCOVER  READ           OUTAGES    GET    /v1/ui/unhealthy
+            HISTORY   LOOK           NAMED      GET    /v1/ui/calls?namespace=$ns&service=$service
             PUBLIC    -              NONE       GET    /health
             PUBLIC    -              NONE       GET    /livez
             PUBLIC    -              NONE       GET    /readyz

@@ -82,6 +82,9 @@ class UiDataClusterTest {
                 "services?sort=tags",
                 "services?status=GONE",
                 "services?namespace=a%20b",
+                "calls",
+                "calls?service=a%20b",
+                "calls?service=a&limit=1",
                 "metrics?hours=2")) {
             HttpResponse<String> response = http.send("GET", "n1", "/v1/ui/" + path, "");
             assertThat(response.statusCode()).as(path).isEqualTo(400);

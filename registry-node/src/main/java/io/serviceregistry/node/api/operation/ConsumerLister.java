@@ -4,8 +4,11 @@ import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
 import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ApiRequestKind;
+import io.serviceregistry.node.api.search.CallGraph;
+import io.serviceregistry.node.api.search.CallerResolver;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.consumer.ConsumerRange;
 import io.serviceregistry.node.consumer.ConsumerTracker;
@@ -24,6 +27,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /** Lists the consumers of a service by merging the records of all nodes. Needs no quorum. Thread-safe and non-blocking. */
 public final class ConsumerLister {
@@ -94,18 +99,36 @@ public final class ConsumerLister {
         int size = PageSize.of(pageSize);
         PageTokenCodec tokens = PageTokenCodec.ofConsumers(cluster.id(), key);
         ConsumerRange range = new ConsumerRange(key, pageToken.isEmpty() ? "" : tokens.decode(pageToken), size + 1);
+        return query(caller, key, () -> range, (ticket, reports) -> merge(key, reports, size, tokens));
+    }
+
+    /** Returns the services that call a service, and those that it calls. */
+    public CompletableFuture<CallGraph> calls(ApiCaller caller, ServiceKey service) {
+        ServiceKey key = InstanceValidator.service("", service);
+        return query(
+                caller,
+                key,
+                () -> ConsumerRange.ofCalls(key, new CallerResolver(admission.view()).ownAddresses(key)),
+                (ticket, reports) -> CallGraph.of(AuthorizedReadView.of(admission.view(), ticket), key, reports));
+    }
+
+    private <T> CompletableFuture<T> query(
+            ApiCaller caller,
+            ServiceKey service,
+            Supplier<ConsumerRange> range,
+            BiFunction<AdmittedRequest, List<NodeConsumerReport>, T> merge) {
         // The history also reveals the names and addresses of callers, so the same permission applies.
         AdmittedRequest ticket = admission
-                .admit(caller, ApiRequestKind.LOOK, RequiredPermission.toReadHistory(key))
+                .admit(caller, ApiRequestKind.LOOK, RequiredPermission.toReadHistory(service))
                 .ignoringHomes();
         return admission.authorizeLocally(ticket).thenCompose(allowed -> {
             if (!slots.tryAcquire()) {
                 throw new TooManyWaitingReadsException(MAX_CONCURRENT);
             }
             return CompletableFuture.completedFuture(range)
-                    .thenComposeAsync(wanted -> collect(ticket, wanted), scans)
-                    .thenApplyAsync(reports -> merge(key, reports, size, tokens), scans)
-                    .whenComplete((page, failure) -> slots.release());
+                    .thenComposeAsync(wanted -> collect(ticket, wanted.get()), scans)
+                    .thenApplyAsync(reports -> merge.apply(ticket, reports), scans)
+                    .whenComplete((result, failure) -> slots.release());
         });
     }
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api.search;
 
+import java.util.TreeSet;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
@@ -148,13 +149,23 @@ public final class CatalogSearchScan {
                     .keySet();
             selected = unhealthy::contains;
         }
-        return hosts(selected);
-    }
-
-    /** Returns the hosts whose name is selected, sorted by name. */
-    public Result<Host> hosts(Predicate<String> selected) {
         NavigableMap<String, Host> hosts = firstHosts(instance -> true, selected);
         return result(hosts.values().stream().limit(limit).toList(), hosts.size());
+    }
+
+    /** Returns the hosts with these names, sorted by name. Reads only their instances. */
+    public Result<Host> hostsNamed(Set<String> names) {
+        List<Host> hosts = new ArrayList<>();
+        for (String name : new TreeSet<>(names)) {
+            Host host = new Host(name);
+            CallerResolver.instancesAt(from.view(), name)
+                    .filter(instance -> from.permissions().canDiscover(instance.key().service()))
+                    .forEach(instance -> from.view().find(instance.key()).ifPresent(host::add));
+            if (host.serviceCount() > 0) {
+                hosts.add(host);
+            }
+        }
+        return result(hosts.stream().limit(limit).toList(), hosts.size());
     }
 
     /** Returns the first {@code limit + 1} hosts. Their counts are complete, because a host that was evicted can never be among them. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.ui;
 
+import io.serviceregistry.node.api.operation.ConsumerLister;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
@@ -98,6 +99,7 @@ public final class UiDataRoutes implements HttpRoutes {
     }
 
     private final CatalogReadSource catalog;
+    private final ConsumerLister consumers;
     private final Executor scans;
     private final Clock clock;
 
@@ -109,7 +111,8 @@ public final class UiDataRoutes implements HttpRoutes {
      *
      * @param scans runs catalog scans, and rejects them if {@link #MAX_WAITING_SCANS} are waiting
      */
-    public UiDataRoutes(CatalogReadSource catalog, Executor scans, Clock clock) {
+    public UiDataRoutes(CatalogReadSource catalog, ConsumerLister consumers, Executor scans, Clock clock) {
+        this.consumers = consumers;
         this.catalog = catalog;
         this.scans = scans;
         this.clock = clock;
@@ -127,6 +130,7 @@ public final class UiDataRoutes implements HttpRoutes {
                 List.of(NAMESPACE, QUERY, UNHEALTHY, STATUS, SORT, DESCENDING, LIMIT),
                 this::services);
         route(server, "removals", List.of(NAMESPACE, SERVICE), this::removals);
+        serve(server, "calls", List.of(NAMESPACE, SERVICE), this::calls);
     }
 
     private Scan search(QueryParams given) {
@@ -143,7 +147,7 @@ public final class UiDataRoutes implements HttpRoutes {
         if (given.contains(NAMES)) {
             requireKnown(given, List.of(NAMES, LIMIT));
             Set<String> names = Set.copyOf(List.of(given.get(NAMES, "").split(" ", -1)));
-            return from -> UiJson.hosts(new CatalogSearchScan(from, limit, clock).hosts(names::contains));
+            return from -> UiJson.hosts(new CatalogSearchScan(from, limit, clock).hostsNamed(names));
         }
         boolean unhealthyOnly = flag(given, UNHEALTHY);
         return from ->
@@ -196,6 +200,15 @@ public final class UiDataRoutes implements HttpRoutes {
         return from -> UiJson.services(health(from, Integer.MAX_VALUE).withRemovals(scope), clock.wallMillis());
     }
 
+    /** Needs no scan of the catalog, and so does not wait for those of other pages. */
+    private CompletableFuture<HttpResponse> calls(ServiceRequestContext ctx) {
+        QueryParams given = ctx.queryParams();
+        return consumers
+                .calls(HttpCallerResolver.of(ctx), new ServiceKey(given.get(NAMESPACE, ""), given.get(SERVICE, "")))
+                .thenApply(UiJson::calls)
+                .thenCompose(body -> send(ctx, body.rows(), body.writer()));
+    }
+
     private ServiceHealthScan health(AuthorizedReadView from, int limit) {
         long now = clock.wallMillis();
         OutageIndex outages = lastOutages.get();
@@ -207,12 +220,20 @@ public final class UiDataRoutes implements HttpRoutes {
     }
 
     private void route(ServerBuilder server, String name, List<String> parameters, Function<QueryParams, Scan> parser) {
+        serve(server, name, parameters, ctx -> respond(ctx, parser.apply(ctx.queryParams())));
+    }
+
+    private static void serve(
+            ServerBuilder server,
+            String name,
+            List<String> parameters,
+            Function<ServiceRequestContext, CompletableFuture<HttpResponse>> handler) {
         server.route()
                 .get("/v1/ui/" + name)
                 .build((ctx, request) -> HttpResponse.of(CompletableFuture.completedFuture(ctx)
                         .thenCompose(unused -> {
                             requireKnown(ctx.queryParams(), parameters);
-                            return respond(ctx, parser.apply(ctx.queryParams()));
+                            return handler.apply(ctx);
                         })
                         .exceptionally(failure ->
                                 ProblemMapper.response(failure, CallKind.READ).toHttpResponse())));

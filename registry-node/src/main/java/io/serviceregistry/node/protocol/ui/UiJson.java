@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.ui;
 
+import io.serviceregistry.node.api.search.CallGraph;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.serviceregistry.node.api.incident.MassExpiry;
@@ -165,6 +166,27 @@ final class UiJson {
             losses(json, list.losses());
             objects(json, "services", list.matching().rows(), UiJson::serviceRow);
         });
+    }
+
+    static Body calls(CallGraph found) {
+        int rows = found.callers().size() + found.addresses().size() + found.callees().size();
+        return body(rows, found, (json, graph) -> {
+            objects(json, "callers", graph.callers(), UiJson::neighbor);
+            strings(json, "addresses", graph.addresses());
+            objects(json, "callees", graph.callees(), UiJson::neighbor);
+            strings(json, "whole_namespaces", graph.wholeNamespaces());
+            strings(json, "incomplete_nodes", graph.incompleteNodes());
+            json.writeBooleanField("truncated", graph.truncated());
+        });
+    }
+
+    private static void neighbor(JsonGenerator json, CallGraph.Neighbor neighbor) throws IOException {
+        serviceKey(json, neighbor.key());
+        json.writeStringField("cluster", neighbor.cluster());
+        json.writeBooleanField("by_address", neighbor.byAddress());
+        if (neighbor.counts() != null) {
+            object(json, "counts", neighbor.counts(), UiJson::health);
+        }
     }
 
     private static void serviceRow(JsonGenerator json, ServiceList.Row row) throws IOException {

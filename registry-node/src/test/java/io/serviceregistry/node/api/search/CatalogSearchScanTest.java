@@ -27,6 +27,7 @@ import io.serviceregistry.node.testkit.StateMachineDriver;
 import io.serviceregistry.node.time.Clock;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -137,6 +138,11 @@ class CatalogSearchScanTest {
                         tuple("web-1.example.com", 1, 1));
         assertThat(scan(10).hosts("WEB", false).rows()).hasSize(1);
         assertThat(scan(10).hosts("", true).rows()).extracting(Host::name).containsExactly("10.0.0.7", "10.0.0.70");
+
+        assertThat(scan(10).hostsNamed(Set.of("10.0.0.7", "fd00:0:0:0:0:0:0:1", "10.0.0.8", ""))
+                        .rows())
+                .extracting(Host::name, Host::serviceCount)
+                .containsExactly(tuple("10.0.0.7", 2), tuple("fd00:0:0:0:0:0:0:1", 1));
 
         Result<Host> first = scan(1).hosts("", true);
         assertThat(first.rows()).extracting(host -> host.counts().total()).containsExactly(2);
