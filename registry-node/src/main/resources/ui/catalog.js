@@ -35,13 +35,6 @@ class Service {
 export class Catalog {
   constructor() {
     this.services = new Map();
-    this.order = null;
-  }
-
-  /** The services, sorted by name. */
-  get sorted() {
-    this.order ??= [...this.services.values()].sort((a, b) => compare(a.name, b.name));
-    return this.order;
   }
 
   get(service, instanceId) {
@@ -58,7 +51,6 @@ export class Catalog {
     service.instances.delete(key.instance_id);
     if (service.instances.size === 0) {
       this.services.delete(key.service);
-      this.order = null;
     }
   }
 
@@ -76,7 +68,6 @@ export class Catalog {
     if (!service) {
       service = new Service(name);
       this.services.set(name, service);
-      this.order = null;
     }
     service.invalidate();
     return service;

@@ -36,12 +36,12 @@ export function startPolling() {
   poll('namespaces', 10_000, () => mayDiscover() && '/v1/namespaces?page_size=1000&read.consistency=local');
   poll('metrics', 10_000, route => showsCluster(route) && '/v1/ui/metrics');
   poll('unhealthy', 3_000, ({page}) => page === 'overview' && catalogQuery('unhealthy', trafficUnsupported() ? {} : {others: true}));
-  poll('overview', 3_000, ({page}) => page === 'overview' && catalogQuery('overview', {}));
+  poll('overview', 3_000, ({page}) => (page === 'overview' || state.dialog?.values.on === 'zone') && catalogQuery('overview', {}));
   poll('services', 1_000, servicesPath);
   poll('removals', 3_000, removalsPath);
   poll('losses', 3_000, lossesPath);
   poll('holds', 3_000, holdsPath, loadHolds);
-  poll('explanation', 3_000, explanationPath, loadExplanation);
+  poll('explanation', 3_000, explanationPath, path => loadIfSupported(path, {causes: []}));
   poll('consumers', 5_000, consumersPath);
   poll('consumerHosts', 30_000, consumerHostsPath);
   poll('hosts', 3_000, ({page}) => page === 'hosts' && catalogQuery('hosts', {q: state.filter.text.trim(), unhealthy: state.filter.unhealthy}));
@@ -49,6 +49,8 @@ export function startPolling() {
   poll('changeHistory', 3_000, changeHistoryPath);
   poll('affected', 15_000, unavailableServices, keys => loadConsumerNames(JSON.parse(keys)));
   poll('overrides', 3_000, overridesPath, path => loadAllPages(path, page => page.overrides.filter(each => state.route.page === 'overrides' || !each.instance)));
+  poll('appliedOverrides', 3_000, appliedOverridesPath, path => loadIfSupported(path, {overrides: []}));
+  poll('serviceNames', 30_000, serviceNamesPath);
   poll('weights', 2_000, weightOverridesPath, path => loadAllPages(path, page => page.overrides));
   poll('locks', 2_000, ({page}) => page === 'locks' && !missingPermission('LOCK') && lockListPath(page));
   poll('sessions', 2_000, ({page}) => page === 'sessions' && !missingPermission('LOCK') && lockListPath(page));
@@ -156,6 +158,21 @@ function overridesPath({page, namespace}) {
   const listed = state.dialog?.values.on ? {} : {namespace}; // the dialog can replace a drain of another namespace
   const scope = page === 'overrides' ? !missingPermission('OPERATE') && listed : ['overview', 'hosts', 'host'].includes(page) && mayOperate() && {};
   return scope && `/v1/overrides?${new URLSearchParams({...scope, page_size: 1000, 'read.consistency': 'local'})}`;
+}
+
+/** Returns the request path for the overrides of the instances that the user may discover, with their numbers. It needs no OPERATE. */
+export function appliedOverridesPath(route) {
+  if (route.page === 'overrides') {
+    return showsInstances(route, 'overrides') && `/v1/ui/overrides?${new URLSearchParams({namespace: route.namespace, limit: MAX_RESULTS})}`;
+  }
+  return ['overview', 'host'].includes(route.page) && mayDiscover() && missingPermission('OPERATE', '*', '*') !== '' && `/v1/ui/overrides?limit=${MAX_RESULTS}`;
+}
+
+/** Returns the request path for the service names that the drain dialog suggests, or false if it has no such field. */
+function serviceNamesPath() {
+  const {on, namespace} = state.dialog?.values ?? {};
+  return ['service', 'selector', 'instance'].includes(on) && Boolean(namespace) && namespace !== '*' && !homeOf(namespace)
+      && !missingPermission('DISCOVER', undefined, namespace) && `${namespacePath(namespace)}/services?page_size=${PAGE_ROWS}&read.consistency=local`;
 }
 
 /** Returns the request path for the weight overrides of the current namespace, or false if the page shows none. */
@@ -293,9 +310,9 @@ function loadHolds(path) {
   return loadAllPages(path, ({header, holds}) => holds.map(hold => ({...hold, endsAt: Number(header.registry_time_millis) + Number(hold.remaining_millis)})));
 }
 
-/** Loads the causes. Nodes up to release 1.2.0 lack the route, and the pages then show only statuses and overrides. */
-function loadExplanation(path) {
-  return get(state.connection.origin, path, 10_000).catch(error => (error.status === 404 ? {causes: []} : Promise.reject(error)));
+/** Loads a resource, or returns `fallback` if the node runs a release that lacks the route. */
+function loadIfSupported(path, fallback) {
+  return get(state.connection.origin, path, 10_000).catch(error => (error.status === 404 ? fallback : Promise.reject(error)));
 }
 
 /** Loads a page of keys, and decodes their values once instead of at every rendering. */

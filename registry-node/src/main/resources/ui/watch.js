@@ -50,21 +50,19 @@ export function canFailOver() {
   return state.members === null || readableOrigins().length > 1 || state.members.members.length === 1;
 }
 
-/** Returns true if the catalog contains all visible instances of a service, or of the namespace if no service is given. */
+/** Returns true if the catalog contains all visible instances of a service. */
 export function isWatched(namespace, service) {
   const {scope} = current;
-  return state.catalog !== null && scope.namespace === namespace && (scope.all || (service !== undefined && scope.service === service));
+  return state.catalog !== null && scope.namespace === namespace && scope.service === service;
 }
 
 /**
- * Watches the instances that the current page shows: a namespace, one service, or none. A loaded catalog that already contains them is
+ * Watches the instances that the current page shows: those of one service, or none. A loaded catalog that already contains them is
  * kept. Calls `onPermissionChange` if the permissions of the user may have changed.
  */
 export function watchRoute(onPermissionChange) {
-  const {page, namespace, service} = state.route;
-  const scope = {namespace, service, all: page === 'overrides'};
-  const needsNothing = !scope.all && service === undefined;
-  if (current !== null && isWatched(namespace, needsNothing ? current.scope.service : service)) {
+  const {namespace, service} = state.route;
+  if (current !== null && isWatched(namespace, service ?? current.scope.service)) {
     return;
   }
   current?.stop();
@@ -72,7 +70,7 @@ export function watchRoute(onPermissionChange) {
   if (['denied', 'foreign'].includes(state.connection.phase)) {
     state.connection = {...state.connection, phase: 'connecting', error: ''};
   }
-  current = new Watch(scope, onPermissionChange);
+  current = new Watch({namespace, service}, onPermissionChange);
   current.run();
 }
 
@@ -186,11 +184,11 @@ class Watch {
   }
 
   path() {
-    const {namespace, service, all} = this.scope;
+    const {namespace, service} = this.scope;
     const query = new URLSearchParams({namespace, filter: 'all', 'read.consistency': 'local'});
     if (service !== undefined) {
       query.set('services', service);
-    } else if (!all) {
+    } else {
       query.set('selector', NO_INSTANCES);
     }
     if (this.resume !== null) {

@@ -139,8 +139,8 @@ function drainFields(values) {
 /** Returns the fields that select a group. It does not need to have any instances. */
 function scopeFields(values) {
   const scope = SCOPES.get(values.on);
-  const services = state.catalog?.sorted ?? [];
-  const zones = new Set(services.flatMap(each => [...each.instances.values()].map(({spec}) => spec.zone)));
+  const services = resource('serviceNames').value?.services.map(each => each.service) ?? [];
+  const zones = resource('overview').value?.zones.zones.map(each => each.zone) ?? [];
   const scopes = [...SCOPES].filter(([, {needsLevel}]) => !(needsLevel && trafficUnsupported())).map(([name, {title}]) => [name, title]);
   const namespaces = [...new Set([...operableNamespaces(), values.namespace])].map(each => [each, each === '*' ? 'All namespaces' : each]);
   return el.div({class: 'field-row'},
@@ -148,8 +148,8 @@ function scopeFields(values) {
       fieldsOf(scope).map(name => field(LABELS[name], el.input({key: name, name, required: scope.required.includes(name), defaultValue: values[name] ?? '',
         placeholder: scope.required.includes(name) ? PLACEHOLDERS[name] : 'All', list: `${name}-names`, spellcheck: false, autocomplete: 'off'}))),
       selectField('Namespace', 'namespace', namespaces, values.namespace),
-      suggestions('service-names', services.map(each => each.name)),
-      suggestions('zone-names', [...zones].filter(Boolean).sort()));
+      suggestions('service-names', services),
+      suggestions('zone-names', zones.filter(Boolean).sort()));
 }
 
 function suggestions(id, names) {

@@ -1,12 +1,12 @@
 // The lists of the status and weight overrides in a namespace.
 import {el} from '../dom.js';
 import {number} from '../format.js';
-import {fullNameOf, groupOf, kindOf, nameOf} from '../groups.js';
+import {cannotOperate, fullNameOf, groupOf, kindOf, nameOf} from '../groups.js';
 import {missingPermission} from '../permissions.js';
+import {MAX_RESULTS} from '../polling.js';
 import {to} from '../route.js';
 import {resource, state} from '../state.js';
-import {isWatched} from '../watch.js';
-import {deniedNotice, partialNote} from './access.js';
+import {deniedNotice, partialNote, readOnlyNote} from './access.js';
 import {actionButton, badge, collapsible, dash, empty, instanceLink, moreButton, namespaceField, section, serviceLink, sorted, statusChip, table, visibleRows,
   withResource} from './components.js';
 import {openDialog} from './dialog.js';
@@ -14,7 +14,7 @@ import {drainButton, isWide, undrainButton} from './drains.js';
 import {expiryText} from './note-fields.js';
 import {weightOverridesSection} from './weights.js';
 
-const COUNT_COLUMN = {text: 'Instances', class: 'right', by: instancesIn};
+const COUNT_COLUMN = {text: 'Instances', class: 'right', by: override => override.instances};
 const COLUMNS = [
   {text: 'Applies to', by: override => fullNameOf(groupOf(override))},
   {text: 'Status', by: override => override.status},
@@ -30,43 +30,43 @@ export function overridesPage() {
   return el.section(null,
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Overrides'), el.span({class: 'end'}, actionButton('Drain…', {denied: missingPermission('OPERATE')}, open))),
       el.div({class: 'tools'}, namespaceField()),
-      deniedNotice('OPERATE') ?? [withResource('overrides', 'overrides', list), weightOverridesSection(), partialNote('OPERATE')]);
+      missingPermission('OPERATE') ? readOnlyList() : [withResource('overrides', 'overrides', list), weightOverridesSection(), partialNote('OPERATE')]);
+}
+
+function readOnlyList() {
+  return missingPermission('DISCOVER') ? deniedNotice('OPERATE') : [readOnlyNote(), withResource('appliedOverrides', 'overrides', list), partialNote('DISCOVER')];
+}
+
+/** Returns the overrides that the user may change, and those of the instances that it may discover. `instances` is their number, if known. */
+function knownOverrides() {
+  const byName = overrides => (overrides ?? []).map(each => [fullNameOf(groupOf(each)), each]);
+  const applied = new Map(byName(resource('appliedOverrides').value?.overrides));
+  const operable = byName(resource('overrides').value).map(([name, each]) => ({...each, instances: applied.get(name)?.instances}));
+  return [...operable, ...[...applied.values()].filter(each => cannotOperate(groupOf(each))).reverse()];
 }
 
 /** Returns the overrides of more than one instance that pass the filter, for a page that covers all namespaces. */
 export function drainsSection(filter = () => true) {
-  const all = (resource('overrides').value ?? []).filter(each => isWide(each) && filter(groupOf(each)));
+  const all = knownOverrides().filter(each => isWide(each) && filter(groupOf(each)));
   return all.length > 0 && section('Drains', '',
       collapsible('Drains', COLUMNS.filter(each => each !== COUNT_COLUMN).map(each => each.text ?? each), all.slice(0, state.rows), row, moreButton(all.length, 'drains')));
 }
 
 /** While the drain dialog is open, the overrides of all namespaces are loaded. */
-function list(loaded) {
-  const overrides = loaded.filter(each => ['*', state.route.namespace].includes(groupOf(each).namespace));
+function list() {
+  const overrides = knownOverrides().filter(each => ['*', state.route.namespace].includes(groupOf(each).namespace));
   return overrides.length === 0
-      ? empty('No status overrides in this namespace. Drain an instance, a service, a zone, a host, or the instances that match a selector.')
-      : [table(COLUMNS, visibleRows(sorted('Overrides', COLUMNS, overrides), row), {label: 'Overrides'}), moreButton(overrides.length, 'overrides')];
-}
-
-/** Returns the number of instances that an override applies to, or undefined if only a node can count them. */
-function instancesIn(override) {
-  const {namespace, service, instance_id: id, zone} = groupOf(override);
-  if (override.group || !isWatched(namespace, service) || missingPermission('DISCOVER', service ?? '*')) {
-    return undefined;
-  }
-  const {catalog} = state;
-  if (zone) {
-    return catalog.sorted.filter(({name}) => !override.except_services?.some(each => each.service === name))
-        .reduce((count, each) => count + each.sorted.filter(({spec}) => spec.zone === zone).length, 0);
-  }
-  return id ? Number(catalog.get(service, id) !== undefined) : catalog.services.get(service)?.counts.total ?? 0;
+      ? empty(missingPermission('OPERATE') ? 'No status override applies to an instance that you may see.'
+          : 'No status overrides in this namespace. Drain an instance, a service, a zone, a host, or the instances that match a selector.')
+      : [table(COLUMNS, visibleRows(sorted('Overrides', COLUMNS, overrides), row), {label: 'Overrides'}), moreButton(overrides.length, 'overrides'),
+        missingPermission('OPERATE') && resource('appliedOverrides').value.more && el.p({class: 'more dim'}, `Only ${number(MAX_RESULTS)} overrides are shown.`)];
 }
 
 function row(override) {
   const {status, reason, owner, except_services: excepted = []} = override;
   const group = groupOf(override);
   const isOneNamespace = state.route.page === 'overrides';
-  const count = instancesIn(override);
+  const count = missingPermission('DISCOVER', group.service ?? '*', group.namespace) && override.instances === 0 ? undefined : override.instances;
   return el.tr({key: fullNameOf(group)},
       el.th({scope: 'row', class: 'name'}, groupLink(group), group.namespace === '*' ? badge('all namespaces') : !isOneNamespace && badge(group.namespace),
           excepted.length > 0 && el.div({class: 'dim'}, 'except ', excepted.map((key, i) => [i > 0 ? ', ' : '', serviceLink(key)]))),

@@ -2,6 +2,7 @@
 import {el} from '../dom.js';
 import {dateTime, number, plural, time} from '../format.js';
 import {isEnforced, mayDiscover, mayOperate} from '../permissions.js';
+import {appliedOverridesPath} from '../polling.js';
 import {dataAge, isStale, outage} from '../quorum.js';
 import {to, toWith} from '../route.js';
 import {hasLoaded, resource, state} from '../state.js';
@@ -23,7 +24,8 @@ const HEALTH_COLUMNS = [{text: 'Healthy', class: 'right'}, '', 'Status'];
 
 export function overviewPage() {
   // Renders all sections at once, so that the layout does not shift while they load.
-  const isLoaded = !mayDiscover() || (hasLoaded('overview', 'unhealthy', 'holds') && (!mayOperate() || hasLoaded('overrides')));
+  const isLoaded = !mayDiscover() || (hasLoaded('overview', 'unhealthy', 'holds') && (!mayOperate() || hasLoaded('overrides'))
+      && (!appliedOverridesPath(state.route) || hasLoaded('appliedOverrides')));
   return el.section(null,
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Overview'), el.p({class: 'dim'}, 'All namespaces', state.members && ` of cluster ${state.members.header.cluster_id}`)),
       isLoaded ? acrossNamespaces(() => withResource('overview', 'the overview', content)) : empty('Loading the overview…'));

@@ -64,6 +64,8 @@ final class RoutePermissionTable {
             DISCOVER  READ           HIDDEN     GET    /v1/ui/removals?namespace=$ns&service=$service
             DISCOVER  READ           LIST       GET    /v1/ui/services?namespace=$ns
             DISCOVER  READ           OUTAGES    GET    /v1/ui/unhealthy
+            DISCOVER  READ           OUTAGES    GET    /v1/ui/overrides
+            DISCOVER  READ           OUTAGES    GET    /v1/ui/overrides?namespace=$ns
             HISTORY   LOOK           NAMED      GET    /v1/ui/calls?namespace=$ns&service=$service
             PUBLIC    -              NONE       GET    /health
             PUBLIC    -              NONE       GET    /livez

@@ -1,10 +1,11 @@
 package io.serviceregistry.node.api.search;
 
-import java.util.TreeSet;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.time.Clock;
@@ -17,6 +18,7 @@ import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +41,7 @@ public final class CatalogSearchScan {
      * The result of a scan.
      *
      * @param rows the first rows, up to the requested limit
-     * @param total the number of matches. For hosts, it only shows whether there are more than the limit
+     * @param total the number of matches. For hosts and overrides, it only shows whether there are more than the limit
      * @param examined the number of services that were scanned
      * @param timedOut true if the time limit was reached, so that the result is incomplete
      */
@@ -47,6 +49,9 @@ public final class CatalogSearchScan {
 
     /** An instance that matches a search, with the tags, metadata entries and secondary addresses that matched. */
     public record Match(InstanceView instance, HealthCounts counts, List<String> values) {}
+
+    /** A status override, with the number of instances in its scope that the caller may discover. */
+    public record AppliedOverride(StatusOverride override, int instances) {}
 
     /** The instances that have an endpoint on one host. */
     public static final class Host {
@@ -159,7 +164,8 @@ public final class CatalogSearchScan {
         for (String name : new TreeSet<>(names)) {
             Host host = new Host(name);
             CallerResolver.instancesAt(from.view(), name)
-                    .filter(instance -> from.permissions().canDiscover(instance.key().service()))
+                    .filter(instance ->
+                            from.permissions().canDiscover(instance.key().service()))
                     .forEach(instance -> from.view().find(instance.key()).ifPresent(host::add));
             if (host.serviceCount() > 0) {
                 hosts.add(host);
@@ -187,6 +193,30 @@ public final class CatalogSearchScan {
             }
         }
         return hosts;
+    }
+
+    /**
+     * Returns the selected status overrides that the caller may change, or that apply to an instance that it may discover. Such an instance
+     * reveals its overrides anyway. Those of single instances come last.
+     */
+    public Result<AppliedOverride> overrides(Predicate<OverrideScope> selected) {
+        List<AppliedOverride> rows = new ArrayList<>();
+        Iterator<StatusOverride> all = untilTimeout(
+                from.view().image().overrides().descendingMap().values().iterator());
+        while (rows.size() <= limit && all.hasNext()) {
+            StatusOverride override = all.next();
+            if (selected.test(override.scope())) {
+                int instances = (int) from.view()
+                        .instancesIn(override.scope())
+                        .map(instance -> instance.key().service())
+                        .filter(service -> from.permissions().canDiscover(service) && !override.excepts(service))
+                        .count();
+                if (instances > 0 || from.permissions().allows(override.scope().requiredPermission())) {
+                    rows.add(new AppliedOverride(override, instances));
+                }
+            }
+        }
+        return result(rows.stream().limit(limit).toList(), rows.size());
     }
 
     boolean timedOut() {

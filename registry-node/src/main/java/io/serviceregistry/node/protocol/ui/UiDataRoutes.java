@@ -1,6 +1,5 @@
 package io.serviceregistry.node.protocol.ui;
 
-import io.serviceregistry.node.api.operation.ConsumerLister;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
@@ -11,6 +10,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.api.operation.ConsumerLister;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.search.CatalogSearchScan;
 import io.serviceregistry.node.api.search.HealthCounts;
@@ -23,6 +23,7 @@ import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -130,6 +131,7 @@ public final class UiDataRoutes implements HttpRoutes {
                 List.of(NAMESPACE, QUERY, UNHEALTHY, STATUS, SORT, DESCENDING, LIMIT),
                 this::services);
         route(server, "removals", List.of(NAMESPACE, SERVICE), this::removals);
+        route(server, "overrides", List.of(NAMESPACE, LIMIT), this::overrides);
         serve(server, "calls", List.of(NAMESPACE, SERVICE), this::calls);
     }
 
@@ -198,6 +200,18 @@ public final class UiDataRoutes implements HttpRoutes {
                 ? key -> key.namespace().equals(namespace)
                 : InstanceValidator.service("", new ServiceKey(namespace, service))::equals;
         return from -> UiJson.services(health(from, Integer.MAX_VALUE).withRemovals(scope), clock.wallMillis());
+    }
+
+    /** Returns the overrides of one namespace, or without a namespace all that apply to more than one instance. */
+    private Scan overrides(QueryParams given) {
+        int limit = limit(given);
+        String namespace = InstanceValidator.namespace(NAMESPACE, given.get(NAMESPACE, ""));
+        Function<Predicate<OverrideScope>, Scan> listOf = scopes -> from ->
+                UiJson.overrides(new CatalogSearchScan(from, limit, clock).overrides(scopes), from.permissions());
+        return given.contains(NAMESPACE)
+                ? new ScopedScan(
+                        AccessScope.anyServiceIn(namespace), listOf.apply(scope -> scope.coversNamespace(namespace)))
+                : listOf.apply(OverrideScope::isWide);
     }
 
     /** Needs no scan of the catalog, and so does not wait for those of other pages. */

@@ -1,9 +1,10 @@
 package io.serviceregistry.node.protocol.ui;
 
-import io.serviceregistry.node.api.search.CallGraph;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.serviceregistry.node.api.incident.MassExpiry;
+import io.serviceregistry.node.api.search.CallGraph;
+import io.serviceregistry.node.api.search.CatalogSearchScan.AppliedOverride;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Host;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Match;
 import io.serviceregistry.node.api.search.CatalogSearchScan.Result;
@@ -15,9 +16,15 @@ import io.serviceregistry.node.api.search.ServiceHealthScan.Overview;
 import io.serviceregistry.node.api.search.ServiceHealthScan.ShareAlert;
 import io.serviceregistry.node.api.search.ServiceHealthScan.ZoneHealth;
 import io.serviceregistry.node.api.search.ServiceList;
+import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.InstanceGroup;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.protocol.http.ResponseBody;
 import io.serviceregistry.node.traffic.ExceededShare;
@@ -168,8 +175,54 @@ final class UiJson {
         });
     }
 
+    static Body overrides(Result<AppliedOverride> found, Permissions permissions) {
+        return body(found.rows().size(), found, (json, result) -> {
+            json.writeBooleanField("more", result.total() > result.rows().size());
+            json.writeBooleanField("timed_out", result.timedOut());
+            objects(json, "overrides", result.rows(), (row, applied) -> override(row, applied, permissions));
+        });
+    }
+
+    /** Omits the exceptions that name a service that the caller may not discover. */
+    private static void override(JsonGenerator json, AppliedOverride applied, Permissions permissions)
+            throws IOException {
+        StatusOverride override = applied.override();
+        OverrideScope scope = override.scope();
+        json.writeNumberField("instances", applied.instances());
+        object(json, scope.isWide() ? "group" : "instance", scope, UiJson::scope);
+        json.writeStringField("status", STATUS_PREFIX + override.status().effective());
+        json.writeStringField("reason", override.reason());
+        json.writeStringField("owner", override.owner());
+        json.writeStringField("set_by", override.setBy());
+        json.writeStringField("expires_at_millis", Long.toString(override.expiresAtMillis()));
+        objects(
+                json,
+                "except_services",
+                override.exceptions().stream().filter(permissions::canDiscover).toList(),
+                UiJson::serviceKey);
+    }
+
+    private static void scope(JsonGenerator json, OverrideScope scope) throws IOException {
+        json.writeStringField("namespace", scope.namespace());
+        json.writeStringField(
+                "service", scope.findService().map(ServiceKey::service).orElse(""));
+        json.writeStringField(
+                "instance_id", scope.map(InstanceKey::instanceId, service -> "", zone -> "", group -> ""));
+        json.writeStringField("zone", scope.map(instance -> "", service -> "", ZoneKey::zone, InstanceGroup::zone));
+        json.writeStringField("host", scope.findHost().orElse(""));
+        json.writeStringField(
+                "selector",
+                scope.map(
+                        instance -> "",
+                        service -> "",
+                        zone -> "",
+                        group -> group.selector().text()));
+    }
+
     static Body calls(CallGraph found) {
-        int rows = found.callers().size() + found.addresses().size() + found.callees().size();
+        int rows = found.callers().size()
+                + found.addresses().size()
+                + found.callees().size();
         return body(rows, found, (json, graph) -> {
             objects(json, "callers", graph.callers(), UiJson::neighbor);
             strings(json, "addresses", graph.addresses());
